@@ -74,7 +74,7 @@ soak: test-build
 
 # The packages whose tests need no nodes, no disk and no waiting, without the tests that are long for all that.
 PURE := bytes|ring|available|txn|cluster|shard|routing|failure|request|health|entry|memtable|sstable|manifest|compaction|client|console|json|display|options|records|bench|plan|objects|observe|report|check|history|workload
-LONG := Architecture|AtScale|Properties|Sequences|Simulation|Controls|Gossip|Determinism|EveryStep|Memtable|ShardMachine|ScatterScan|CheckOfTheChecker|IndependentJudges|Transport|Retries|PeerClients|ClusterReader|Nodes
+LONG := Architecture|AtScale|Properties|Sequences|Simulation|Controls|Gossip|Determinism|EveryStep|Memtable|ShardMachine|ScatterScan|CheckOfTheChecker|IndependentJudges|Transport|Retries|PeerClients|ClusterReader|RandomNodeClient
 quick:
 	@$(MVN) -q test -Dtest='%regex[.*/($(PURE))/\w+Test.class],!%regex[.*($(LONG))Test.class]' -Dsurefire.failIfNoSpecifiedTests=false
 

@@ -48,13 +48,14 @@ public final class Backup {
   /// Otherwise a table that differs from its replica could pass from backup to backup unnoticed.
   private static final Duration WHOLE_DIGESTS_EVERY = Duration.ofDays(7);
 
-  private final Nodes nodes;
+  private final AdminRpcClient nodes;
   private final Repository repository;
-  private final Pace pace;
+  private final BackupRate pace;
   private final Consumer<String> progress;
   private final Manifest.Builder manifest = Manifest.newBuilder();
 
-  private Backup(Nodes nodes, Repository repository, Pace pace, Consumer<String> progress) {
+  private Backup(
+      AdminRpcClient nodes, Repository repository, BackupRate pace, Consumer<String> progress) {
     this.nodes = nodes;
     this.repository = repository;
     this.pace = pace;
@@ -67,12 +68,12 @@ public final class Backup {
   /// The backup has every write that was answered before this call. For an AVAILABLE keyspace that
   /// holds only with R + W > N, and only if it is not among [Repository.Summary#leftOut].
   public static Repository.Summary create(
-      KvClientOptions cluster, Repository repository, Pace pace, Consumer<String> progress)
+      KvClientOptions cluster, Repository repository, BackupRate pace, Consumer<String> progress)
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       Context.CancellableContext calls = Context.current().withCancellation();
       Context before = calls.attach();
-      try (var nodes = new Nodes(cluster)) {
+      try (var nodes = new AdminRpcClient(cluster)) {
         return new Backup(nodes, repository, pace, progress).run(attempt == ATTEMPTS);
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
@@ -126,14 +127,14 @@ public final class Backup {
     align(history);
 
     Retention.awaitEnd(repository, progress);
-    new Upload(repository, throttle(cluster), progress).run(nodes, shards, manifest);
+    new CheckpointUploader(repository, throttle(cluster), progress).run(nodes, shards, manifest);
     repository.claimFor(first.getClusterId());
     return commit(manifest.build());
   }
 
   /// A new one after each scan, which the nodes count as a slow operation of a client.
-  private Throttle throttle(ClusterResponse cluster) throws InterruptedException {
-    return new Throttle(pace, new ClientLatency(nodes, cluster));
+  private BackupThrottle throttle(ClusterResponse cluster) throws InterruptedException {
+    return new BackupThrottle(pace, new ClientLatencyProbe(nodes, cluster));
   }
 
   /// A keyspace that was dropped meanwhile may still have existed at the backup's moment.
@@ -176,7 +177,7 @@ public final class Backup {
 
   /// No single replica of an AVAILABLE keyspace has all writes, so this reads as a client does.
   /// Empty if too few replicas answer: that must not prevent the backup of all other keyspaces.
-  private Optional<AvailableScan> scan(Keyspace keyspace, Throttle throttle)
+  private Optional<AvailableScan> scan(Keyspace keyspace, BackupThrottle throttle)
       throws IOException, InterruptedException {
     var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());
     Duration timeout =

@@ -1,6 +1,6 @@
 package io.ringhold.backup;
 
-/// A failure that a retry will not cure. Those that it may cure are an [IOException].
+/// A backup or restore failure that no retry will cure. Transient ones are an [IOException].
 public final class BackupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Stores objects by names such as `tables/ID`. An object appears whole and durable, or not at all.
-/// Several threads use a bucket at once.
+/// An object store for backups, with names such as `tables/ID`. An object appears whole and
+/// durable, or not at all. Several threads use a bucket at once.
 public interface Bucket extends AutoCloseable {
   /// @param location a directory, or `s3://BUCKET/PREFIX`
   /// @param environment may have `AWS_ENDPOINT_URL` and `AWS_REGION`

@@ -15,7 +15,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// The file that `AWS_CA_BUNDLE` names. Other AWS tools read it, but the SDK for Java does not.
+/// Loads the certificates in `AWS_CA_BUNDLE`, as other AWS tools do but the Java SDK does not.
 final class CaBundle {
   private CaBundle() {}
 

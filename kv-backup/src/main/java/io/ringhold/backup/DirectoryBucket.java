@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Each object is a file.
+/// A [Bucket] in a directory, with one file for each object.
 record DirectoryBucket(Path root) implements Bucket {
   /// For each thread, the JDK keeps a native buffer as large as its largest write.
   private static final int WRITE_BYTES = 256 << 10;

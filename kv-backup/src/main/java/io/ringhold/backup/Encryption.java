@@ -11,7 +11,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// AES-256-GCM. The name of an object is authenticated too, so nobody can swap two objects.
+/// Encrypts backup objects with AES-256-GCM. Names are authenticated, so nobody can swap objects.
 final class Encryption {
   private static final int KEY_CHARACTERS_MIN = 32;
   private static final byte FORMAT = 1;

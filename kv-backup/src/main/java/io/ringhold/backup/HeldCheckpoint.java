@@ -16,14 +16,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A checkpoint that a node keeps for as long as the call is open.
+/// A shard's checkpoint that a node keeps for a backup as long as the `OpenBackup` RPC is open.
 record HeldCheckpoint(
     String node, String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {
 
   /// Replicas share no tables, so this tries the one of the previous backup first. Of the others it
   /// tries the preferred leader last.
   static HeldCheckpoint open(
-      Nodes nodes, ClusterResponse cluster, ShardArc arc, Manifest previous, boolean digestsAll)
+      AdminRpcClient nodes,
+      ClusterResponse cluster,
+      ShardArc arc,
+      Manifest previous,
+      boolean digestsAll)
       throws IOException {
     var request =
         OpenBackupRequest.newBuilder()
@@ -48,7 +52,7 @@ record HeldCheckpoint(
                 .build();
         return new HeldCheckpoint(node, address, checkpoint, call);
       } catch (StatusRuntimeException e) {
-        failure = Nodes.failure(address, e);
+        failure = AdminRpcClient.failure(address, e);
       }
     }
     throw failure;
@@ -81,7 +85,7 @@ record HeldCheckpoint(
 
   /// Whether it is of this shard, or of the one that this was split off from.
   private static boolean covers(ShardCheckpoint old, ShardArc arc) {
-    return Coverage.arc(old.getArc()).covers(Coverage.arc(arc));
+    return ChangeLogCoverage.arc(old.getArc()).covers(ChangeLogCoverage.arc(arc));
   }
 
   private static Set<String> tables(ShardCheckpoint checkpoint) {

@@ -18,14 +18,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads the changes of all shards, segment by segment.
+/// Reads the change history of all shards from the cluster, one segment of the log at a time.
 final class HistoryReader {
   private static final int SEGMENT_BYTES = 16 << 20;
 
   /// So that all pages are read within the deadline of one call.
   private static final Duration READING_MAX = Duration.ofSeconds(3);
 
-  private final Nodes nodes;
+  private final AdminRpcClient nodes;
   private final long recordMs;
 
   /// A shard that was split off continues from the version of the arc that contained it.
@@ -34,7 +34,7 @@ final class HistoryReader {
   /// Begins now, unless it is given positions.
   ///
   /// @param recordMs how long the shards keep recording after each read; 0 for their maximum
-  HistoryReader(Nodes nodes, long recordMs) {
+  HistoryReader(AdminRpcClient nodes, long recordMs) {
     this.nodes = nodes;
     this.recordMs = recordMs;
   }
@@ -50,7 +50,7 @@ final class HistoryReader {
   /// Does not advance: call [#continueAfter] when the segment is stored.
   Segment.Builder read(long archivedAtMs) throws IOException, InterruptedException {
     return nodes.ask(node -> {
-      List<ShardArc> arcs = Nodes.arcs(node);
+      List<ShardArc> arcs = AdminRpcClient.arcs(node);
       if (arcs.size() < versionByStart.size()) {
         throw Status.UNAVAILABLE
             .withDescription("it has not heard of a split yet")

@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the changes of a cluster to its repository, so that any moment after a backup can be
-/// restored.
+/// Archives the change log of a cluster in its backup repository, for a point-in-time restore to
+/// any moment after a backup.
 public final class LogShipper implements AutoCloseable {
   private static final String GAP =
       "the log has a gap, because the cluster no longer has the changes that come next. ";
 
-  private final Nodes nodes;
+  private final AdminRpcClient nodes;
   private final Repository repository;
   private final Consumer<String> warnings;
   private final String clusterId;
@@ -48,10 +48,10 @@ public final class LogShipper implements AutoCloseable {
       throws IOException, InterruptedException {
     this.repository = repository;
     this.warnings = warnings;
-    nodes = new Nodes(cluster);
+    nodes = new AdminRpcClient(cluster);
     clusterId = nodes.cluster().getClusterId();
     repository.claimFor(clusterId);
-    notedMs = new LogEnd(repository).notedMs();
+    notedMs = new LogEndMarker(repository).notedMs();
     List<SegmentName> log = repository.log();
     if (!log.isEmpty()) {
       last = log.getLast();
@@ -80,7 +80,7 @@ public final class LogShipper implements AutoCloseable {
     last = name;
     long untilMs = name.completeAtMs() - 1;
     if (untilMs > notedMs) { // not while a lost end is shipped again
-      new LogEnd(repository).note(untilMs);
+      new LogEndMarker(repository).note(untilMs);
       notedMs = untilMs;
     }
     return new Shipped(
@@ -132,7 +132,7 @@ public final class LogShipper implements AutoCloseable {
       throws IOException, InterruptedException {
     try {
       return from.read(archivedAtMs);
-    } catch (Nodes.HistoryGone _) {
+    } catch (AdminRpcClient.HistoryGone _) {
       return null;
     }
   }

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The changes in the log that are dated after the last moment that all shards have reached.
+/// Inspects the archived changes that are dated after the last moment that all shards have reached.
 ///
 /// Normally they are the writes of a few milliseconds. But the time of a shard never runs
 /// backwards. After a clock error it stands still in the future, and all writes since then have

@@ -34,7 +34,7 @@ final class RebuiltShard {
   RebuiltShard(Shard store, ShardCheckpoint checkpoint) {
     this.store = store;
     this.checkpoint = checkpoint;
-    arc = Coverage.arc(checkpoint.getArc());
+    arc = ChangeLogCoverage.arc(checkpoint.getArc());
     leased = new HashSet<>(checkpoint.getLeasedKeysList());
   }
 
@@ -98,6 +98,6 @@ final class RebuiltShard {
   }
 
   private static boolean isIn(Arc arc, Bytes key) {
-    return arc.equals(Arc.ALL) || arc.contains(Coverage.hash(key.array()));
+    return arc.equals(Arc.ALL) || arc.contains(ChangeLogCoverage.hash(key.array()));
   }
 }

@@ -34,21 +34,21 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rebuilds one moment of a cluster in a scratch directory, in [Waves]. When [#of] returns, every
-/// object that it needs was authentic, the log had no gap, and each shard of which it needs all
-/// tables had the digest of the replica that it came from.
+/// Rebuilds a cluster's data at one point in time from a backup and the change log, in a scratch
+/// directory (see [ShardRebuilder]). When [#of] returns, every needed object was authentic, the log
+/// had no gap, and each shard that is needed whole had the digest of its source replica.
 public final class Replay implements AutoCloseable {
   private static final int SEGMENTS_AHEAD = 4;
 
   final Repository repository;
-  final Scratch scratch;
+  final ScratchEngine scratch;
   private final Consumer<String> progress;
   final Manifest backup;
   final long atMs;
-  private final Cut cut;
+  private final RestorePoint cut;
   private boolean lacksMisdatedWrites;
   final List<SavedShard> shards = new ArrayList<>();
-  final Waves waves;
+  final ShardRebuilder waves;
   private final Restore.Selection selection;
 
   /// Those that existed at the moment, by name.
@@ -77,16 +77,16 @@ public final class Replay implements AutoCloseable {
     this.repository = repository;
     this.selection = selection;
     this.progress = progress;
-    cut = Cut.of(repository, moment);
+    cut = RestorePoint.of(repository, moment);
     backup = cut.backup();
     atMs = cut.atMs();
-    scratch = new Scratch(scratchParent);
+    scratch = new ScratchEngine(scratchParent);
     try {
       openBackup();
       checkScans();
       List<Keyspace> afterwards = readLog();
       keepOnlySelected(afterwards);
-      waves = new Waves(shards, progress);
+      waves = new ShardRebuilder(shards, progress);
       checkShards(afterwards);
     } catch (IOException | RuntimeException e) {
       scratch.close();
@@ -247,7 +247,7 @@ public final class Replay implements AutoCloseable {
     Set<Keyspace> afterwards = new LinkedHashSet<>();
     List<SegmentName> log = repository.log().stream().filter(cut::mayNeed).toList();
     try (var objects =
-        new Ahead<SegmentName, byte[]>(
+        new OrderedPrefetcher<SegmentName, byte[]>(
             log, SEGMENTS_AHEAD, name -> repository.read(name.toString()))) {
       for (SegmentName name : log) {
         if (completeAtMs() > cut.untilMs()) {
@@ -298,7 +298,7 @@ public final class Replay implements AutoCloseable {
     return later.hasAvailable() ? known == null : hasKeys;
   }
 
-  private boolean hasKeys(List<Slice> wave, Keyspace keyspace) {
+  private boolean hasKeys(List<ShardSlice> wave, Keyspace keyspace) {
     return wave.stream()
         .anyMatch(slice -> {
           try (Cursor cursor = slice.shard().scan(range(keyspace, ""), atMs)) {
@@ -350,16 +350,16 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// Without what has expired by now. Move it with [Slice#next].
-  Cursor scan(Slice slice, Keyspace keyspace, String prefix) {
+  /// Without what has expired by now. Move it with [ShardSlice#next].
+  Cursor scan(ShardSlice slice, Keyspace keyspace, String prefix) {
     return slice.shard().scan(range(keyspace, prefix), Math.max(atMs, repository.clock.millis()));
   }
 
   /// Makes the puts that restore the keys of a STRONG keyspace. They overwrite nothing. The slices
   /// take turns, so that all shards of the target have work.
-  void forEach(List<Slice> slices, Keyspace keyspace, String prefix, Puts puts)
+  void forEach(List<ShardSlice> slices, Keyspace keyspace, String prefix, Puts puts)
       throws InterruptedException {
-    record Reading(Slice slice, Cursor cursor) {}
+    record Reading(ShardSlice slice, Cursor cursor) {}
     Queue<Reading> turns = new ArrayDeque<>();
     try {
       slices.forEach(slice -> turns.add(new Reading(slice, scan(slice, keyspace, prefix))));

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// The backups and the log of one cluster, encrypted in a [Bucket]. docs/reference/formats.md lists its
-/// objects.
+/// The backups and the log of one cluster, encrypted in a [Bucket]. docs/reference/formats.md lists
+/// its objects.
 public final class Repository implements AutoCloseable {
   static final String BACKUPS = "backups/";
   static final String RUNNING = "running/";

@@ -28,13 +28,13 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a [Replay] into a cluster of any size: with the [Installer] where it can, and otherwise
+/// Writes a [Replay] into a cluster of any size: with the [TableInstaller] where it can, otherwise
 /// as a client does. The keys get new versions. A [RestoreMarker] exists until it has finished.
 public final class Restore {
   private final Replay replay;
   private final Selection selection;
   private final KvClient client;
-  private final Catalog catalog;
+  private final TargetCatalog catalog;
   private final Consumer<String> progress;
   private final Consumer<String> warnings;
   private final RestoreMarker marker;
@@ -68,7 +68,7 @@ public final class Restore {
       Replay replay,
       Selection selection,
       KvClient client,
-      Catalog catalog,
+      TargetCatalog catalog,
       Consumer<String> progress,
       Consumer<String> warnings) {
     this.replay = replay;
@@ -98,9 +98,10 @@ public final class Restore {
     if (!replay.has(selection)) {
       throw new IllegalArgumentException("the replay was made for another selection");
     }
-    try (var nodes = new Nodes(client.options())) {
+    try (var nodes = new AdminRpcClient(client.options())) {
       KvClient sameCluster = client.inCluster(nodes.cluster().getClusterId());
-      return new Restore(replay, selection, sameCluster, new Catalog(nodes), progress, warnings)
+      return new Restore(
+              replay, selection, sameCluster, new TargetCatalog(nodes), progress, warnings)
           .run();
     }
   }
@@ -227,7 +228,7 @@ public final class Restore {
     }
     if (selection.isWhole()
         && !selection.replaces()
-        && Installer.suits(replay, catalog.nodes(), warnings)) {
+        && TableInstaller.suits(replay, catalog.nodes(), warnings)) {
       install(strong);
     } else if (!strong.isEmpty()) {
       replay.waves.forEach(wave -> copy(wave, strong));
@@ -247,10 +248,10 @@ public final class Restore {
     }
     SortedMap<Integer, Keyspace> byId = new TreeMap<>();
     targets.forEach((saved, target) -> byId.put(target.getId(), saved));
-    var tables = new SliceTables(replay, byId, notes.getId());
+    var tables = new SliceTableWriter(replay, byId, notes.getId());
     var installer =
-        new Installer(client, catalog.nodes(), tables, notes.getName(), progress, warnings);
-    new Borders(catalog.nodes(), progress).add(replay.shards);
+        new TableInstaller(client, catalog.nodes(), tables, notes.getName(), progress, warnings);
+    new ShardPreSplitter(catalog.nodes(), progress).add(replay.shards);
     replay.waves.forEach(wave -> copy(installer.install(wave), targets));
     progress.accept("all shards have their keys");
     written += installer.installedKeys();
@@ -410,7 +411,7 @@ public final class Restore {
   }
 
   /// @param targets of the saved keyspaces
-  private void copy(List<Slice> slices, Map<Keyspace, Keyspace> targets)
+  private void copy(List<ShardSlice> slices, Map<Keyspace, Keyspace> targets)
       throws InterruptedException {
     if (slices.isEmpty()) {
       return;

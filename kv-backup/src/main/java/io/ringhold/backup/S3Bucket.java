@@ -29,8 +29,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/// Objects in S3, or in a store that speaks its protocol. The SDK finds and renews the credentials,
-/// and retries.
+/// A [Bucket] in S3 or an S3-compatible store. The SDK finds and renews credentials, and retries.
 final class S3Bucket implements Bucket {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
   private static final Duration ATTEMPT_MAX = Duration.ofMinutes(2);

@@ -26,15 +26,16 @@ import java.util.stream.Stream;
 /// manifest and its share of the log. Its tables stay in the repository.
 final class SavedShard {
   /// One is on its way while another is decrypted, unless other shards need the memory.
-  private static final int TABLES_AT_ONCE = Ahead.TABLES_IN_MEMORY_MAX / Ahead.SHARDS_AT_ONCE;
+  private static final int TABLES_AT_ONCE =
+      OrderedPrefetcher.TABLES_IN_MEMORY_MAX / OrderedPrefetcher.SHARDS_AT_ONCE;
 
   private final Repository repository;
-  private final Scratch scratch;
+  private final ScratchEngine scratch;
   private final String backup;
   private final ShardCheckpoint checkpoint;
   private final ByteString digest;
-  private final Coverage beforeDigest;
-  private final Coverage coverage;
+  private final ChangeLogCoverage beforeDigest;
+  private final ChangeLogCoverage coverage;
   private final Path manifest;
   private final Path changesBeforeDigest;
   private final Path changes;
@@ -43,15 +44,15 @@ final class SavedShard {
   private boolean isDigestDue = true;
 
   /// @param place among the checkpoints of the backup
-  SavedShard(Repository repository, Manifest backup, int place, Scratch scratch)
+  SavedShard(Repository repository, Manifest backup, int place, ScratchEngine scratch)
       throws IOException {
     this.repository = repository;
     this.scratch = scratch;
     this.backup = backup.getId();
     checkpoint = backup.getCheckpoints(place);
     digest = backup.getDigests(place);
-    beforeDigest = new Coverage(arc(), checkpoint.getVersion());
-    coverage = new Coverage(arc(), checkpoint.getDigestVersion());
+    beforeDigest = new ChangeLogCoverage(arc(), checkpoint.getVersion());
+    coverage = new ChangeLogCoverage(arc(), checkpoint.getDigestVersion());
     manifest = Files.createDirectory(local("manifest"));
     changesBeforeDigest = Files.createFile(local("changes-before-digest"));
     changes = Files.createFile(local("changes"));
@@ -73,7 +74,7 @@ final class SavedShard {
   }
 
   Arc arc() {
-    return Coverage.arc(checkpoint.getArc());
+    return ChangeLogCoverage.arc(checkpoint.getArc());
   }
 
   /// The scratch space that it takes when it is rebuilt, roughly.
@@ -101,7 +102,7 @@ final class SavedShard {
     take(segment, coverage, change -> change.getWrittenAtMs() <= untilMs, changes);
   }
 
-  private void take(Segment segment, Coverage lacking, Predicate<Change> wanted, Path file)
+  private void take(Segment segment, ChangeLogCoverage lacking, Predicate<Change> wanted, Path file)
       throws IOException {
     var taken = new ByteArrayOutputStream();
     for (HistoryPage page : segment.getPagesList()) {
@@ -131,7 +132,8 @@ final class SavedShard {
         Files.copy(file, directory.resolve(file.getFileName()));
       }
     }
-    try (var fetched = new Ahead<>(tables, TABLES_AT_ONCE, table -> download(table, directory))) {
+    try (var fetched =
+        new OrderedPrefetcher<>(tables, TABLES_AT_ONCE, table -> download(table, directory))) {
       for (int table = 1; table <= tables.size(); table++) {
         progress.accept(
             "shard %d: fetching table %d of %d".formatted(number(), table, tables.size()));

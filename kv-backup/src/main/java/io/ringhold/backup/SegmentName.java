@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The name of a segment of the log. Names sort in the order in which a shipper wrote them.
+/// The object name of a change log segment. Names sort in the order in which a shipper wrote them.
 ///
 /// @param newestAtMs no change in this segment or an earlier one is newer
 /// @param completeAtMs no change in a later segment is older

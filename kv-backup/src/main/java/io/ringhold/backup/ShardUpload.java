@@ -27,15 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/// Sends files to all replicas of a shard at once, while the caller makes the next file. A replica
-/// that fails is left out: it fetches the tables from the others later.
+/// Sends restored SSTables to all replicas of a shard at once, while the caller builds the next. A
+/// replica that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
   /// A larger array would bypass the young generation of a node's heap.
   private static final int CHUNK_BYTES = 256 << 10;
 
   /// A call costs a new node as much as a MiB of its bytes. But the pieces of all shards must fit
   /// into the memory that a small node has for calls.
-  private static final int PIECE_BYTES = 31 / Ahead.SHARDS_AT_ONCE * CHUNK_BYTES;
+  private static final int PIECE_BYTES = 31 / OrderedPrefetcher.SHARDS_AT_ONCE * CHUNK_BYTES;
 
   /// A node syncs one while the next arrives.
   private static final int FILES_AT_ONCE = 2;

@@ -24,7 +24,7 @@ class BackupTest extends WithFakeCluster {
         Backup.create(
             impatient,
             repository,
-            new Pace.Fixed(0),
+            new BackupRate.Fixed(0),
             step -> {
               if (step.contains("could not be read")) {
                 cluster.failsScans = false;
@@ -69,7 +69,7 @@ class BackupTest extends WithFakeCluster {
     Backup.create(
         cluster.options(),
         repository,
-        new Pace.Fixed(0),
+        new BackupRate.Fixed(0),
         step -> {
           steps.add(step);
           nowMs.addAndGet(Duration.ofMinutes(20).toMillis());

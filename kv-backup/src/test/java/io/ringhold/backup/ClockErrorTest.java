@@ -28,7 +28,7 @@ class ClockErrorTest extends WithFakeCluster {
 
   private String backUpWhileTimePasses() throws Exception {
     return Backup.create(
-            cluster.options(), repository, new Pace.Fixed(0), _ -> nowMs.addAndGet(31_000))
+            cluster.options(), repository, new BackupRate.Fixed(0), _ -> nowMs.addAndGet(31_000))
         .id();
   }
 
@@ -134,7 +134,7 @@ class ClockErrorTest extends WithFakeCluster {
     ship();
     SegmentName last = repository.log().getLast();
     var moment = new Replay.Moment(null, null, last.toString());
-    Cut whole = Cut.of(repository, moment);
+    RestorePoint whole = RestorePoint.of(repository, moment);
     assertThat(whole.maySplitTransactions()).isFalse();
 
     var transaction = new LogTail(repository).read(last).toBuilder();
@@ -147,7 +147,7 @@ class ClockErrorTest extends WithFakeCluster {
     batch.getPagesBuilder(0).setMore(true);
     for (var own : List.of(transaction, batch)) {
       repository.write(whole.backup().getSegmentsList().getLast(), own.build().toByteArray());
-      assertThat(Cut.of(repository, moment).maySplitTransactions()).isTrue();
+      assertThat(RestorePoint.of(repository, moment).maySplitTransactions()).isTrue();
     }
   }
 

@@ -93,7 +93,7 @@ final class FakeCluster implements AutoCloseable {
   volatile long archivedAtMs;
 
   private final AtomicLong nowMs;
-  private final Scratch disk;
+  private final ScratchEngine disk;
   private final Shard shard;
   private final Server server;
   private final Map<String, Keyspace> keyspaces = new TreeMap<>();
@@ -104,7 +104,7 @@ final class FakeCluster implements AutoCloseable {
 
   FakeCluster(Path directory, AtomicLong nowMs) throws IOException {
     this.nowMs = nowMs;
-    disk = new Scratch(directory);
+    disk = new ScratchEngine(directory);
     shard = disk.engine.openShard("shard");
     create(named("default"));
     server =
@@ -217,8 +217,8 @@ final class FakeCluster implements AutoCloseable {
             next.stream()
                 .limit(1)
                 .filter(one ->
-                    Coverage.arc(request.getArc())
-                        .contains(Coverage.hash(one.getKey().toByteArray())))
+                    ChangeLogCoverage.arc(request.getArc())
+                        .contains(ChangeLogCoverage.hash(one.getKey().toByteArray())))
                 .toList())
         .setCompleteAtMs(more ? next.getLast().getWrittenAtMs() : tick())
         .setMore(more)

@@ -121,11 +121,11 @@ class ReplayTest extends WithFakeCluster {
     nowMs.decrementAndGet();
     put("a", "in the same millisecond");
     ship();
-    assertThat(restored(at(new Write("a", version).timeIn(repository))))
+    assertThat(restored(at(new KeyVersion("a", version).timeIn(repository))))
         .containsEntry("a", "right");
-    assertThatThrownBy(() -> new Write("a", version + 1).timeIn(repository))
+    assertThatThrownBy(() -> new KeyVersion("a", version + 1).timeIn(repository))
         .hasMessageContaining("in the same millisecond");
-    assertThatThrownBy(() -> new Write("b", version).timeIn(repository))
+    assertThatThrownBy(() -> new KeyVersion("b", version).timeIn(repository))
         .hasMessageContaining("has no write");
   }
 }

@@ -100,7 +100,8 @@ class ShardUploadTest {
           NettyServerBuilder.forAddress(port).addService(replica.getValue()).build().start());
       addresses.put(replica.getKey(), "127.0.0.1:" + servers.getLast().getPort());
     }
-    try (var nodes = new Nodes(KvClientOptions.to(addresses.values().toArray(String[]::new)))) {
+    try (var nodes =
+        new AdminRpcClient(KvClientOptions.to(addresses.values().toArray(String[]::new)))) {
       Map<String, AdminGrpc.AdminBlockingStub> stubs = new HashMap<>();
       addresses.forEach((node, address) -> stubs.put(node, nodes.at(address)));
       try (var upload = new ShardUpload(stubs, 0, 1, warnings::add)) {

@@ -46,7 +46,7 @@ abstract class WithFakeCluster {
 
   String backUp() throws Exception {
     nowMs.addAndGet(1_000); // an id has the second
-    return Backup.create(cluster.options(), repository, new Pace.Fixed(0), _ -> {}).id();
+    return Backup.create(cluster.options(), repository, new BackupRate.Fixed(0), _ -> {}).id();
   }
 
   List<String> backups() throws IOException {

@@ -2,8 +2,8 @@ package io.ringhold.client;
 
 import java.util.List;
 
-/// The users of a cluster and what they may do. It matters only where nodes have certificates:
-/// others let everybody do everything.
+/// The users and roles of a cluster. They are enforced only where nodes have certificates: other
+/// nodes let everybody do everything.
 ///
 /// @param epoch of the cluster when it was read
 public record Access(List<Role> roles, List<User> users, long epoch) {

@@ -3,8 +3,8 @@ package io.ringhold.client;
 import io.ringhold.client.KvException.Kind;
 import java.util.Map;
 
-/// What could be learnt of a cluster: what is so, or that nobody could say. The two are never
-/// mixed: a list inside of a [Known] that is empty is really empty.
+/// The result of an admin query: a value, or the reason why the cluster could not tell it. The two
+/// are never mixed: an empty list inside a [Known] is really empty.
 public sealed interface Answer<T> {
   /// A majority has confirmed it, or whoever was asked speaks of itself alone.
   record Known<T>(T value) implements Answer<T> {}

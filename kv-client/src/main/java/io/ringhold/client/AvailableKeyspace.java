@@ -16,12 +16,12 @@ import io.ringhold.api.v1.UpdateRequest;
 /// Calls block and throw [KvException]. A write is not retried once a node may have begun it: it is
 /// then [KvException.Kind#INDETERMINATE]. Each write returns what the key holds after it.
 public final class AvailableKeyspace {
-  private final MetaCalls calls;
+  private final AnyNodeCaller calls;
   private final String name;
   private final int r;
   private final int w;
 
-  AvailableKeyspace(MetaCalls calls, String name, int r, int w) {
+  AvailableKeyspace(AnyNodeCaller calls, String name, int r, int w) {
     this.calls = calls;
     this.name = name;
     this.r = r;
@@ -34,19 +34,20 @@ public final class AvailableKeyspace {
   }
 
   public Siblings get(byte[] key) {
-    var request = GetSiblingsRequest.newBuilder().setKeyspace(name).setKey(Wire.bytes(key)).setR(r);
+    var request =
+        GetSiblingsRequest.newBuilder().setKeyspace(name).setKey(ProtoMapper.bytes(key)).setR(r);
     return siblings(calls.read(KvGrpc.getGetSiblingsMethod(), request.build()));
   }
 
   /// @param context from the last answer for this key; with an empty one the value becomes a
   ///   sibling of those that are there
   public Siblings put(byte[] key, byte[] value, String context) {
-    return send(update(key).setPut(Wire.bytes(value)).setContext(context));
+    return send(update(key).setPut(ProtoMapper.bytes(value)).setContext(context));
   }
 
   /// Reads the key first, and supersedes all values that it finds.
   public Siblings replace(byte[] key, byte[] value) {
-    return send(update(key).setPut(Wire.bytes(value)).setReplace(true));
+    return send(update(key).setPut(ProtoMapper.bytes(value)).setReplace(true));
   }
 
   /// @param context with an empty one it reads the key first, and deletes what it finds
@@ -61,18 +62,18 @@ public final class AvailableKeyspace {
 
   /// For the policy `ADD_WINS_SET`.
   public Siblings add(byte[] key, byte[] element) {
-    return send(update(key).setAdd(Wire.bytes(element)));
+    return send(update(key).setAdd(ProtoMapper.bytes(element)));
   }
 
   /// For the policy `ADD_WINS_SET`.
   ///
   /// @param context as for [#delete]
   public Siblings remove(byte[] key, byte[] element, String context) {
-    return send(update(key).setRemove(Wire.bytes(element)).setContext(context));
+    return send(update(key).setRemove(ProtoMapper.bytes(element)).setContext(context));
   }
 
   private UpdateRequest.Builder update(byte[] key) {
-    return UpdateRequest.newBuilder().setKeyspace(name).setKey(Wire.bytes(key)).setW(w);
+    return UpdateRequest.newBuilder().setKeyspace(name).setKey(ProtoMapper.bytes(key)).setW(w);
   }
 
   private Siblings send(UpdateRequest.Builder update) {

@@ -16,11 +16,11 @@ public final class AvailableStore<V> {
 
   private final ObservedClient calls;
   private final String keyspace;
-  private final Layout<V> layout;
+  private final StoreEncoding<V> layout;
   private final AvailableKeyspace replicas;
 
   AvailableStore(
-      ObservedClient calls, String keyspace, Layout<V> layout, AvailableKeyspace replicas) {
+      ObservedClient calls, String keyspace, StoreEncoding<V> layout, AvailableKeyspace replicas) {
     this.calls = calls;
     this.keyspace = keyspace;
     this.layout = layout;

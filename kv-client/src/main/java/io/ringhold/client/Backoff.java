@@ -3,8 +3,8 @@ package io.ringhold.client;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// How long one call waits between its attempts: doubling from 10 ms to 500 ms, of which a random
-/// half may be missing, so that clients that failed together do not come back together.
+/// Exponential backoff between the attempts of one call, from 10 ms to 500 ms. Jitter removes up to
+/// half of each wait, so that clients that failed together do not retry together.
 final class Backoff {
   private static final Duration MOST = Duration.ofMillis(500);
 

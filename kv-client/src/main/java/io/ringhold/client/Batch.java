@@ -7,10 +7,10 @@ import java.util.List;
 /// Collects the writes for [Store#batch]. A key that is incremented, or gets another time to live,
 /// can be written only once.
 public final class Batch<V> {
-  private final Layout<V> layout;
+  private final StoreEncoding<V> layout;
   final List<Mutation> mutations = new ArrayList<>();
 
-  Batch(Layout<V> layout) {
+  Batch(StoreEncoding<V> layout) {
     this.layout = layout;
   }
 

@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import java.util.List;
 
-/// A batch that took place.
+/// The result of a batch that was applied.
 ///
 /// @param receipts one for each shard touched
 /// @param versions one for each operation, in their order

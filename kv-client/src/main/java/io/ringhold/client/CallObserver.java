@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// Hears of each call, for metrics and traces. A call includes its retries.
+/// A listener for the start and end of each call, retries included, for metrics and traces.
 ///
 /// Both methods run on the thread that makes the call. What they throw is logged, and does not
 /// change the outcome of the call.

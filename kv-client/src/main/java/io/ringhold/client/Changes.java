@@ -18,10 +18,10 @@ public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseab
       String key, Optional<V> value, long version, Optional<Instant> expiresAt) {}
 
   private final Watch watch;
-  private final Layout<V> layout;
+  private final StoreEncoding<V> layout;
   private String transaction = "";
 
-  Changes(Watch watch, Layout<V> layout) {
+  Changes(Watch watch, StoreEncoding<V> layout) {
     this.watch = watch;
     this.layout = layout;
   }

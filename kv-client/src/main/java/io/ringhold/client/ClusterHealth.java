@@ -3,7 +3,7 @@ package io.ringhold.client;
 import io.ringhold.client.ClusterState.MemberState;
 import java.util.List;
 
-/// How a cluster is, after all its nodes have been asked.
+/// The health report of a cluster, made by asking all its nodes.
 ///
 /// @param mapConfirmed false when the meta group could not be asked, so that the last map of the
 ///   answering node counts

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A cluster as its meta group has confirmed it.
+/// The members, shard placement, keyspaces and moves of a cluster, confirmed by its meta group.
 ///
 /// @param epoch counts every change; a change that names an older one is refused
 /// @param replication how many replicas each shard should have

@@ -3,7 +3,7 @@ package io.ringhold.client;
 import java.time.Duration;
 import java.util.Map;
 
-/// How much the cluster holds.
+/// The number and size of the keys and values in a cluster, in total and for each keyspace.
 ///
 /// @param keyspaces by name
 public record Contents(Amount total, Map<String, Amount> keyspaces) {

@@ -1,6 +1,6 @@
 package io.ringhold.client;
 
-/// A deletion that took place.
+/// The result of a delete that was applied.
 ///
 /// @param version the version of the deletion itself
 /// @param existed whether there was a value to remove

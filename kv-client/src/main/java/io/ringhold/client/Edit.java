@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import java.time.Duration;
 
-/// A change of a batch that depends on what is stored. The batch can write its key only once.
+/// An increment or a change of the time to live in a batch, which can write that key only once.
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public sealed interface Edit extends Mutation {
   static Edit increment(byte[] key, long by) {

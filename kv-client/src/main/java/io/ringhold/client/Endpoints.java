@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The addresses of nodes, from a list as people type it.
+/// The node addresses parsed from a user's list of `host:port` pairs or URLs.
 ///
 /// @param addresses each is `host:port`
 /// @param needTls whether the scheme of one promises encryption

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// What the `RINGHOLD_*` variables say about a connection. An empty variable counts as not set.
+/// Reads client options from the `RINGHOLD_*` environment variables. An empty one counts as unset.
 ///
 /// The methods throw [IllegalArgumentException] for variables that cannot be used.
 public final class Environment {

@@ -1,6 +1,6 @@
 package io.ringhold.client;
 
-/// Names a [Lease] and its holder. Its text form, `NAME:TOKEN`, can be passed to another process.
+/// The fencing token of a [Lease]. Its text form, `NAME:TOKEN`, can be passed to another process.
 ///
 /// @param token higher for each later holder of the lease
 public record Fence(String lease, long token) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers which cluster has given out each [Fence] of this process. A released record cannot get
-/// another component. Fences are told apart by identity, because two clusters give out equal ones.
+/// Remembers which cluster issued each [Fence] of this process, since that released record cannot
+/// get a new field. Fences are compared by identity, because two clusters issue equal ones.
 final class FenceOrigins {
   private static final ReferenceQueue<Fence> COLLECTED = new ReferenceQueue<>();
   private static final Map<Reference<? extends Fence>, String> CLUSTER_IDS =

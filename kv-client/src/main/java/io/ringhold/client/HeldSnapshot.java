@@ -6,17 +6,17 @@ import io.ringhold.api.v1.KvGrpc;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The snapshot of one reader. The nodes keep it for minutes unless it is read to its end, so this
-/// ends it for a reader that stops early.
+/// A handle to the server-side snapshot of a scan or count. The nodes keep it for minutes unless it
+/// is read to its end, so this releases it for a reader that stops early.
 final class HeldSnapshot implements AutoCloseable {
   static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(3);
 
-  private final Binding binding;
+  private final ClusterBinding binding;
   private volatile String text = Scan.NEW_SNAPSHOT;
-  private volatile Resources.@Nullable Resource resource;
+  private volatile HeldResources.@Nullable Resource resource;
 
   /// @param binding that of the reader's operation
-  HeldSnapshot(Binding binding) {
+  HeldSnapshot(ClusterBinding binding) {
     this.binding = binding;
   }
 
@@ -45,7 +45,7 @@ final class HeldSnapshot implements AutoCloseable {
             .setSnapshot(text)
             .setStart(key)
             .setEnd(key.concat(ByteString.copyFrom(new byte[1])));
-    new MetaCalls(binding, RELEASE_TIMEOUT, RELEASE_TIMEOUT)
+    new AnyNodeCaller(binding, RELEASE_TIMEOUT, RELEASE_TIMEOUT)
         .read(KvGrpc.getCountMethod(), count.build());
   }
 

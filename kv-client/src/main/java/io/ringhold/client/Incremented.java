@@ -1,6 +1,6 @@
 package io.ringhold.client;
 
-/// An increment that took place.
+/// The result of an increment that was applied.
 ///
 /// @param number what the key held right after it
 public record Incremented(Receipt receipt, long version, long number) {}

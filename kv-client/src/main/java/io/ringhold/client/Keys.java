@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import java.nio.ByteBuffer;
 
-/// Keys whose order, as unsigned bytes, is that of what they stand for.
+/// Encodes numbers as keys whose order, as unsigned bytes, is the numeric order.
 public final class Keys {
   private Keys() {}
 

@@ -4,7 +4,7 @@ import io.ringhold.ring.Sharding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A part of the keys with a name and limits of its own.
+/// The settings and usage of a keyspace, which is a namespace of keys with its own limits.
 ///
 /// @param keyBytesMax the largest key that is taken
 /// @param valueBytesMax the largest value that is taken

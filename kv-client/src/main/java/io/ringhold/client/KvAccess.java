@@ -20,14 +20,14 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 
-/// Users and roles. Changes name an epoch and fail as those of [KvAdmin] do. When one returns, all
-/// nodes use it, except those in [Access.Change#notTold].
+/// The API for managing users and roles. Changes name an epoch and fail as those of [KvAdmin] do.
+/// When one returns, all nodes use it, except those in [Access.Change#notTold].
 public final class KvAccess {
   private static final int PASSWORD_BYTES = 24;
 
-  private final MetaCalls meta;
+  private final AnyNodeCaller meta;
 
-  KvAccess(MetaCalls meta) {
+  KvAccess(AnyNodeCaller meta) {
     this.meta = meta;
   }
 
@@ -73,8 +73,8 @@ public final class KvAccess {
           Grant.newBuilder()
               .setPermission(permission(grant.permission()))
               .setKeyspace(grant.keyspace())
-              .setStart(Wire.bytes(grant.keys().from()))
-              .setEnd(Wire.bytes(grant.keys().to())));
+              .setStart(ProtoMapper.bytes(grant.keys().from()))
+              .setEnd(ProtoMapper.bytes(grant.keys().to())));
     }
     var request = SetRoleRequest.newBuilder().setRole(wire).setEpoch(epoch).build();
     return change(meta.change(AdminGrpc.getSetRoleMethod(), request));

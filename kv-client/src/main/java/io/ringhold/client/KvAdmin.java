@@ -25,7 +25,7 @@ import io.ringhold.api.admin.v1.SetQuorumsRequest;
 import io.ringhold.api.admin.v1.SplitShardRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.TransferLeaderRequest;
-import io.ringhold.client.Failure.Verdict;
+import io.ringhold.client.AttemptFailure.Verdict;
 import io.ringhold.client.KvException.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// What people and tools that run a cluster ask of it, and of single nodes.
+/// The admin API, which inspects and manages a cluster's nodes, shards and keyspaces.
 ///
 /// A single node is given by its name or by its host:port, and asked once, without retries, so that
 /// a node that is down is soon seen to be.
@@ -47,16 +47,16 @@ public final class KvAdmin {
   /// A node waits for an election of the meta group, up to 6 s, before it gives up.
   private static final Duration META_ATTEMPT = Duration.ofSeconds(7);
 
-  private final Binding binding;
-  private final Calls calls;
+  private final ClusterBinding binding;
+  private final ShardCaller calls;
   private final KvClientOptions options;
-  private final MetaCalls meta;
+  private final AnyNodeCaller meta;
 
-  KvAdmin(Binding binding, Calls calls, KvClientOptions options) {
+  KvAdmin(ClusterBinding binding, ShardCaller calls, KvClientOptions options) {
     this.binding = binding;
     this.calls = calls;
     this.options = options;
-    meta = new MetaCalls(binding, options.deadline(), META_ATTEMPT);
+    meta = new AnyNodeCaller(binding, options.deadline(), META_ATTEMPT);
   }
 
   /// Users and roles.
@@ -67,7 +67,7 @@ public final class KvAdmin {
   /// The cluster as its meta group has confirmed it.
   public Answer<ClusterState> cluster() {
     return answer(() ->
-        AdminWire.cluster(
+        AdminProtoMapper.cluster(
             meta.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance())));
   }
 
@@ -76,14 +76,14 @@ public final class KvAdmin {
   public Answer<Boolean> isSettled() {
     return answer(() -> {
       var wire = meta.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance());
-      return wire.getSplits() == 0 && AdminWire.cluster(wire).unfinishedMoves().isEmpty();
+      return wire.getSplits() == 0 && AdminProtoMapper.cluster(wire).unfinishedMoves().isEmpty();
     });
   }
 
   /// How the cluster is. Needs no meta group; nodes that do not answer are named.
   public Answer<ClusterHealth> health() {
     return answer(() ->
-        AdminWire.health(
+        AdminProtoMapper.health(
             meta.read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())));
   }
 
@@ -95,7 +95,7 @@ public final class KvAdmin {
             .getShardsList()
             .stream()
             .filter(shard -> shard.hasLoad())
-            .map(AdminWire::load)
+            .map(AdminProtoMapper::load)
             .toList());
   }
 
@@ -172,7 +172,8 @@ public final class KvAdmin {
     var request = RebalanceRequest.newBuilder().setEpoch(epoch).setDryRun(dryRun).build();
     var method = AdminGrpc.getRebalanceMethod();
     var answer = dryRun ? meta.read(method, request) : meta.change(method, request);
-    return new RebalanceReport(AdminWire.plan(answer), answer.getLeaders(), answer.getNote());
+    return new RebalanceReport(
+        AdminProtoMapper.plan(answer), answer.getLeaders(), answer.getNote());
   }
 
   /// No move begins, and none goes further than copying.
@@ -211,7 +212,7 @@ public final class KvAdmin {
             .setFromNode(from)
             .setToNode(to)
             .setEpoch(epoch);
-    return AdminWire.plan(meta.change(AdminGrpc.getMoveShardMethod(), request.build()));
+    return AdminProtoMapper.plan(meta.change(AdminGrpc.getMoveShardMethod(), request.build()));
   }
 
   /// Splits a shard in two. The new one, which has the next free number, begins on the same nodes.
@@ -240,7 +241,7 @@ public final class KvAdmin {
     var available =
         Available.newBuilder()
             .setPolicy(Available.Policy.valueOf(policy.name()))
-            .setQuorums(AdminWire.quorums(quorums));
+            .setQuorums(AdminProtoMapper.quorums(quorums));
     Keyspace created =
         create(CreateKeyspaceRequest.newBuilder().setAvailable(available), name, limits, epoch);
     if (created.available() == null) {
@@ -260,9 +261,9 @@ public final class KvAdmin {
     var request =
         SetQuorumsRequest.newBuilder()
             .setName(name)
-            .setQuorums(AdminWire.quorums(quorums))
+            .setQuorums(AdminProtoMapper.quorums(quorums))
             .setEpoch(epoch);
-    return AdminWire.keyspace(
+    return AdminProtoMapper.keyspace(
         meta.change(AdminGrpc.getSetQuorumsMethod(), request.build()).getKeyspace());
   }
 
@@ -274,7 +275,7 @@ public final class KvAdmin {
             .setValueBytesMax(limits.valueBytesMax())
             .setEpoch(epoch)
             .build();
-    return AdminWire.keyspace(
+    return AdminProtoMapper.keyspace(
         meta.change(AdminGrpc.getCreateKeyspaceMethod(), request).getKeyspace());
   }
 
@@ -293,7 +294,7 @@ public final class KvAdmin {
             .setQuota(KeyspaceSize.newBuilder().setBytes(quota.bytes()).setKeys(quota.keys()))
             .setEpoch(epoch)
             .build();
-    return AdminWire.keyspace(
+    return AdminProtoMapper.keyspace(
         meta.change(AdminGrpc.getSetKeyspaceQuotaMethod(), request).getKeyspace());
   }
 
@@ -305,20 +306,21 @@ public final class KvAdmin {
             .setValueBytesMax(limits.valueBytesMax())
             .setEpoch(epoch)
             .build();
-    return AdminWire.keyspace(
+    return AdminProtoMapper.keyspace(
         meta.change(AdminGrpc.getLimitKeyspaceMethod(), request).getKeyspace());
   }
 
   /// The node as it sees itself.
   public NodeStatus status(String node) {
     var request = StatusRequest.getDefaultInstance();
-    return Wire.status(once(node, AdminGrpc.getStatusMethod(), request, options.attemptTimeout()));
+    return ProtoMapper.status(
+        once(node, AdminGrpc.getStatusMethod(), request, options.attemptTimeout()));
   }
 
   /// How much the whole cluster holds. The node asks all others.
   public Contents contents(String node) {
     var request = ContentsRequest.getDefaultInstance();
-    return AdminWire.contents(
+    return AdminProtoMapper.contents(
         once(node, AdminGrpc.getContentsMethod(), request, options.deadline()));
   }
 
@@ -327,7 +329,7 @@ public final class KvAdmin {
   /// @return the log index of the mark
   public long markDigest(int shard) {
     var request = MarkDigestRequest.newBuilder().setShard(shard).build();
-    Calls.Routing toShard = map -> existing(shard, map);
+    ShardCaller.Routing toShard = map -> existing(shard, map);
     return calls.read(AdminGrpc.getMarkDigestMethod(), toShard, request).getIndex();
   }
 
@@ -350,27 +352,27 @@ public final class KvAdmin {
     return binding.run(
         deadline,
         session -> {
-          var target = new Target(address(session.mapCache(), node, deadline), true);
+          var target = new RpcTarget(address(session.mapCache(), node, deadline), true);
           return once(session.channels(), target, method, request, timeout);
         });
   }
 
   private static <Q, R> R once(
-      Channels channels,
-      Target target,
+      ChannelPool channels,
+      RpcTarget target,
       MethodDescriptor<Q, R> method,
       Q request,
       Duration timeout) {
     try {
       return channels.call(target, method, request, timeout);
-    } catch (FailedException e) {
+    } catch (AttemptException e) {
       var failure = e.failure();
       var kind = failure.verdict() == Verdict.REFUSED ? Kind.REFUSED : Kind.UNAVAILABLE;
       throw failure.as(kind, failure.message());
     }
   }
 
-  private static String address(MapCache mapCache, String node, Deadline deadline)
+  private static String address(ClusterMapCache mapCache, String node, Deadline deadline)
       throws InterruptedException {
     if (node.contains(":")) {
       return node;

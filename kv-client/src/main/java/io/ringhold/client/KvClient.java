@@ -49,41 +49,43 @@ public final class KvClient implements AutoCloseable {
   static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
   private final KvClientOptions options;
-  private final Binding binding;
-  private final Calls calls;
+  private final ClusterBinding binding;
+  private final ShardCaller calls;
 
   /// With limits of their own, so that writes and leases never wait for each other.
-  private final Calls leaseCalls;
+  private final ShardCaller leaseCalls;
 
   private final boolean ownsChannels;
-  private final Wire.Guard guard;
+  private final ProtoMapper.Guard guard;
 
-  private KvClient(KvClient owner, Wire.Guard guard, KvClientOptions options) {
+  private KvClient(KvClient owner, ProtoMapper.Guard guard, KvClientOptions options) {
     this(owner, guard, options, owner.binding, false);
   }
 
   private KvClient(
       KvClient owner,
-      Wire.Guard guard,
+      ProtoMapper.Guard guard,
       KvClientOptions options,
-      Binding binding,
+      ClusterBinding binding,
       boolean ownsChannels) {
     this.guard = guard;
     this.options = options;
     this.binding = binding;
     this.ownsChannels = ownsChannels;
-    calls = new Calls(owner.calls, binding, options);
+    calls = new ShardCaller(owner.calls, binding, options);
     leaseCalls = owner.leaseCalls;
   }
 
   KvClient(KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
     this.options = options;
     this.ownsChannels = true;
-    this.guard = Wire.Guard.NONE;
-    var resources = new Resources(options.attemptTimeout());
-    this.binding = new Binding(new Connection(() -> Session.open(options, connecting), resources));
-    this.leaseCalls = new Calls(binding, options);
-    this.calls = new Calls(binding, options);
+    this.guard = ProtoMapper.Guard.NONE;
+    var resources = new HeldResources(options.attemptTimeout());
+    this.binding =
+        new ClusterBinding(
+            new SharedClientState(() -> ClusterConnection.open(options, connecting), resources));
+    this.leaseCalls = new ShardCaller(binding, options);
+    this.calls = new ShardCaller(binding, options);
   }
 
   /// Connects on first use, so this never fails for want of a server.
@@ -96,8 +98,8 @@ public final class KvClient implements AutoCloseable {
   /// Makes gRPC channels with the TLS and the login of these options, for programs that call one
   /// node directly. The function takes `host:port`.
   public static Function<String, ManagedChannelBuilder<?>> channels(KvClientOptions options) {
-    var credentials = new Credentials(options.tls());
-    var headers = options.login() == null ? null : new LoginHeader(options.login());
+    var credentials = new ReloadingCredentials(options.tls());
+    var headers = options.login() == null ? null : new AuthHeaderInterceptor(options.login());
     return address -> {
       var connection =
           connecting(
@@ -111,7 +113,7 @@ public final class KvClient implements AutoCloseable {
   private static ManagedChannelBuilder<?> connecting(
       String address, String node, ChannelCredentials credentials) {
     // gRPC's own retries know nothing of leaders and identities.
-    return Grpc.newChannelBuilder(HostNames.target(address), credentials)
+    return Grpc.newChannelBuilder(QuietDnsResolver.target(address), credentials)
         .overrideAuthority(node)
         .disableRetry()
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -128,22 +130,23 @@ public final class KvClient implements AutoCloseable {
     var request =
         PutRequest.newBuilder()
             .setKeyspace(keyspace)
-            .setKey(Wire.bytes(key))
-            .setValue(Wire.bytes(value))
-            .setCondition(Wire.condition(condition, guard))
-            .setTtlMs(Wire.ttlMs(ttl));
+            .setKey(ProtoMapper.bytes(key))
+            .setValue(ProtoMapper.bytes(value))
+            .setCondition(ProtoMapper.condition(condition, guard))
+            .setTtlMs(ProtoMapper.ttlMs(ttl));
     var answer =
         calls.write(
             KvGrpc.getPutMethod(),
             map -> map.shardOf(key),
             identity -> request.setIdentity(identity).build());
-    return new Written(Wire.receipt(answer.getReceipt()), answer.getVersion());
+    return new Written(ProtoMapper.receipt(answer.getReceipt()), answer.getVersion());
   }
 
   /// A put that leaves the expiry of the key as it is. A new key never expires.
   public Written putKeepingTtl(String keyspace, byte[] key, byte[] value, Condition condition) {
     return written(
-        edit(keyspace, key, condition, EditRequest.newBuilder().setValue(Wire.bytes(value))));
+        edit(
+            keyspace, key, condition, EditRequest.newBuilder().setValue(ProtoMapper.bytes(value))));
   }
 
   /// Adds to a whole number in decimal text, exactly once. A missing key counts as 0, and an
@@ -156,17 +159,17 @@ public final class KvClient implements AutoCloseable {
   public Incremented increment(
       String keyspace, byte[] key, long by, Condition condition, Duration ttlIfNew) {
     var request = EditRequest.newBuilder();
-    request.getIncrementBuilder().setBy(by).setTtlMs(Wire.ttlMs(ttlIfNew));
+    request.getIncrementBuilder().setBy(by).setTtlMs(ProtoMapper.ttlMs(ttlIfNew));
     var answer = edit(keyspace, key, condition, request);
     return new Incremented(
-        Wire.receipt(answer.getReceipt()), answer.getVersion(), answer.getNumber());
+        ProtoMapper.receipt(answer.getReceipt()), answer.getVersion(), answer.getNumber());
   }
 
   /// Gives a key a new time to live and a new version. Empty if the key does not exist.
   ///
   /// @param ttl from now on; zero = for ever
   public Optional<Written> setTtl(String keyspace, byte[] key, Duration ttl, Condition condition) {
-    var request = EditRequest.newBuilder().setTtlMs(Wire.ttlMs(ttl));
+    var request = EditRequest.newBuilder().setTtlMs(ProtoMapper.ttlMs(ttl));
     try {
       return Optional.of(written(edit(keyspace, key, condition, request)));
     } catch (KvException e) {
@@ -181,8 +184,8 @@ public final class KvClient implements AutoCloseable {
       String keyspace, byte[] key, Condition condition, EditRequest.Builder request) {
     request
         .setKeyspace(keyspace)
-        .setKey(Wire.bytes(key))
-        .setCondition(Wire.condition(condition, guard));
+        .setKey(ProtoMapper.bytes(key))
+        .setCondition(ProtoMapper.condition(condition, guard));
     return calls.write(
         KvGrpc.getEditMethod(),
         map -> map.shardOf(key),
@@ -190,28 +193,28 @@ public final class KvClient implements AutoCloseable {
   }
 
   private static Written written(EditResponse answer) {
-    return new Written(Wire.receipt(answer.getReceipt()), answer.getVersion());
+    return new Written(ProtoMapper.receipt(answer.getReceipt()), answer.getVersion());
   }
 
   /// The time left until a key expires; zero if it never does. Empty if the key does not exist.
   public Optional<Duration> ttl(String keyspace, byte[] key) {
     return Optional.of(read(keyspace, key, ReadLevel.LINEARIZABLE))
         .filter(GetResponse::hasEntry)
-        .map(answer -> Wire.timeLeft(answer, System.currentTimeMillis()));
+        .map(answer -> ProtoMapper.timeLeft(answer, System.currentTimeMillis()));
   }
 
   public Read get(String keyspace, byte[] key, ReadLevel level) {
-    return Wire.read(read(keyspace, key, level));
+    return ProtoMapper.read(read(keyspace, key, level));
   }
 
   private GetResponse read(String keyspace, byte[] key, ReadLevel level) {
     var request =
         GetRequest.newBuilder()
             .setKeyspace(keyspace)
-            .setKey(Wire.bytes(key))
-            .setLevel(Wire.level(usable(level)))
+            .setKey(ProtoMapper.bytes(key))
+            .setLevel(ProtoMapper.level(usable(level)))
             .build();
-    Calls.Routing routing = map -> map.shardOf(key);
+    ShardCaller.Routing routing = map -> map.shardOf(key);
     return level instanceof ReadLevel.Linearizable
         ? calls.readQuickly(KvGrpc.getGetMethod(), routing, request)
         : calls.read(KvGrpc.getGetMethod(), routing, request);
@@ -234,14 +237,15 @@ public final class KvClient implements AutoCloseable {
     var request =
         DeleteRequest.newBuilder()
             .setKeyspace(keyspace)
-            .setKey(Wire.bytes(key))
-            .setCondition(Wire.condition(condition, guard));
+            .setKey(ProtoMapper.bytes(key))
+            .setCondition(ProtoMapper.condition(condition, guard));
     var answer =
         calls.write(
             KvGrpc.getDeleteMethod(),
             map -> map.shardOf(key),
             identity -> request.setIdentity(identity).build());
-    return new Deleted(Wire.receipt(answer.getReceipt()), answer.getVersion(), answer.getExisted());
+    return new Deleted(
+        ProtoMapper.receipt(answer.getReceipt()), answer.getVersion(), answer.getExisted());
   }
 
   /// Deletes any number of keys, and tells for each whether it existed. It is not atomic: if it
@@ -280,17 +284,17 @@ public final class KvClient implements AutoCloseable {
 
   private long count(
       String keyspace, CountRequest.Builder request, ScanRange range, LongConsumer progress) {
-    Binding operation = binding.forOperation();
+    ClusterBinding operation = binding.forOperation();
     // A step waits for the slowest shard, and so may take longer than other attempts.
     var anyNode =
-        new MetaCalls(operation, options.deadline(), options.deadline().dividedBy(2), true);
+        new AnyNodeCaller(operation, options.deadline(), options.deadline().dividedBy(2), true);
     try (var snapshot = new HeldSnapshot(operation)) {
       return many(keyspace).count(anyNode, snapshot, request, range, progress);
     }
   }
 
-  private ManyKeys many(String keyspace) {
-    return new ManyKeys(calls.with(binding.forOperation()), guard, keyspace);
+  private MultiKeyOperations many(String keyspace) {
+    return new MultiKeyOperations(calls.with(binding.forOperation()), guard, keyspace);
   }
 
   /// Applies several changes. When only some parts of a [Scope#PER_SHARD] batch could be applied,
@@ -304,7 +308,7 @@ public final class KvClient implements AutoCloseable {
   public BatchResult batch(String keyspace, Collection<? extends Mutation> mutations, Scope scope) {
     List<Mutation> operations = List.copyOf(mutations);
     return switch (scope) {
-      case ATOMIC -> new Batches(calls, guard).atomic(keyspace, operations);
+      case ATOMIC -> new BatchSender(calls, guard).atomic(keyspace, operations);
       case PER_SHARD -> batchPerShard(keyspace, operations);
     };
   }
@@ -315,11 +319,11 @@ public final class KvClient implements AutoCloseable {
     return binding.run(
         deadline,
         () ->
-            guard.equals(Wire.Guard.NONE)
+            guard.equals(ProtoMapper.Guard.NONE)
                 && operations.stream()
                     .noneMatch(one -> one.condition() instanceof Condition.IfVersion),
         session ->
-            new Batches(calls.with(binding.to(session)), guard)
+            new BatchSender(calls.with(binding.to(session)), guard)
                 .perShard(keyspace, operations, session.mapCache().clusterMap(deadline)));
   }
 
@@ -337,7 +341,7 @@ public final class KvClient implements AutoCloseable {
 
   /// Visits the entries of a range in key order. The scan must be closed.
   public Scan scan(String keyspace, ScanRange range, ReadLevel level) {
-    return openScan(scanOf(keyspace, range).setLevel(Wire.level(usable(level))).build());
+    return openScan(scanOf(keyspace, range).setLevel(ProtoMapper.level(usable(level))).build());
   }
 
   /// The same for a keyspace of either mode: linearizable in a STRONG one, from R replicas in an
@@ -348,7 +352,8 @@ public final class KvClient implements AutoCloseable {
 
   /// A scan whose entries have empty values.
   public Scan scanKeys(String keyspace, ScanRange range, ReadLevel level) {
-    var request = scanOf(keyspace, range).setKeysOnly(true).setLevel(Wire.level(usable(level)));
+    var request =
+        scanOf(keyspace, range).setKeysOnly(true).setLevel(ProtoMapper.level(usable(level)));
     return openScan(request.build());
   }
 
@@ -374,25 +379,25 @@ public final class KvClient implements AutoCloseable {
   }
 
   private Scan openScan(ScanRequest request) {
-    Binding operation = binding.forOperation();
+    ClusterBinding operation = binding.forOperation();
     return new Scan(operation, options, request, new HeldSnapshot(operation));
   }
 
   private static ScanRequest.Builder scanOf(String keyspace, ScanRange range) {
     return ScanRequest.newBuilder()
         .setKeyspace(keyspace)
-        .setStart(Wire.bytes(range.from()))
-        .setEnd(Wire.bytes(range.to()))
+        .setStart(ProtoMapper.bytes(range.from()))
+        .setEnd(ProtoMapper.bytes(range.to()))
         .setReverse(range.reverse())
         .setLimit(range.limit());
   }
 
   /// The reads and writes of an AVAILABLE keyspace. This asks no node.
   public AvailableKeyspace available(String keyspace) {
-    if (!guard.equals(Wire.Guard.NONE)) {
+    if (!guard.equals(ProtoMapper.Guard.NONE)) {
       throw new IllegalStateException("a fence cannot protect an AVAILABLE keyspace");
     }
-    var anyNode = new MetaCalls(binding, options.deadline(), options.attemptTimeout(), true);
+    var anyNode = new AnyNodeCaller(binding, options.deadline(), options.attemptTimeout(), true);
     return new AvailableKeyspace(anyNode, keyspace, 0, 0);
   }
 
@@ -403,7 +408,7 @@ public final class KvClient implements AutoCloseable {
   ///   [SqlResult.Json]
   /// @param pages gets the result of each call, with numbers as from [#sqlExact]
   public SqlSummary execute(String statement, List<?> parameters, Consumer<SqlResult> pages) {
-    return new SqlRun(inOneCluster()::sqlResponse).of(statement, parameters, pages);
+    return new SqlPager(inOneCluster()::sqlResponse).of(statement, parameters, pages);
   }
 
   /// Like [#execute], for a SELECT that reads one snapshot. It fails like [#scanSnapshot].
@@ -414,7 +419,7 @@ public final class KvClient implements AutoCloseable {
     KvClient operation = inOneCluster();
     KvClient releasing = operation.withDeadline(HeldSnapshot.RELEASE_TIMEOUT);
     try (var snapshot = new SqlSnapshot(binding.connection().resources(), releasing::sqlResponse)) {
-      return new SqlRun(request -> snapshot.received(request, operation.sqlResponse(request)))
+      return new SqlPager(request -> snapshot.received(request, operation.sqlResponse(request)))
           .inSnapshot(statement, parameters, pages);
     }
   }
@@ -440,12 +445,13 @@ public final class KvClient implements AutoCloseable {
   }
 
   private SqlResponse sqlResponse(SqlRequest request) {
-    if (!guard.equals(Wire.Guard.NONE)) {
+    if (!guard.equals(ProtoMapper.Guard.NONE)) {
       throw new IllegalStateException("a fence cannot protect SQL; use put, delete or batch");
     }
     // A node works on a call for about 2 s, longer than other attempts may take.
     var anyNode =
-        new MetaCalls(binding, options.deadline(), options.deadline().multipliedBy(3).dividedBy(4));
+        new AnyNodeCaller(
+            binding, options.deadline(), options.deadline().multipliedBy(3).dividedBy(4));
     boolean onlyReads = request.getStatement().matches("(?is)\\s*(select|explain)\\b.*");
     return onlyReads
         ? anyNode.read(KvGrpc.getSqlMethod(), request)
@@ -494,17 +500,17 @@ public final class KvClient implements AutoCloseable {
         AcquireLeaseRequest.newBuilder()
             .setKeyspace(keyspace)
             .setKey(ByteString.copyFromUtf8(name))
-            .setValue(Wire.bytes(holder))
-            .setTtlMs(Wire.ttlMs(ttl));
-    Binding operation = binding.forOperation();
-    var unfenced = new KvClient(this, Wire.Guard.NONE, options, operation, false);
+            .setValue(ProtoMapper.bytes(holder))
+            .setTtlMs(ProtoMapper.ttlMs(ttl));
+    ClusterBinding operation = binding.forOperation();
+    var unfenced = new KvClient(this, ProtoMapper.Guard.NONE, options, operation, false);
     return Lease.acquire(unfenced, leaseCalls.with(operation), request, Deadline.in(wait));
   }
 
   /// [Lease#fenced] or [Lease#attached], for a lease that another process renews. Closing the
   /// result does nothing.
   public KvClient fenced(Fence fence, boolean attach) {
-    return new KvClient(this, Wire.Guard.of(fence, attach), options)
+    return new KvClient(this, ProtoMapper.Guard.of(fence, attach), options)
         .inCluster(FenceOrigins.clusterIdOf(fence));
   }
 
@@ -532,7 +538,7 @@ public final class KvClient implements AutoCloseable {
     return new KvClient(this, guard, options, binding.requiring(clusterIds), ownsChannels);
   }
 
-  Binding binding() {
+  ClusterBinding binding() {
     return binding;
   }
 
@@ -541,11 +547,11 @@ public final class KvClient implements AutoCloseable {
     return new KvClient(this, guard, options.withDeadline(deadline));
   }
 
-  Calls calls() {
+  ShardCaller calls() {
     return calls;
   }
 
-  Wire.Guard guard() {
+  ProtoMapper.Guard guard() {
     return guard;
   }
 

@@ -49,7 +49,7 @@ public class KvException extends RuntimeException {
       case INDETERMINATE -> new IndeterminateException(reason, message, metadata, cause);
       case REFUSED ->
           switch (reason) {
-            case Failure.CONDITION_FAILED ->
+            case AttemptFailure.CONDITION_FAILED ->
                 new ConditionFailedException(reason, message, metadata, cause);
             case "FENCED" -> new FencedException(reason, message, metadata, cause);
             default -> new RefusedException(reason, message, metadata, cause);

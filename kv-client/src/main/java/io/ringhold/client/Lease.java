@@ -30,18 +30,18 @@ public final class Lease implements AutoCloseable {
   private static final int FIRST_RENEWALS_MAX = 3;
 
   private final KvClient client;
-  private final Calls calls;
+  private final ShardCaller calls;
   private final String keyspace;
   private final Fence fence;
   private final Duration ttl;
-  private final Resources.Resource resource;
+  private final HeldResources.Resource resource;
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /// Counted from when the request was sent, so it comes before the end on the server.
   private volatile Deadline validUntil;
 
   private Lease(
-      KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
+      KvClient client, ShardCaller calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
     this.client = client;
     this.calls = calls;
     keyspace = request.getKeyspace();
@@ -60,13 +60,13 @@ public final class Lease implements AutoCloseable {
   }
 
   static Optional<Lease> acquire(
-      KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
+      KvClient client, ShardCaller calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
     do {
       try {
         Lease lease = request(() -> new Lease(client, calls, request, giveUp));
         lease.makeUpForTheWait();
         if (lease.isHeld()) {
-          Daemons.start("ringhold-lease", lease::keepAlive);
+          DaemonThreads.start("ringhold-lease", lease::keepAlive);
           return Optional.of(lease);
         }
         lease.close();
@@ -83,17 +83,17 @@ public final class Lease implements AutoCloseable {
   /// the answer, and releases a lease that nobody wants any more.
   private static Lease request(Supplier<Lease> asking) {
     if (Thread.interrupted()) {
-      throw Calls.interrupted(new InterruptedException());
+      throw ShardCaller.interrupted(new InterruptedException());
     }
     var answer =
         CompletableFuture.supplyAsync(
             asking,
-            Context.currentContextExecutor(task -> Daemons.start("ringhold-acquire", task)));
+            Context.currentContextExecutor(task -> DaemonThreads.start("ringhold-acquire", task)));
     try {
       return answer.get();
     } catch (InterruptedException e) {
       var unused = answer.thenAccept(Lease::close);
-      throw Calls.interrupted(e);
+      throw ShardCaller.interrupted(e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException failure
           ? failure
@@ -122,15 +122,15 @@ public final class Lease implements AutoCloseable {
   }
 
   /// A deadline shorter than that of the connection would cut off the wait on the server.
-  private Calls acquiring() {
+  private ShardCaller acquiring() {
     KvClientOptions view = client.options();
     return view.deadline().compareTo(calls.deadline()) > 0
-        ? new Calls(calls, client.binding(), view)
+        ? new ShardCaller(calls, client.binding(), view)
         : calls;
   }
 
   private static boolean isNotOurs(KvException e) {
-    return e.reason().equals(Failure.CONDITION_FAILED) || e.reason().equals("FENCED");
+    return e.reason().equals(AttemptFailure.CONDITION_FAILED) || e.reason().equals("FENCED");
   }
 
   public Fence fence() {
@@ -178,7 +178,8 @@ public final class Lease implements AutoCloseable {
         try {
           renew(calls);
         } catch (KvException e) {
-          if (e.kind() == KvException.Kind.REFUSED || e.reason().equals(Failure.CLOSED.reason())) {
+          if (e.kind() == KvException.Kind.REFUSED
+              || e.reason().equals(AttemptFailure.CLOSED.reason())) {
             return;
           }
           Thread.sleep(AFTER_FAILURE.toMillis());
@@ -191,12 +192,12 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  private void renew(Calls through) {
+  private void renew(ShardCaller through) {
     Deadline next = Deadline.in(ttl);
     var request =
         RenewLeaseRequest.newBuilder()
             .setKeyspace(keyspace)
-            .setKey(Wire.bytes(key()))
+            .setKey(ProtoMapper.bytes(key()))
             .setToken(fence.token());
     through.read(KvGrpc.getRenewLeaseMethod(), map -> map.shardOf(key()), request.build());
     validUntil = next;

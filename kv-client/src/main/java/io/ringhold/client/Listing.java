@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Entries or keys, in the order of the keys' bytes. Each loop over it reads the cluster anew, and
-/// sees a snapshot only if it is from [Store#snapshot].
+/// An iterable range of entries or keys, in the order of the keys' bytes. Each loop over it reads
+/// the cluster anew, and sees a snapshot only if it is from [Store#snapshot].
 ///
 /// It fetches in steps and needs no closing, so a loop may be slow or stop early.
 public final class Listing<T> implements Iterable<T> {
@@ -24,14 +24,14 @@ public final class Listing<T> implements Iterable<T> {
   private static final int ENTRIES_MAX = 8192;
   static final int BYTES_PER_STEP = 4 << 20;
 
-  private final Layout<?> layout;
+  private final StoreEncoding<?> layout;
   private final ScanRange range;
   private final Supplier<Function<ScanRange, Step>> loops;
   private final Function<Entry, T> convert;
 
   /// @param loops gives each loop the function that fetches its steps
   Listing(
-      Layout<?> layout,
+      StoreEncoding<?> layout,
       ScanRange range,
       Supplier<Function<ScanRange, Step>> loops,
       Function<Entry, T> convert) {
@@ -96,7 +96,7 @@ public final class Listing<T> implements Iterable<T> {
     };
   }
 
-  ScanRange rangeIn(Layout<?> store) {
+  ScanRange rangeIn(StoreEncoding<?> store) {
     if (!store.prefix().equals(layout.prefix())) {
       throw new IllegalArgumentException("the keys are of another store; take them from this one");
     }

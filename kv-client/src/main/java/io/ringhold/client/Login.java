@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import java.nio.file.Path;
 
-/// Who a client says that it is. A certificate can say it, too: see [TlsFiles].
+/// The password or token with which a client authenticates. For certificates, see [TlsFiles].
 public sealed interface Login {
   record Password(String user, String password) implements Login {
     @Override

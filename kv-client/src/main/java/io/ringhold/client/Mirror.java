@@ -23,7 +23,7 @@ public final class Mirror<V> implements AutoCloseable {
 
   private final KvClient client;
   private final String keyspace;
-  private final Layout<V> layout;
+  private final StoreEncoding<V> layout;
   private final Duration toleratedOutage;
   private final Thread follower = new Thread(this::follow, "ringhold-mirror");
   private volatile Copy copy;
@@ -39,7 +39,8 @@ public final class Mirror<V> implements AutoCloseable {
     }
   }
 
-  private Mirror(KvClient client, String keyspace, Layout<V> layout, Duration toleratedOutage) {
+  private Mirror(
+      KvClient client, String keyspace, StoreEncoding<V> layout, Duration toleratedOutage) {
     this.client = client;
     this.keyspace = keyspace;
     this.layout = layout;
@@ -48,7 +49,7 @@ public final class Mirror<V> implements AutoCloseable {
   }
 
   static <V> Mirror<V> start(
-      KvClient client, String keyspace, Layout<V> layout, Duration toleratedOutage) {
+      KvClient client, String keyspace, StoreEncoding<V> layout, Duration toleratedOutage) {
     var mirror = new Mirror<>(client, keyspace, layout, toleratedOutage);
     mirror.follower.setDaemon(true);
     mirror.follower.start();

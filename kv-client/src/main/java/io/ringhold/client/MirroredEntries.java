@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a scan has found, with the changes of a watch that began before it. One thread writes.
+/// A [Mirror]'s data: a scan, merged with a watch that began before it. One thread writes.
 final class MirroredEntries {
   private final Map<ByteString, Entry> entries = new ConcurrentHashMap<>();
 
@@ -18,11 +18,11 @@ final class MirroredEntries {
   private @Nullable Map<ByteString, Entry> hidden = new HashMap<>();
 
   void put(Entry entry) {
-    entries.put(Wire.bytes(entry.key()), entry);
+    entries.put(ProtoMapper.bytes(entry.key()), entry);
   }
 
   void apply(Change change) {
-    ByteString key = Wire.bytes(change.key());
+    ByteString key = ProtoMapper.bytes(change.key());
     Entry known = entries.get(key);
     if (known != null && known.version() >= change.version()) {
       return; // the scan has seen a later state
@@ -47,7 +47,8 @@ final class MirroredEntries {
   }
 
   Optional<Entry> get(byte[] key, Instant now) {
-    return Optional.ofNullable(entries.get(Wire.bytes(key))).filter(entry -> lives(entry, now));
+    return Optional.ofNullable(entries.get(ProtoMapper.bytes(key)))
+        .filter(entry -> lives(entry, now));
   }
 
   List<Entry> all(Instant now) {

@@ -3,7 +3,7 @@ package io.ringhold.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One replica on its way from a node to another.
+/// A planned, running or finished move of a shard's replica from one node to another.
 ///
 /// @param id 0 while it is only considered
 /// @param shard [ClusterState#META] for the meta group

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// A node as it sees itself and its replicas.
+/// The status that a node reports of itself and its replicas.
 ///
 /// @param storeId the identity of the node's disk
 /// @param notReadyReason why the node is not ready; empty when it is

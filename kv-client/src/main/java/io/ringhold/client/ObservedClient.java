@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Makes calls, and tells observers of them.
+/// Runs calls on a [KvClient], and reports their start and end to the [CallObserver]s.
 record ObservedClient(KvClient client, List<CallObserver> observers) {
   ObservedClient with(UnaryOperator<KvClient> change) {
     return new ObservedClient(change.apply(client), observers);

@@ -29,12 +29,12 @@ public final class Prefix {
 
   /// Values have a type of the application.
   public <V> Store<V> as(Codec<V> codec) {
-    return new Store<>(calls, keyspace, new Layout<>(text, codec), ReadLevel.LINEARIZABLE);
+    return new Store<>(calls, keyspace, new StoreEncoding<>(text, codec), ReadLevel.LINEARIZABLE);
   }
 
   /// For a keyspace of the mode AVAILABLE, which has other verbs.
   public <V> AvailableStore<V> available(Codec<V> codec) {
     return new AvailableStore<>(
-        calls, keyspace, new Layout<>(text, codec), calls.client().available(keyspace));
+        calls, keyspace, new StoreEncoding<>(text, codec), calls.client().available(keyspace));
   }
 }

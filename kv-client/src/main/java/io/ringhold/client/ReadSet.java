@@ -14,14 +14,16 @@ import java.util.Set;
 /// What one run of a [Transaction] has read, and the checks that prove it unchanged.
 final class ReadSet {
   /// The keys from `from` up to, but without, `to`. An empty `to` is open.
-  record Span(Place from, ByteString to) {
+  record Span(QualifiedKey from, ByteString to) {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     static Span of(String keyspace, ScanRange range) {
-      return new Span(new Place(keyspace, Wire.bytes(range.from())), Wire.bytes(range.to()));
+      return new Span(
+          new QualifiedKey(keyspace, ProtoMapper.bytes(range.from())),
+          ProtoMapper.bytes(range.to()));
     }
 
-    boolean contains(Place place) {
+    boolean contains(QualifiedKey place) {
       return place.keyspace().equals(from.keyspace())
           && ORDER.compare(place.key(), from.key()) >= 0
           && (to.isEmpty() || ORDER.compare(place.key(), to) < 0);
@@ -29,32 +31,32 @@ final class ReadSet {
   }
 
   /// @param queue the key at which the transaction waits if this has changed
-  private record Seen(Optional<Entry> entry, Place queue) {}
+  private record Seen(Optional<Entry> entry, QualifiedKey queue) {}
 
-  private record Counted(Span span, int count, Place queue) {}
+  private record Counted(Span span, int count, QualifiedKey queue) {}
 
-  private final Turns turns;
-  private final Map<Place, Seen> keys = new LinkedHashMap<>();
+  private final TxnQueueClient turns;
+  private final Map<QualifiedKey, Seen> keys = new LinkedHashMap<>();
   private final List<Counted> ranges = new ArrayList<>();
 
-  ReadSet(Turns turns) {
+  ReadSet(TxnQueueClient turns) {
     this.turns = turns;
   }
 
-  Set<Place> places() {
+  Set<QualifiedKey> places() {
     return keys.keySet();
   }
 
   /// Only the first read of a key asks the cluster.
-  Optional<Entry> get(Place place) {
+  Optional<Entry> get(QualifiedKey place) {
     return keys.computeIfAbsent(
-            place, unread -> new Seen(Wire.read(turns.read(unread)).entry(), unread))
+            place, unread -> new Seen(ProtoMapper.read(turns.read(unread)).entry(), unread))
         .entry();
   }
 
   /// Reads a range up to its limit, and returns the part of it in which all keys are now known.
   Span scan(String keyspace, ScanRange range) {
-    Place queue = Span.of(keyspace, range).from();
+    QualifiedKey queue = Span.of(keyspace, range).from();
     if (!KeyHash.shareTag(range.from(), range.to())) {
       throw new RefusedException(
           "INVALID_RANGE",
@@ -73,7 +75,8 @@ final class ReadSet {
       for (long found = 1; scan.hasNext(); found++) {
         Entry entry = scan.next();
         keys.putIfAbsent(
-            new Place(keyspace, Wire.bytes(entry.key())), new Seen(Optional.of(entry), queue));
+            new QualifiedKey(keyspace, ProtoMapper.bytes(entry.key())),
+            new Seen(Optional.of(entry), queue));
         if (found == range.limit()) {
           known =
               range.reverse()
@@ -92,8 +95,8 @@ final class ReadSet {
   }
 
   /// The queues in which a commit of these keys counts as a write. For a range, any key does.
-  Set<Place> queuesWrittenBy(Set<Place> written) {
-    Set<Place> queues = new HashSet<>(written);
+  Set<QualifiedKey> queuesWrittenBy(Set<QualifiedKey> written) {
+    Set<QualifiedKey> queues = new HashSet<>(written);
     if (!written.isEmpty()) {
       ranges.forEach(range -> queues.add(range.queue()));
     }
@@ -101,8 +104,8 @@ final class ReadSet {
   }
 
   /// Returns, for each check, the key at which its losers queue.
-  List<Place> addChecksTo(Txn txn) {
-    List<Place> queues = new ArrayList<>();
+  List<QualifiedKey> addChecksTo(Txn txn) {
+    List<QualifiedKey> queues = new ArrayList<>();
     keys.forEach((place, seen) -> {
       byte[] key = place.key().toByteArray();
       seen.entry()
@@ -112,7 +115,7 @@ final class ReadSet {
       queues.add(seen.queue());
     });
     for (Counted range : ranges) {
-      Place from = range.span().from();
+      QualifiedKey from = range.span().from();
       txn.ifCount(
           from.keyspace(),
           from.key().toByteArray(),

@@ -15,14 +15,14 @@ final class RequestBatcher<T> {
   private List<T> waiting = new ArrayList<>();
   private long newestSent;
   private long newestAnswered;
-  private final Barrier barrier;
+  private final BatchingBarrier barrier;
 
   /// @param barrier is shared with the batchers of the other nodes
-  RequestBatcher(Barrier barrier) {
+  RequestBatcher(BatchingBarrier barrier) {
     this.barrier = barrier;
   }
 
-  Barrier barrier() {
+  BatchingBarrier barrier() {
     return barrier;
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The identities of a client's writes to one shard.
+/// Issues the request ids with which one shard deduplicates this client's retried writes.
 ///
 /// Each shard has a client id and a count of its own, so that a shard that stands still holds back
 /// the answers kept by that shard alone.

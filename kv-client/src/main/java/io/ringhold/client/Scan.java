@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of a range in key order, fetched while they are taken.
+/// An iterator over the entries of a range in key order, which fetches pages on demand.
 ///
 /// When the stream of pages breaks, the scan goes on with a new request behind the last page it has
 /// received. It is a snapshot only if it is from [KvClient#scanSnapshot]: see promise 8 in
@@ -29,13 +29,13 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
 
   static final String NEW_SNAPSHOT = "";
 
-  private final Binding binding;
+  private final ClusterBinding binding;
   private final KvClientOptions options;
 
   private Iterator<Entry> entries = Collections.emptyIterator();
   private @Nullable Page page;
   private Set<ByteString> leased = Set.of();
-  private Channels.@Nullable Answers<ScanPage> stream;
+  private ChannelPool.@Nullable Answers<ScanPage> stream;
   private @Nullable String address;
   private final HeldSnapshot snapshot;
   private boolean hasEndedRange;
@@ -47,7 +47,8 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   private @Nullable ScanRequest rest;
 
   /// @param binding that of the operation, so that all pages come from one cluster
-  Scan(Binding binding, KvClientOptions options, ScanRequest request, HeldSnapshot snapshot) {
+  Scan(
+      ClusterBinding binding, KvClientOptions options, ScanRequest request, HeldSnapshot snapshot) {
     this.binding = binding;
     this.snapshot = snapshot;
     this.options = options;
@@ -126,34 +127,38 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     var deadline = Deadline.in(options.deadline());
     binding.run(
         deadline,
-        () -> Portability.isPortable(rest),
+        () -> RequestPortability.isPortable(rest),
         session -> {
           fetchFrom(session, rest, deadline);
           return session;
         });
   }
 
-  private void fetchFrom(Session session, ScanRequest rest, Deadline deadline) {
+  private void fetchFrom(ClusterConnection session, ScanRequest rest, Deadline deadline) {
     var backoff = new Backoff();
     try {
       // Of its own: a page waits for the slowest shard, which says little about other calls.
-      var patience = new Patience(options.attemptTimeout(), System::nanoTime);
+      var patience = new AdaptiveTimeout(options.attemptTimeout(), System::nanoTime);
       while (!attempt(session, rest, deadline, backoff, patience)) {}
     } catch (InterruptedException e) {
       close();
-      throw Calls.interrupted(e);
+      throw ShardCaller.interrupted(e);
     }
   }
 
   private boolean attempt(
-      Session session, ScanRequest rest, Deadline deadline, Backoff backoff, Patience patience)
+      ClusterConnection session,
+      ScanRequest rest,
+      Deadline deadline,
+      Backoff backoff,
+      AdaptiveTimeout patience)
       throws InterruptedException {
-    MapCache mapCache = session.mapCache();
+    ClusterMapCache mapCache = session.mapCache();
     long beganAtNanos = System.nanoTime();
     try {
       take(rest, stream(session, rest, deadline).next(patience.next(deadline.remaining(), false)));
       return true;
-    } catch (FailedException e) {
+    } catch (AttemptException e) {
       drop();
       if (e.failure().reason().equals("TIMEOUT") && address != null) {
         patience.timedOut();
@@ -166,11 +171,12 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     }
   }
 
-  private Channels.Answers<ScanPage> stream(Session session, ScanRequest rest, Deadline deadline)
-      throws FailedException, InterruptedException {
+  private ChannelPool.Answers<ScanPage> stream(
+      ClusterConnection session, ScanRequest rest, Deadline deadline)
+      throws AttemptException, InterruptedException {
     if (stream == null) {
       session.mapCache().clusterMap(deadline);
-      Target target = session.mapCache().anyone(address);
+      RpcTarget target = session.mapCache().anyone(address);
       address = target.address();
       opening = rest;
       stream = session.channels().stream(target, KvGrpc.getScanMethod(), rest, deadline);
@@ -199,9 +205,9 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     page =
         new Page(
             received.getEntriesList().stream()
-                .map(rest.getKeysOnly() ? Wire::keyOnly : Wire::entry)
+                .map(rest.getKeysOnly() ? ProtoMapper::keyOnly : ProtoMapper::entry)
                 .toList(),
-            received.getReceiptsList().stream().map(Wire::receipt).toList());
+            received.getReceiptsList().stream().map(ProtoMapper::receipt).toList());
     leased =
         received.getEntriesList().stream()
             .filter(entry -> entry.getLeased())
@@ -226,8 +232,8 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
 
   /// Waits before a broken stream is opened again, or throws if that would be in vain.
   static void recover(
-      Failure failure,
-      MapCache mapCache,
+      AttemptFailure failure,
+      ClusterMapCache mapCache,
       @Nullable String address,
       Deadline deadline,
       Backoff backoff)
@@ -245,7 +251,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     pause(failure, deadline, backoff);
   }
 
-  private static void pause(Failure failure, Deadline deadline, Backoff backoff)
+  private static void pause(AttemptFailure failure, Deadline deadline, Backoff backoff)
       throws InterruptedException {
     if (!deadline.sleep(backoff.next(failure.retryAfter()))) {
       throw failure.as(Kind.UNAVAILABLE, failure.message());

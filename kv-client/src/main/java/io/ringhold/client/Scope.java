@@ -1,6 +1,6 @@
 package io.ringhold.client;
 
-/// What of a batch is applied together.
+/// The atomicity of a batch: as a whole, or shard by shard.
 public enum Scope {
   /// All operations, or none. With keys of different `{tag}`s, the batch is a transaction.
   ATOMIC,

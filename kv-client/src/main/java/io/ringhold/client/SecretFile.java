@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// A file with a password or a token, as editors and shells save it.
+/// Reads a password or token from a UTF-8 or UTF-16 file, without surrounding whitespace.
 final class SecretFile {
   private static final int BYTES_MAX = 1 << 16;
 

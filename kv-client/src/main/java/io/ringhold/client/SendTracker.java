@@ -6,8 +6,8 @@ import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Knows whether anything of a request may have left for the network. What has not cannot have been
-/// applied. One for each call, as its tracer; also for those who call without this library.
+/// A gRPC stream tracer that records whether a request may have been sent: if not, it cannot have
+/// been applied. Use one for each call. It also serves plain gRPC calls outside this library.
 public final class SendTracker extends ClientStreamTracer.Factory {
   private volatile boolean sent;
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a Ringhold server attaches to its errors.
+/// The details that a Ringhold server attaches to a gRPC error: its reason and retry delay.
 ///
 /// @param retryAfter zero when the server does not say that a retry is safe
 record ServerError(ErrorInfo info, Duration retryAfter) {

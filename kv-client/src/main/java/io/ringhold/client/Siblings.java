@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 
-/// What a key of an AVAILABLE keyspace holds.
+/// The values of a key in an AVAILABLE keyspace, with their causal context.
 ///
 /// @param values the concurrent values, or the elements of a set, or the count of a counter in
 ///   decimal digits; none if the key does not exist

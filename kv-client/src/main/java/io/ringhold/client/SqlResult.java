@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one call of an SQL statement gives.
+/// One page of the result of an SQL statement.
 ///
 /// @param columns empty for a statement that writes
 /// @param rows each value is null, a Boolean, Long, Double, BigDecimal, String or [Json], or a

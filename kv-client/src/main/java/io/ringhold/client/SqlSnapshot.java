@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// The snapshot of one SELECT. The nodes keep it for minutes unless the statement runs to its end,
 /// so this ends it when the statement is left early or the client is closed.
 final class SqlSnapshot implements AutoCloseable {
-  private final Resources.Resource resource;
+  private final HeldResources.Resource resource;
 
   /// This is null while the nodes hold no snapshot for the statement.
   private volatile @Nullable SqlRequest ending;
 
-  SqlSnapshot(Resources resources, Consumer<SqlRequest> node) {
+  SqlSnapshot(HeldResources resources, Consumer<SqlRequest> node) {
     resource =
         resources.add(() -> {
           SqlRequest request = ending;

@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import java.util.List;
 
-/// What a whole SQL statement has done.
+/// The columns, row counts and notices of an SQL statement that has run to its end.
 ///
 /// @param columns empty for a statement that writes
 /// @param read how many rows it has read

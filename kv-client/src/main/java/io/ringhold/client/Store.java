@@ -21,10 +21,10 @@ import java.util.function.UnaryOperator;
 public final class Store<V> {
   private final ObservedClient calls;
   private final String keyspace;
-  private final Layout<V> layout;
+  private final StoreEncoding<V> layout;
   private final ReadLevel level;
 
-  Store(ObservedClient calls, String keyspace, Layout<V> layout, ReadLevel level) {
+  Store(ObservedClient calls, String keyspace, StoreEncoding<V> layout, ReadLevel level) {
     this.calls = calls;
     this.keyspace = keyspace;
     this.layout = layout;
@@ -69,14 +69,16 @@ public final class Store<V> {
   ///   write that may have been applied
   /// @throws RefusedException with the reason `KEY_MISSING` if the key does not exist
   public V update(String key, UnaryOperator<V> change) {
-    return call("update", kv -> new Update<>(kv, keyspace, layout, key).run(null, change));
+    return call(
+        "update", kv -> new CompareAndSetLoop<>(kv, keyspace, layout, key).run(null, change));
   }
 
   /// Like [#update(String, UnaryOperator)], but a missing key counts as having the value `initial`.
   public V update(String key, V initial, UnaryOperator<V> change) {
     // Each round decodes a copy of its own, since the function may modify what it gets.
     byte[] bytes = layout.encode(key, initial);
-    return call("update", kv -> new Update<>(kv, keyspace, layout, key).run(bytes, change));
+    return call(
+        "update", kv -> new CompareAndSetLoop<>(kv, keyspace, layout, key).run(bytes, change));
   }
 
   /// Adds to a number in decimal text, and returns the sum. A missing key counts as 0.
@@ -157,7 +159,7 @@ public final class Store<V> {
   /// garbage collected or the connection is closed, and after 5 minutes at the latest.
   public Listing<Stored<V>> snapshot(String prefix) {
     return new Listing<>(
-        layout, layout.range(prefix), () -> new SnapshotSteps(calls, keyspace), layout::stored);
+        layout, layout.range(prefix), () -> new SnapshotPager(calls, keyspace), layout::stored);
   }
 
   /// All keys of this store. No values are fetched.
@@ -284,7 +286,7 @@ public final class Store<V> {
     return keyspace;
   }
 
-  Layout<V> layout() {
+  StoreEncoding<V> layout() {
     return layout;
   }
 

@@ -16,33 +16,33 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One run of the function of [Ringhold#transact]. It remembers what was read, and holds the writes
-/// back until the function has returned. For one thread.
+/// An optimistic transaction: one run of the function of [Ringhold#transact]. It records its reads,
+/// and buffers its writes until the function has returned. It is for one thread.
 ///
 /// Of a store it takes the keyspace, the prefix, the codec and the fence. Its read level and its
 /// deadline do not count.
 public final class Transaction {
   private static final int SCAN_LIMIT_MAX = 999;
 
-  private final Turns turns;
+  private final TxnQueueClient turns;
   private final KvClient connection;
   private final ReadSet reads;
-  private final Map<Place, Write.Builder> writes = new LinkedHashMap<>();
+  private final Map<QualifiedKey, Write.Builder> writes = new LinkedHashMap<>();
   private final Set<Held> leases = new LinkedHashSet<>();
   private final Set<String> clusterIds = new HashSet<>();
   private boolean isOver;
 
-  private record Held(Place lease, long token) {}
+  private record Held(QualifiedKey lease, long token) {}
 
-  private Transaction(KvClient connection, Turns turns) {
+  private Transaction(KvClient connection, TxnQueueClient turns) {
     this.connection = connection;
     this.turns = turns;
     reads = new ReadSet(turns);
   }
 
   static <R> R run(KvClient client, Function<Transaction, R> body) {
-    var turns = new Turns(client);
-    Set<Place> written = Set.of();
+    var turns = new TxnQueueClient(client);
+    Set<QualifiedKey> written = Set.of();
     try {
       while (true) {
         var transaction = new Transaction(client, turns);
@@ -114,7 +114,7 @@ public final class Transaction {
     long hidden = knownIn(asked).filter(place -> value(place).isEmpty()).count();
     knownIn(reads.scan(keyspace, range.limit(limit + hidden)))
         .filter(place -> value(place).isPresent())
-        .map(Place::key)
+        .map(QualifiedKey::key)
         .sorted(range.reverse() ? Span.ORDER.reversed() : Span.ORDER)
         .limit(limit)
         .map(key -> store.layout().shortKey(key.toByteArray()))
@@ -122,7 +122,7 @@ public final class Transaction {
     return found;
   }
 
-  private Stream<Place> knownIn(Span span) {
+  private Stream<QualifiedKey> knownIn(Span span) {
     return Stream.concat(reads.places().stream(), writes.keySet().stream())
         .filter(span::contains)
         .distinct();
@@ -140,7 +140,10 @@ public final class Transaction {
     }
     var bytes = ByteString.copyFrom(store.layout().encode(key, value));
     write(
-        store, key, all.condition, Write.newBuilder().setPut(bytes).setTtlMs(Wire.ttlMs(all.ttl)));
+        store,
+        key,
+        all.condition,
+        Write.newBuilder().setPut(bytes).setTtlMs(ProtoMapper.ttlMs(all.ttl)));
   }
 
   /// Deletes a key when the transaction commits.
@@ -156,8 +159,8 @@ public final class Transaction {
   /// @param options as for [#put]. A time to live counts only if this creates the key
   public void increment(Store<?> store, String key, long by, WriteOption... options) {
     var all = WriteOption.all(options);
-    var first = Write.newBuilder().setIncrement(0).setTtlMs(Wire.ttlMs(all.ttl));
-    Place place = place(store, key);
+    var first = Write.newBuilder().setIncrement(0).setTtlMs(ProtoMapper.ttlMs(all.ttl));
+    QualifiedKey place = place(store, key);
     Write.Builder earlier = writes.getOrDefault(place, first);
     if (!earlier.hasIncrement()) {
       throw mixesIncrement(place);
@@ -176,7 +179,7 @@ public final class Transaction {
     write(store, key, all.condition, earlier.clone().setIncrement(sum));
   }
 
-  private static IllegalStateException mixesIncrement(Place place) {
+  private static IllegalStateException mixesIncrement(QualifiedKey place) {
     return new IllegalStateException(
         "a transaction cannot read '%s' after an increment, or increment it after another write; use get and put for that key"
             .formatted(place.key().toStringUtf8()));
@@ -193,42 +196,42 @@ public final class Transaction {
   }
 
   private boolean setTtl(Store<?> store, String key, Duration ttl) {
-    Place place = place(store, key);
+    QualifiedKey place = place(store, key);
     boolean exists = value(place).isPresent();
     if (exists) {
       Write.Builder write = writes.getOrDefault(place, Write.newBuilder().setSetTtl(true));
-      write(store, key, Condition.NONE, write.clone().setTtlMs(Wire.ttlMs(ttl)));
+      write(store, key, Condition.NONE, write.clone().setTtlMs(ProtoMapper.ttlMs(ttl)));
     }
     return exists;
   }
 
   private void write(Store<?> store, String key, Condition condition, Write.Builder write) {
-    Place place = place(store, key);
+    QualifiedKey place = place(store, key);
     if (!holds(condition, place)) {
       throw new ConditionFailedException(
-          Failure.CONDITION_FAILED,
+          AttemptFailure.CONDITION_FAILED,
           "the condition on '%s' does not hold, so the transaction does not write it; read the key, and decide again"
               .formatted(place.key().toStringUtf8()),
           Map.of(),
           null);
     }
-    Wire.Guard guard = store.client().guard();
+    ProtoMapper.Guard guard = store.client().guard();
     if (guard.wire().hasFence()) {
       var fence = guard.inTransaction();
-      leases.add(new Held(new Place(place.keyspace(), fence.getLease()), fence.getToken()));
+      leases.add(new Held(new QualifiedKey(place.keyspace(), fence.getLease()), fence.getToken()));
     }
     writes.put(place, write.setKeyspace(place.keyspace()).setKey(place.key()));
   }
 
   /// Judged here and not by the cluster, so that each failed check of a commit is a conflict.
-  private boolean holds(Condition condition, Place place) {
+  private boolean holds(Condition condition, QualifiedKey place) {
     if (condition instanceof Condition.IfVersion is) {
       return reads.get(place).filter(entry -> entry.version() == is.version()).isPresent();
     }
     return !(condition instanceof Condition.IfAbsent) || value(place).isEmpty();
   }
 
-  private Place place(Store<?> store, String key) {
+  private QualifiedKey place(Store<?> store, String key) {
     if (isOver) {
       throw new IllegalStateException(
           "this transaction is over; use it only inside the function that you give to transact");
@@ -238,13 +241,13 @@ public final class Transaction {
           "the store is of another connection; make it from the Ringhold on which you call transact");
     }
     clusterIds.addAll(store.client().binding().requiredIds());
-    return new Place(store.keyspace(), Wire.bytes(store.layout().key(key)));
+    return new QualifiedKey(store.keyspace(), ProtoMapper.bytes(store.layout().key(key)));
   }
 
-  private Optional<ByteString> value(Place place) {
+  private Optional<ByteString> value(QualifiedKey place) {
     Write.Builder own = writes.get(place);
     if (own == null || own.getSetTtl()) {
-      return reads.get(place).map(entry -> Wire.bytes(entry.value()));
+      return reads.get(place).map(entry -> ProtoMapper.bytes(entry.value()));
     }
     if (own.hasIncrement()) {
       throw mixesIncrement(place);
@@ -267,7 +270,7 @@ public final class Transaction {
   /// False if a key has changed since it was read. Then nothing is written.
   private boolean commit() {
     var txn = new Txn();
-    List<Place> checked = reads.addChecksTo(txn);
+    List<QualifiedKey> checked = reads.addChecksTo(txn);
     if (checked.isEmpty() && writes.isEmpty()) {
       return true;
     }

@@ -59,7 +59,7 @@ public final class Txn {
   /// @param ttl the value is seen for so long, in whole milliseconds, rounded up; zero = for ever
   public Txn put(String keyspace, byte[] key, byte[] value, Duration ttl) {
     request.addWrites(
-        write(keyspace, key).setPut(ByteString.copyFrom(value)).setTtlMs(Wire.ttlMs(ttl)));
+        write(keyspace, key).setPut(ByteString.copyFrom(value)).setTtlMs(ProtoMapper.ttlMs(ttl)));
     return this;
   }
 
@@ -72,14 +72,14 @@ public final class Txn {
   ///
   /// @param ttlIfNew counts only if this creates the key; zero = for ever
   public Txn increment(String keyspace, byte[] key, long by, Duration ttlIfNew) {
-    return add(write(keyspace, key).setIncrement(by).setTtlMs(Wire.ttlMs(ttlIfNew)));
+    return add(write(keyspace, key).setIncrement(by).setTtlMs(ProtoMapper.ttlMs(ttlIfNew)));
   }
 
   /// Keeps the value. If the key does not exist, the transaction fails with `NO_SUCH_KEY`.
   ///
   /// @param ttl zero = for ever
   public Txn setTtl(String keyspace, byte[] key, Duration ttl) {
-    return add(write(keyspace, key).setSetTtl(true).setTtlMs(Wire.ttlMs(ttl)));
+    return add(write(keyspace, key).setSetTtl(true).setTtlMs(ProtoMapper.ttlMs(ttl)));
   }
 
   Txn add(TxnRequest.Write.Builder write) {

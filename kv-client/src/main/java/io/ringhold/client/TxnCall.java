@@ -6,11 +6,11 @@ import io.ringhold.api.v1.TxnResponse;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Sends a [Txn] to the leader of its [Anchor], which coordinates it.
-record TxnCall(Calls calls, Wire.Guard guard) {
+/// Sends a [Txn] to the leader that [AnchorRouting] picks, which coordinates it.
+record TxnCall(ShardCaller calls, ProtoMapper.Guard guard) {
   TxnResult run(TxnRequest asked) {
     TxnRequest request = guard.wire().hasFence() ? fenced(asked) : asked;
-    Calls.Routing routing = Anchor.of(request);
+    ShardCaller.Routing routing = AnchorRouting.of(request);
     TxnResponse answer =
         request.getWritesCount() == 0
             ? calls.read(KvGrpc.getTxnMethod(), routing, request)
@@ -20,10 +20,10 @@ record TxnCall(Calls calls, Wire.Guard guard) {
                 identity -> request.toBuilder().setIdentity(identity).build());
     return new TxnResult(
         answer.getTransaction(),
-        answer.getReadsList().stream().map(Wire::read).toList(),
+        answer.getReadsList().stream().map(ProtoMapper::read).toList(),
         answer.getVersionsList(),
         answer.getExistedList(),
-        answer.getReceiptsList().stream().map(Wire::receipt).toList());
+        answer.getReceiptsList().stream().map(ProtoMapper::receipt).toList());
   }
 
   /// The lease comes last, so that the caller's checks keep their positions.
@@ -31,7 +31,7 @@ record TxnCall(Calls calls, Wire.Guard guard) {
     var fence = guard.inTransaction();
     List<String> keyspaces =
         (asked.getWritesCount() == 0 ? places(asked).limit(1) : written(asked))
-            .map(Place::keyspace)
+            .map(QualifiedKey::keyspace)
             .distinct()
             .toList();
     if (keyspaces.size() > 1) {
@@ -50,16 +50,18 @@ record TxnCall(Calls calls, Wire.Guard guard) {
     return request.build();
   }
 
-  private static Stream<Place> places(TxnRequest request) {
+  private static Stream<QualifiedKey> places(TxnRequest request) {
     return Stream.concat(
         written(request),
         Stream.concat(
-            request.getChecksList().stream().map(one -> new Place(one.getKeyspace(), one.getKey())),
+            request.getChecksList().stream()
+                .map(one -> new QualifiedKey(one.getKeyspace(), one.getKey())),
             request.getReadsList().stream()
-                .map(one -> new Place(one.getKeyspace(), one.getKey()))));
+                .map(one -> new QualifiedKey(one.getKeyspace(), one.getKey()))));
   }
 
-  private static Stream<Place> written(TxnRequest request) {
-    return request.getWritesList().stream().map(one -> new Place(one.getKeyspace(), one.getKey()));
+  private static Stream<QualifiedKey> written(TxnRequest request) {
+    return request.getWritesList().stream()
+        .map(one -> new QualifiedKey(one.getKeyspace(), one.getKey()));
   }
 }

@@ -1,11 +1,11 @@
 package io.ringhold.client;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.Executor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -28,7 +28,8 @@ final class TxnPacer<R extends TxnPacer.Request> {
   private static final Duration BUSY_FOR = Duration.ofSeconds(1);
 
   /// Starting a call may read a token file, which must hold up neither timers nor event loops.
-  private static final Executor SENDERS = Executors.newCachedThreadPool(Daemons.named("ringhold-transactions"));
+  private static final Executor SENDERS =
+      Executors.newCachedThreadPool(DaemonThreads.named("ringhold-transactions"));
 
   interface Request {
     boolean isCommit();

@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import java.util.List;
 
-/// A [Txn] that took place.
+/// The result of a [Txn] that has committed.
 ///
 /// @param transaction its id, as [Watch#transactionOf] tells it
 /// @param reads one for each read, in their order

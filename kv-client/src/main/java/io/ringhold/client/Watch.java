@@ -30,10 +30,10 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   /// A node sends something every second.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
-  private final Binding binding;
+  private final ClusterBinding binding;
   private final Duration timeout;
   private final WatchRequest.Builder request;
-  private final Outage outage;
+  private final WatchOutageTracker outage;
 
   /// Beside the changes, since a released record cannot get another component.
   private final Map<Change, String> transactions = Collections.synchronizedMap(new WeakHashMap<>());
@@ -41,14 +41,14 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   private Iterator<Change> changes = Collections.emptyIterator();
   private String beforeChanges = FROM_NOW;
   private @Nullable String address;
-  private volatile Channels.@Nullable Answers<WatchResponse> stream;
+  private volatile ChannelPool.@Nullable Answers<WatchResponse> stream;
   private volatile boolean closed;
 
-  Watch(Binding binding, Duration timeout, WatchRequest.Builder request) {
+  Watch(ClusterBinding binding, Duration timeout, WatchRequest.Builder request) {
     this.binding = binding.forOperation();
     this.timeout = timeout;
     this.request = request;
-    outage = new Outage(System::nanoTime);
+    outage = new WatchOutageTracker(System::nanoTime);
     if (request.getPosition().isEmpty()) {
       nextPage();
     }
@@ -84,11 +84,11 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     var deadline = Deadline.in(timeout);
     return binding.run(
         deadline,
-        () -> Portability.isPortable(request.build()),
+        () -> RequestPortability.isPortable(request.build()),
         session -> nextPageFrom(session, deadline));
   }
 
-  private List<Change> nextPageFrom(Session session, Deadline deadline) {
+  private List<Change> nextPageFrom(ClusterConnection session, Deadline deadline) {
     var backoff = new Backoff();
     try {
       while (!closed) {
@@ -101,7 +101,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
             return response.getChangesList().stream().map(this::change).toList();
           }
           drop();
-        } catch (FailedException e) {
+        } catch (AttemptException e) {
           drop();
           if (!closed) {
             outage.failed(e.failure());
@@ -112,7 +112,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
       return List.of();
     } catch (InterruptedException e) {
       drop();
-      throw Calls.interrupted(e);
+      throw ShardCaller.interrupted(e);
     } finally {
       if (closed) {
         drop();
@@ -127,7 +127,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   }
 
   private Change change(io.ringhold.api.v1.Change wire) {
-    Change change = Wire.change(wire);
+    Change change = ProtoMapper.change(wire);
     if (!wire.getTransaction().isEmpty()) {
       transactions.put(change, wire.getTransaction());
     }
@@ -155,12 +155,12 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   }
 
   /// Null when the node has ended the stream.
-  private @Nullable WatchResponse receive(Session session, Deadline deadline)
-      throws FailedException, InterruptedException {
+  private @Nullable WatchResponse receive(ClusterConnection session, Deadline deadline)
+      throws AttemptException, InterruptedException {
     var open = stream;
     if (open == null) {
       session.mapCache().clusterMap(deadline);
-      Target target = session.mapCache().anyone(address);
+      RpcTarget target = session.mapCache().anyone(address);
       address = target.address();
       open = session.channels().stream(target, KvGrpc.getWatchMethod(), request.build(), deadline);
       stream = open;

@@ -162,10 +162,10 @@ class EpochTest {
   void aLateQuestionToANodeThatLeftLeavesNoConnection() throws InterruptedException {
     var leaving = cluster.node("a");
     var endpoints = List.of(leaving.address());
-    var epochs = new Epochs();
+    var epochs = new EpochInterceptor();
     try (var channels =
-        new Channels(FakeCluster::connecting, endpoints, epochs, TIMEOUT, TIMEOUT)) {
-      var maps = new MapCache(channels, epochs, endpoints);
+        new ChannelPool(FakeCluster::connecting, endpoints, epochs, TIMEOUT, TIMEOUT)) {
+      var maps = new ClusterMapCache(channels, epochs, endpoints);
       maps.fetch(Deadline.in(TIMEOUT));
       cluster.lead("b");
       cluster.leave("a");

@@ -180,7 +180,8 @@ final class FakeCluster implements AutoCloseable {
   }
 
   synchronized long put(byte[] key, ByteString value) {
-    var entry = Entry.newBuilder().setKey(Wire.bytes(key)).setValue(value).setVersion(++sequence);
+    var entry =
+        Entry.newBuilder().setKey(ProtoMapper.bytes(key)).setValue(value).setVersion(++sequence);
     entries.put(key, entry.build());
     return sequence;
   }

@@ -152,13 +152,13 @@ final class FakeNode extends KvGrpc.KvImplBase {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-      String told = headers.get(Epochs.HEADER);
+      String told = headers.get(EpochInterceptor.HEADER);
       toldEpochs.add(told == null ? "" : told);
       return next.startCall(
           new SimpleForwardingServerCall<>(call) {
             @Override
             public void close(Status status, Metadata trailers) {
-              trailers.put(Epochs.HEADER, Long.toString(cluster.epoch()));
+              trailers.put(EpochInterceptor.HEADER, Long.toString(cluster.epoch()));
               super.close(status, trailers);
             }
           },

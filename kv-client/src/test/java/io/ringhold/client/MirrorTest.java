@@ -90,7 +90,7 @@ class MirrorTest {
     store.put("a", "1");
     var page = WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9));
     page.addChangesBuilder().setKey(text("s/b")).setVersion(2).setValue(text("2"));
-    var layout = new Layout<>("s/", Codec.STRINGS);
+    var layout = new StoreEncoding<>("s/", Codec.STRINGS);
     try (var client = cluster.client();
         var mirror = Mirror.start(client, "default", layout, Duration.ZERO)) {
       nextWatch().onError(Errors.retry("NO_LEADER", 1, Map.of()));
@@ -108,8 +108,9 @@ class MirrorTest {
   void aBusyWatchHasAnOutageOnlyWhileItKeepsFailing() {
     var now = new AtomicLong();
     var tolerated = Duration.ofSeconds(1);
-    var outage = new Outage(now::get);
-    var failure = Failure.own(Failure.Verdict.NOT_NOW, "NO_LEADER", "no leader", null);
+    var outage = new WatchOutageTracker(now::get);
+    var failure =
+        AttemptFailure.own(AttemptFailure.Verdict.NOT_NOW, "NO_LEADER", "no leader", null);
     outage.failed(failure);
     now.addAndGet(Duration.ofSeconds(2).toNanos());
     outage.received(1);

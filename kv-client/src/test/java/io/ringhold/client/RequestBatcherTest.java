@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RequestBatcherTest {
   private static final long FOR_EVER = TimeUnit.DAYS.toNanos(1);
 
-  private final RequestBatcher<String> batcher = new RequestBatcher<>(new Barrier());
+  private final RequestBatcher<String> batcher = new RequestBatcher<>(new BatchingBarrier());
 
   @Test
   void requestsGatherUntilOneOfTwoCallsIsAnswered() throws InterruptedException {
@@ -50,7 +50,7 @@ class RequestBatcherTest {
 
   @Test
   void theBarrierIsClosedFromTheFirstNodesAnswerToTheLast() {
-    Barrier barrier = batcher.barrier();
+    BatchingBarrier barrier = batcher.barrier();
     var otherNode = new RequestBatcher<String>(barrier);
     long own = send("a", FOR_EVER);
     long others = otherNode.take().number();

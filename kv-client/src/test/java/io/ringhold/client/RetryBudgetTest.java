@@ -32,26 +32,26 @@ class RetryBudgetTest {
   void aLeaseIsRenewedWhenTheBudgetIsSpent() throws Exception {
     assertThat(retries()).isPositive();
     Duration time = Duration.ofSeconds(20);
-    var epochs = new Epochs();
+    var epochs = new EpochInterceptor();
     try (var cluster = new FakeCluster();
         var channels =
-            new Channels(
+            new ChannelPool(
                 FakeCluster::connecting,
                 List.of(cluster.node("a").address()),
                 epochs,
                 time,
                 time)) {
       var leader = cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 0, Map.of())));
-      var map = new MapCache(channels, epochs, List.of(leader.address()));
+      var map = new ClusterMapCache(channels, epochs, List.of(leader.address()));
       var _ =
-          new Attempts(
+          new ShardRetryLoop(
                   channels,
                   map,
                   budget,
                   _ -> 0,
                   true,
                   Deadline.in(time),
-                  new Patience(time, () -> 0))
+                  new AdaptiveTimeout(time, () -> 0))
               .run(KvGrpc.getRenewLeaseMethod(), RenewLeaseRequest.getDefaultInstance());
       assertThat(cluster.seen).hasSize(2);
     }

@@ -28,7 +28,7 @@ class ScanTest {
   void start() throws IOException {
     cluster = new FakeCluster();
     for (int i = 0; i < 10; i++) {
-      cluster.put(("k" + i).getBytes(UTF_8), Wire.bytes(new byte[] {(byte) i}));
+      cluster.put(("k" + i).getBytes(UTF_8), ProtoMapper.bytes(new byte[] {(byte) i}));
     }
   }
 
@@ -69,7 +69,7 @@ class ScanTest {
     try (var client = cluster.client();
         var scan = client.scan("", ScanRange.all(), ReadLevel.LINEARIZABLE)) {
       for (var page = scan.nextPage(); page != null; page = scan.nextPage()) {
-        assertThat(page.receipts()).containsExactly(Wire.receipt(cluster.receipt(0)));
+        assertThat(page.receipts()).containsExactly(ProtoMapper.receipt(cluster.receipt(0)));
         page.entries().forEach(entry -> keys.add(new String(entry.key(), UTF_8)));
       }
     }

@@ -17,7 +17,8 @@ class TxnPacerTest {
   private static final boolean COMMIT = true;
   private static final boolean READ = false;
 
-  private record Request(boolean isCommit, long madeAt, CompletableFuture<String> answer) implements TxnPacer.Request {}
+  private record Request(boolean isCommit, long madeAt, CompletableFuture<String> answer)
+      implements TxnPacer.Request {}
 
   private record Timer(long at, Runnable task) {}
 
@@ -26,10 +27,13 @@ class TxnPacerTest {
   private long now;
   private long longestDelay;
   private final TxnPacer<Request> pacer =
-      new TxnPacer<>(() -> now, (nanos, task) -> timers.add(new Timer(now + nanos, task)), round -> {
-        longestDelay = Math.max(longestDelay, now - round.get(0).madeAt());
-        sent.add(round);
-      });
+      new TxnPacer<>(
+          () -> now,
+          (nanos, task) -> timers.add(new Timer(now + nanos, task)),
+          round -> {
+            longestDelay = Math.max(longestDelay, now - round.get(0).madeAt());
+            sent.add(round);
+          });
 
   @Test
   void onlyRequestsWithTimeToABusyClusterArePaced() {
@@ -106,7 +110,9 @@ class TxnPacerTest {
       pass(Duration.ofMillis(random.nextInt(30)));
     }
     pass(TxnPacer.DELAY_MAX);
-    assertThat(sent.stream().flatMap(List::stream)).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(all);
+    assertThat(sent.stream().flatMap(List::stream))
+        .as("seed %d", seed)
+        .containsExactlyInAnyOrderElementsOf(all);
     assertThat(longestDelay).as("seed %d", seed).isLessThanOrEqualTo(TxnPacer.DELAY_MAX.toNanos());
   }
 
@@ -121,7 +127,10 @@ class TxnPacerTest {
   }
 
   private List<Request> submit(int count, boolean isCommit) {
-    var requests = Stream.generate(() -> new Request(isCommit, now, new CompletableFuture<>())).limit(count).toList();
+    var requests =
+        Stream.generate(() -> new Request(isCommit, now, new CompletableFuture<>()))
+            .limit(count)
+            .toList();
     requests.forEach(pacer::submit);
     return requests;
   }

@@ -25,7 +25,7 @@ class TxnTest {
 
   @Test
   void isAppliedOnceAndTellsWhatItHasReadAndWritten() {
-    cluster.put(A, Wire.bytes(B));
+    cluster.put(A, ProtoMapper.bytes(B));
     cluster.node("a").next(FakeNode.doneButError(Errors.indeterminate()));
     var txn = new Txn().ifVersion("", A, 1).ifValue("", A, B).ifAbsent("", B).get("", A);
 
@@ -91,7 +91,7 @@ class TxnTest {
     try (var watch = client.watch("", ScanRange.all(), Watch.FROM_NOW, false)) {
       var stream = cluster.watches.take();
       for (String transaction : List.of("t", "")) {
-        var change = io.ringhold.api.v1.Change.newBuilder().setKey(Wire.bytes(A));
+        var change = io.ringhold.api.v1.Change.newBuilder().setKey(ProtoMapper.bytes(A));
         change.setTransaction(transaction);
         stream.onNext(WatchResponse.newBuilder().setPosition("p").addChanges(change).build());
       }

@@ -14,20 +14,20 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringhold.operator.act.Actuator;
-import io.ringhold.operator.admin.AdminRefusal;
+import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
-import io.ringhold.operator.backup.Restores;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.backup.RestoreJobRunner;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
+import io.ringhold.operator.observe.NoOpApplyCache;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.observe.Observer;
-import io.ringhold.operator.observe.UnchangedObjects;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
 import io.ringhold.operator.plan.Plan;
 import io.ringhold.operator.plan.Planner;
-import io.ringhold.operator.report.Events;
+import io.ringhold.operator.report.EventRecorder;
 import io.ringhold.operator.report.OperatorMeters;
 import io.ringhold.operator.report.StatusReport;
 import jakarta.inject.Inject;
@@ -46,8 +46,8 @@ import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jspecify.annotations.Nullable;
 
-/// Observe, plan, act, report. Changes in Kubernetes wake it; the cluster itself is looked at again
-/// after a while.
+/// Reconciles a KvCluster in rounds: observe, plan, act, report. Kubernetes changes trigger a
+/// round; the Ringhold nodes are polled.
 ///
 /// The caches only tell whether a round has anything to write. If it has, it reads everything from
 /// the API server and decides again. So an old cache can delay a write, but never cause one.
@@ -73,8 +73,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
 
   private final Observer observer;
   private final Actuator actuator;
-  private final Events events;
-  private final Restores restores;
+  private final EventRecorder events;
+  private final RestoreJobRunner restores;
   private final OperatorMeters meters;
 
   /// What takes something away is done when two looks in a row lead to it. Forgetting this, in a
@@ -94,8 +94,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
         new Observer(
             client,
             InstantSource.system(),
-            new UnchangedObjects(),
-            tlsSpread.map(KvClusterReconciler::safeSpread).orElse(Kube.Tls.SPREAD)));
+            new NoOpApplyCache(),
+            tlsSpread.map(KvClusterReconciler::safeSpread).orElse(KubeView.Tls.SPREAD)));
   }
 
   /// Ignores values that are too short, such as `15` meant as minutes.
@@ -107,15 +107,16 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
         Level.WARNING,
         "KV_OPERATOR_TLS_SPREAD is {0} s, too short for Kubernetes to renew files in pods. The default of 5m applies. Set it to at least 3m",
         asked.toSeconds());
-    return Kube.Tls.SPREAD;
+    return KubeView.Tls.SPREAD;
   }
 
   KvClusterReconciler(KubernetesClient client, MeterRegistry registry, Observer observer) {
     this.observer = observer;
     actuator = new Actuator(client, observer.unchanged());
-    restores = new Restores(client);
+    restores = new RestoreJobRunner(client);
     events =
-        new Events(client, Optional.ofNullable(System.getenv("HOSTNAME")).orElse(Names.OPERATOR));
+        new EventRecorder(
+            client, Optional.ofNullable(System.getenv("HOSTNAME")).orElse(ResourceNames.OPERATOR));
     meters = new OperatorMeters(registry, InstantSource.system());
   }
 
@@ -136,7 +137,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   /// Empty when there seems to be something to write. The status counts as much as a step: later
   /// steps rely on it, for example on the time since which a machine has been gone.
   private Optional<UpdateControl<KvCluster>> cachedRound(ResourceID id, KvCluster resource) {
-    Observed cached = observer.fromCaches(resource);
+    ObservedState cached = observer.fromCaches(resource);
     Plan next = Planner.next(cached);
     KvClusterStatus expected = StatusReport.of(cached, next.operation(), null);
     expected.restoreTime = cached.status().restoreTime;
@@ -153,7 +154,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   }
 
   private UpdateControl<KvCluster> freshRound(ResourceID id) {
-    Observed seen = observer.observe(id.getNamespace().orElseThrow(), id.getName()).orElse(null);
+    ObservedState seen =
+        observer.observe(id.getNamespace().orElseThrow(), id.getName()).orElse(null);
     if (seen == null) {
       intended.remove(id);
       lastFresh.remove(id);
@@ -176,7 +178,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   }
 
   /// Why the step could not be done, or null.
-  private @Nullable String act(ResourceID id, Observed seen, Action action) {
+  private @Nullable String act(ResourceID id, ObservedState seen, Action action) {
     Action before = intended.put(id, action);
     if (action instanceof Action.Nothing || (action.isFinal() && !action.equals(before))) {
       return null;
@@ -186,7 +188,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
       meters.acted(action);
       LOG.log(Level.INFO, "{0}: {1}", id, describe(action));
       return null;
-    } catch (AdminRefusal e) {
+    } catch (AdminCallException e) {
       meters.refused(e.reason());
       // The cluster has changed since it was looked at: look again.
       return e.reason().equals("EPOCH_OLD") ? null : e.getMessage();

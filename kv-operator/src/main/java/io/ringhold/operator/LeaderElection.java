@@ -1,14 +1,14 @@
 package io.ringhold.operator;
 
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.ResourceNames;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/// Of several operators one acts. Should two think so at once, each order still names the epoch or
-/// the version that it was decided on, so only one of two conflicting ones is carried out.
+/// Configures the Lease that elects the active operator. If two act at once, each write names the
+/// epoch or resource version that it was planned on, so only one of two conflicting ones succeeds.
 final class LeaderElection {
   /// Beside the operator's own pod, unless `kv-operator.lease-namespace` says otherwise.
   @Produces
@@ -16,7 +16,7 @@ final class LeaderElection {
   LeaderElectionConfiguration lease(
       @ConfigProperty(name = "kv-operator.lease-namespace") Optional<String> namespace) {
     return namespace
-        .map(given -> new LeaderElectionConfiguration(Names.OPERATOR, given))
-        .orElseGet(() -> new LeaderElectionConfiguration(Names.OPERATOR));
+        .map(given -> new LeaderElectionConfiguration(ResourceNames.OPERATOR, given))
+        .orElseGet(() -> new LeaderElectionConfiguration(ResourceNames.OPERATOR));
   }
 }

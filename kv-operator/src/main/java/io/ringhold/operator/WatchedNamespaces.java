@@ -16,8 +16,8 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
-/// Reports which namespaces the operator can watch. It is ready as long as it can work in one of
-/// them, because otherwise one deleted namespace would stop each rollout of the operator.
+/// The operator's readiness check, which reports the namespaces that it can watch. One is enough,
+/// because otherwise one deleted namespace would stop each rollout of the operator.
 @Readiness
 @Singleton
 final class WatchedNamespaces implements HealthCheck {

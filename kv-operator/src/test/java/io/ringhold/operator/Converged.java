@@ -13,15 +13,15 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.ArgoCd;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
-import io.ringhold.operator.objects.Objects;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.StatefulSets;
+import io.ringhold.operator.objects.SupportObjects;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;
 import io.ringhold.operator.observe.ApiServer;
 import io.ringhold.operator.observe.KvView;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.Operation;
 import io.ringhold.operator.report.StatusReport;
 import java.io.IOException;
@@ -68,30 +68,30 @@ record Converged(KvCluster cluster) {
     StatefulSet set = set();
     long bytes = Quantity.getAmountInBytes(cluster.getSpec().storage.size).longValue();
     List<HasMetadata> all = new ArrayList<>(List.of(set, cluster));
-    List<Kube.Pod> pods = new ArrayList<>();
+    List<KubeView.Pod> pods = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       all.add(pod(set, i));
       all.add(claim(i));
-      pods.add(new Kube.Pod(i, member(i), "", null, null, true, false, "", null, null, NOW));
+      pods.add(new KubeView.Pod(i, member(i), "", null, null, true, false, "", null, null, NOW));
     }
     String issuers =
         "{\"issuers\":[{\"issuer\":\"i\",\"audience\":\"ringhold://%s\",\"keys\":{\"keys\":[]}}]}"
-            .formatted(Names.clusterName(cluster));
-    Kube kube =
-        new Kube(
+            .formatted(ResourceNames.clusterName(cluster));
+    KubeView kube =
+        new KubeView(
             List.of(set),
             List.of(),
             List.of(),
             pods,
-            List.of(new Kube.Volume(0, "", "", false, false, null, null, bytes, bytes, false)),
-            List.of(new Kube.Machine(MACHINE, MACHINE, "", true, false)),
+            List.of(new KubeView.Volume(0, "", "", false, false, null, null, bytes, bytes, false)),
+            List.of(new KubeView.Machine(MACHINE, MACHINE, "", true, false)),
             true,
-            new Kube.Tls(null, issuers, stage(), Kube.Tls.SPREAD, List.of(), List.of()));
+            new KubeView.Tls(null, issuers, stage(), KubeView.Tls.SPREAD, List.of(), List.of()));
     all.addAll(TlsObjects.of(cluster, kube, NOW));
-    all.addAll(Objects.around(cluster, kube.machines(), "id"));
+    all.addAll(SupportObjects.around(cluster, kube.machines(), "id"));
     cluster.setStatus(
         StatusReport.of(
-            new Observed(NOW, cluster, kube, view(Set.of())),
+            new ObservedState(NOW, cluster, kube, view(Set.of())),
             new Operation(Operation.Type.None, "", "", ""),
             null));
     for (HasMetadata object : all) {
@@ -135,9 +135,9 @@ record Converged(KvCluster cluster) {
         .withNewMetadata()
         .withName("data-" + member(ordinal))
         .withNamespace(cluster.getMetadata().getNamespace())
-        .withLabels(Names.selector(cluster))
+        .withLabels(ResourceNames.selector(cluster))
         .addToAnnotations(ArgoCd.SYNC_OPTIONS, "Prune=false,Delete=false")
-        .addToAnnotations(Names.STORE, "disk of " + member(ordinal))
+        .addToAnnotations(ResourceNames.STORE, "disk of " + member(ordinal))
         .endMetadata()
         .withNewSpec()
         .withNewResources()

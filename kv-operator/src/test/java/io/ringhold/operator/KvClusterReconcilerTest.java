@@ -23,14 +23,14 @@ import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.RestoreFrom;
 import io.ringhold.operator.deploy.Rights;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Objects;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.SupportObjects;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.ApiServer;
 import io.ringhold.operator.observe.Call;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.NoOpApplyCache;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.observe.Observer;
-import io.ringhold.operator.observe.UnchangedObjects;
 import io.ringhold.operator.plan.Planner;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,8 +58,8 @@ final class KvClusterReconcilerTest {
       new Observer(
           kubernetes.client(),
           () -> now,
-          new UnchangedObjects(),
-          Kube.Tls.SPREAD,
+          new NoOpApplyCache(),
+          KubeView.Tls.SPREAD,
           (asked, _) -> new Converged(asked).view(silent));
   private final KvClusterReconciler reconciler =
       new KvClusterReconciler(kubernetes.client(), meters, observer);
@@ -132,7 +132,7 @@ final class KvClusterReconcilerTest {
     orders.putInto(kubernetes);
     startInformers();
 
-    kubernetes.delete(Objects.around(cluster, List.of(), null).getFirst());
+    kubernetes.delete(SupportObjects.around(cluster, List.of(), null).getFirst());
     until(() -> round().contains("create serviceaccounts"));
     until(() -> round().isEmpty());
     kubernetes.put("nodes", Converged.machine("another"));
@@ -210,7 +210,7 @@ final class KvClusterReconcilerTest {
     cachesSeeALostVolume();
     kubernetes.put("persistentvolumeclaims", orders.claim(1));
 
-    Observed old = observer.fromCaches(cluster);
+    ObservedState old = observer.fromCaches(cluster);
     new Actuator(kubernetes.client(), observer.unchanged()).act(old, Planner.next(old).action());
 
     assertThat(volumes()).isEqualTo(2);

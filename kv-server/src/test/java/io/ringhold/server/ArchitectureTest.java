@@ -21,11 +21,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.request.AvailableKeys;
-import io.ringhold.server.request.Gate;
-import io.ringhold.server.request.StrongKeys;
-import io.ringhold.server.routing.LeaderCalls;
-import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.request.AvailableBackend;
+import io.ringhold.server.request.RequestAuthorizer;
+import io.ringhold.server.request.StrongBackend;
+import io.ringhold.server.routing.LeaderDispatcher;
+import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.time.Deadline;
 import java.io.ObjectInputStream;
 import java.time.Clock;
@@ -67,7 +67,7 @@ class ArchitectureTest {
       noClasses()
           .that()
           .haveNameMatching(
-              "io\\.ringhold\\.server\\.routing\\.(ShardCalls|LeaderCalls|Trip|Route|Routes|Router|Forwarding|ScatterScan)(\\$.*)?")
+              "io\\.ringhold\\.server\\.routing\\.(ShardDispatcher|LeaderDispatcher|DispatchContext|Route|Routes|Router|Forwarding|ScatterScan)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(GRPC);
@@ -110,12 +110,12 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(
-              ShardCalls.class,
-              LeaderCalls.class,
+              ShardDispatcher.class,
+              LeaderDispatcher.class,
               AvailableNode.class,
-              StrongKeys.class,
-              AvailableKeys.class,
-              Gate.class);
+              StrongBackend.class,
+              AvailableBackend.class,
+              RequestAuthorizer.class);
 
   @ArchTest
   static final ArchRule httpAndGrpcDoNotCallEachOther =

@@ -12,23 +12,21 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.json.JsonText;
 import io.ringhold.json.MergePatch;
-import io.ringhold.server.access.Access;
-import io.ringhold.server.cluster.AccessVerbs;
+import io.ringhold.server.access.AccessPolicy;
+import io.ringhold.server.cluster.AccessCommands;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
-import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.cluster.KeyspaceVerbs;
+import io.ringhold.server.cluster.KeyspaceAdminCommands;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.edge.http.HttpFuzz;
-import io.ringhold.server.edge.kv.Questions;
+import io.ringhold.server.edge.kv.RequestMapper;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.request.Entry;
-import io.ringhold.server.request.Limits;
+import io.ringhold.server.request.PagedScan;
 import io.ringhold.server.request.PositionFuzz;
-import io.ringhold.server.request.Scan;
-import io.ringhold.server.request.Write;
-import io.ringhold.server.shard.Change;
+import io.ringhold.server.request.RequestLimits;
+import io.ringhold.server.request.StrongWrite;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.StorageKeys;
@@ -52,7 +50,7 @@ import org.junit.jupiter.api.Test;
 /// node can read back. `make fuzz` generates them; the test replays those that it has kept.
 public class FuzzTest {
   private static final ClusterState STATE =
-      States.with(States.of(1, List.of("a"), List.of(List.of("a"))), Access.NONE);
+      States.with(States.of(1, List.of("a"), List.of(List.of("a"))), AccessPolicy.NONE);
   private static final Keyspace KEYSPACE = STATE.keyspaces().getFirst();
   private static final Path RESOURCES = Path.of("src/test/resources");
   private static final TokenIssuers ISSUERS =
@@ -76,8 +74,8 @@ public class FuzzTest {
     byte[] bytes = Arrays.copyOfRange(input, 1, input.length);
     try {
       switch (input[0] & 7) {
-        case 0 -> batch(Questions.write(BatchRequest.parseFrom(bytes)));
-        case 1 -> scan(Questions.scan(ScanRequest.parseFrom(bytes)));
+        case 0 -> batch(RequestMapper.write(BatchRequest.parseFrom(bytes)));
+        case 1 -> scan(RequestMapper.scan(ScanRequest.parseFrom(bytes)));
         case 2 -> name(new String(bytes, UTF_8));
         case 3 -> token(new String(bytes, ISO_8859_1));
         case 4 -> json(new String(bytes, ISO_8859_1).split("\n", 2));
@@ -96,27 +94,28 @@ public class FuzzTest {
   }
 
   /// An entry that followers cannot read would close their replicas.
-  private static void batch(Write request) {
-    var write = Limits.command(KEYSPACE, request);
+  private static void batch(StrongWrite request) {
+    var write = RequestLimits.command(KEYSPACE, request);
     write.operations().forEach(operation -> StorageKeys.hash(operation.key()));
     var entry = new LogEntry(1, List.of(write), true);
     assertThat(LogEntryCodec.decode(ByteBuffer.wrap(LogEntryCodec.encode(entry)))).isEqualTo(entry);
   }
 
-  private static void scan(Scan.Options scan) {
-    KeyRange range = Limits.range(KEYSPACE, scan.start(), scan.end());
+  private static void scan(PagedScan.Options scan) {
+    KeyRange range = RequestLimits.range(KEYSPACE, scan.start(), scan.end());
     assertThat(range.from().compareTo(KEYSPACE.range().from())).isNotNegative();
     assertThat(requireNonNull(range.to()).compareTo(requireNonNull(KEYSPACE.range().to())))
         .isNotPositive();
   }
 
   private static void name(String name) {
-    for (Decision decision :
+    for (ClusterDecision decision :
         List.of(
-            AccessVerbs.on(STATE).setUser(name, List.of()),
-            AccessVerbs.on(STATE).setRole(name, List.of()),
-            KeyspaceVerbs.on(STATE, new KeyspaceVerbs.Ceiling(1, 1)).create(name, 1, 1))) {
-      if (decision instanceof Decision.Accepted(var next)) {
+            AccessCommands.on(STATE).setUser(name, List.of()),
+            AccessCommands.on(STATE).setRole(name, List.of()),
+            KeyspaceAdminCommands.on(STATE, new KeyspaceAdminCommands.Ceiling(1, 1))
+                .create(name, 1, 1))) {
+      if (decision instanceof ClusterDecision.Accepted(var next)) {
         assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(next))).isEqualTo(next);
       }
     }

@@ -3,8 +3,8 @@ package io.ringhold.txn;
 import io.ringhold.bytes.Bytes;
 import java.util.Comparator;
 
-/// One try to commit a transaction. Many can be aborted, and at most one commits. An attempt is as
-/// old as its transaction, so a retry keeps its place.
+/// Identifies one try to commit a transaction. Many can be aborted, and at most one commits. An
+/// attempt is as old as its transaction, so a retry keeps its priority for locks.
 ///
 /// @param anchor the key whose shard decides
 /// @param call differs between all coordinators that the transaction ever has

@@ -1,6 +1,6 @@
 package io.ringhold.txn;
 
-import static io.ringhold.txn.Answer.Committed.NO_VOTES;
+import static io.ringhold.txn.TxnAnswer.Committed.NO_VOTES;
 import static java.util.Objects.requireNonNull;
 import static java.util.function.Predicate.not;
 
@@ -15,14 +15,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out one call of a transaction: in one log entry if its keys are in one shard, otherwise
-/// by prepares and a decision. It makes attempts until there is an answer, or it gives up. It
-/// reports a commit when all shards have applied the writes, so that reads of every level find
-/// them.
+/// Coordinates one call of a transaction: in one log entry if its keys are in one shard, otherwise
+/// by two-phase commit. It makes attempts until there is a decision, or it gives up. It reports a
+/// commit when all shards have applied the writes, so that reads of every level find them.
 ///
 /// It begins another attempt, or says "not applied", only if the present one can never commit. A
 /// refusal does not prove that, because another copy of the command may still be under way.
-public final class Coordinator implements Machine {
+public final class Coordinator implements TxnStateMachine {
   /// How a transaction of several shards is committed. Its calls may differ in this.
   public enum Plan {
     /// All shards prepare, and then the anchor's decides. It cannot protect a range.
@@ -44,15 +43,15 @@ public final class Coordinator implements Machine {
     DONE
   }
 
-  private final Routes routes;
-  private final Limits limits;
+  private final TxnRoutes routes;
+  private final TxnLimits limits;
   private final Txn txn;
   private final Plan plan;
   private final List<Bytes> keys;
   private final Set<Bytes> unprepared = new HashSet<>();
   private Attempt attempt;
   private Phase phase = Phase.PREPARING;
-  private Answer.Committed votes = NO_VOTES;
+  private TxnAnswer.Committed votes = NO_VOTES;
 
   /// The keys that this attempt leaves to the entry that decides.
   private List<Bytes> lastKeys = List.of();
@@ -63,16 +62,16 @@ public final class Coordinator implements Machine {
   /// Whether this attempt has sent a command that commits it.
   private boolean mayCommit;
 
-  private @Nullable Reason givenUp;
+  private @Nullable TxnFailureReason givenUp;
 
-  private final Map<Bytes, Written> written = new HashMap<>();
+  private final Map<Bytes, TxnWriteResult> written = new HashMap<>();
   private @Nullable Finishing finishing;
 
   /// A transaction that has committed, and whose other shards have not all told their versions.
-  private record Finishing(Answer answer, Resolver resolver, Set<Bytes> unheard) {}
+  private record Finishing(TxnAnswer answer, TxnResolver resolver, Set<Bytes> unheard) {}
 
   /// @param call no other coordinator of this transaction has had this number, or will
-  public Coordinator(Routes routes, Limits limits, TxnId id, long call, Txn txn, Plan plan) {
+  public Coordinator(TxnRoutes routes, TxnLimits limits, TxnId id, long call, Txn txn, Plan plan) {
     if (plan == Plan.PREPARE_ALL && !txn.ranges().isEmpty()) {
       throw new IllegalArgumentException("a range cannot be prepared");
     }
@@ -87,10 +86,10 @@ public final class Coordinator implements Machine {
   @Override
   public List<Action> start() {
     if (plan == Plan.CHECK_FIRST && !isInOneShard(keys)) {
-      List<Condition> conditions = txn.part(keysAtTheAnchor()).conditions();
+      List<TxnCondition> conditions = txn.part(keysAtTheAnchor()).conditions();
       if (!conditions.isEmpty()) {
         phase = Phase.CHECKING;
-        return send(new Command.Check(attempt, conditions));
+        return send(new TxnLogCommand.Check(attempt, conditions));
       }
     }
     return beginAttempt();
@@ -103,7 +102,7 @@ public final class Coordinator implements Machine {
       phase = Phase.COMMITTING;
       heldKeys = List.of();
       mayCommit = true;
-      return send(new Command.Commit(attempt, txn));
+      return send(new TxnLogCommand.Commit(attempt, txn));
     }
     if (plan == Plan.PREPARE_ALL) {
       lastKeys = List.of();
@@ -127,29 +126,29 @@ public final class Coordinator implements Machine {
   }
 
   @Override
-  public List<Action> on(Command sent, Reply reply) {
-    if (phase == Phase.RESOLVING && sent instanceof Command.Resolve) {
+  public List<Action> on(TxnLogCommand sent, TxnReply reply) {
+    if (phase == Phase.RESOLVING && sent instanceof TxnLogCommand.Resolve) {
       return hear(requireNonNull(finishing), sent, reply);
     }
     if (!awaits(sent)) {
       return List.of();
     }
-    if (phase == Phase.CHECKING && !(reply instanceof Reply.Decided)) {
+    if (phase == Phase.CHECKING && !(reply instanceof TxnReply.Decided)) {
       return beginAttempt();
     }
     return switch (reply) {
-      case Reply.Voted(Answer.Committed vote) -> count(sent.target(), vote);
-      case Reply.Voted(Answer.Failed failed) -> decide(failed);
-      case Reply.Decided(var decision) -> finish(decision);
-      case Reply.Blocked(var younger) ->
+      case TxnReply.Voted(TxnAnswer.Committed vote) -> count(sent.target(), vote);
+      case TxnReply.Voted(TxnAnswer.Failed failed) -> decide(failed);
+      case TxnReply.Decided(var decision) -> finish(decision);
+      case TxnReply.Blocked(var younger) ->
           both(younger.stream().map(holder -> run(holder, null)).toList(), repeat(sent));
-      case Reply.Aborted aborted ->
-          givenUp == null ? tryAgain(aborted) : end(new Outcome.NotApplied(givenUp), aborted);
-      case Reply.Refused(var reason) ->
+      case TxnReply.Aborted aborted ->
+          givenUp == null ? tryAgain(aborted) : end(new TxnOutcome.NotApplied(givenUp), aborted);
+      case TxnReply.Refused(var reason) ->
           phase == Phase.ABORTING ? endUnconfirmed(reason) : giveUp(reason);
-      case Reply.Elsewhere _, Reply.Silent _ ->
+      case TxnReply.Elsewhere _, TxnReply.Silent _ ->
           givenUp == null ? repeat(sent) : endUnconfirmed(givenUp);
-      case Reply.Done _ -> throw new IllegalArgumentException(reply + " is no reply to " + sent);
+      case TxnReply.Done _ -> throw new IllegalArgumentException(reply + " is no reply to " + sent);
     };
   }
 
@@ -159,9 +158,9 @@ public final class Coordinator implements Machine {
       phase = Phase.DONE;
       return List.of(
           run(requireNonNull(finishing).resolver().holder(), null),
-          new Action.Report(new Outcome.Unknown(Reason.DEADLINE)));
+          new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
     }
-    return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(Reason.DEADLINE);
+    return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(TxnFailureReason.DEADLINE);
   }
 
   /// Gives up. The caller must know that no command has committed this attempt, and that none still
@@ -175,22 +174,24 @@ public final class Coordinator implements Machine {
     }
     phase = Phase.DONE;
     var report =
-        new Action.Report(new Outcome.NotApplied(givenUp == null ? Reason.DEADLINE : givenUp));
+        new Action.Report(
+            new TxnOutcome.NotApplied(givenUp == null ? TxnFailureReason.DEADLINE : givenUp));
     return reached.isEmpty()
         ? List.of(report)
-        : List.of(run(new Holder(attempt, reached), new Reply.Aborted()), report);
+        : List.of(run(new LockHolder(attempt, reached), new TxnReply.Aborted()), report);
   }
 
   /// Whether the reply to a command still matters for the decision.
-  public boolean awaits(Command sent) {
+  public boolean awaits(TxnLogCommand sent) {
     return sent.attempt().equals(attempt)
         && switch (phase) {
-          case CHECKING -> sent instanceof Command.Check;
+          case CHECKING -> sent instanceof TxnLogCommand.Check;
           case COMMITTING ->
-              sent instanceof Command.Commit || sent instanceof Command.PrepareAndDecide;
-          case PREPARING -> sent instanceof Command.Prepare;
-          case DECIDING -> sent instanceof Command.Decide;
-          case ABORTING -> sent instanceof Command.Abort;
+              sent instanceof TxnLogCommand.Commit
+                  || sent instanceof TxnLogCommand.PrepareAndDecide;
+          case PREPARING -> sent instanceof TxnLogCommand.Prepare;
+          case DECIDING -> sent instanceof TxnLogCommand.Decide;
+          case ABORTING -> sent instanceof TxnLogCommand.Abort;
           case RESOLVING, DONE -> false;
         };
   }
@@ -204,10 +205,10 @@ public final class Coordinator implements Machine {
     };
   }
 
-  private List<Action> count(List<Bytes> prepared, Answer.Committed vote) {
+  private List<Action> count(List<Bytes> prepared, TxnAnswer.Committed vote) {
     votes = votes.and(vote);
     if (votes.bytes() > limits.readBytes()) {
-      return giveUp(Reason.TOO_LARGE);
+      return giveUp(TxnFailureReason.TOO_LARGE);
     }
     prepared.forEach(unprepared::remove);
     if (!unprepared.isEmpty()) {
@@ -219,27 +220,27 @@ public final class Coordinator implements Machine {
     phase = Phase.COMMITTING;
     mayCommit = true;
     return send(
-        new Command.PrepareAndDecide(
+        new TxnLogCommand.PrepareAndDecide(
             attempt, txn.part(lastKeys), votes.recorded(limits), votes.bytes(), heldKeys));
   }
 
   /// A failed condition is recorded, too: an earlier call may have committed, or a later one could.
-  private List<Action> decide(Answer answer) {
+  private List<Action> decide(TxnAnswer answer) {
     phase = Phase.DECIDING;
-    mayCommit = answer instanceof Answer.Committed;
-    return send(new Command.Decide(attempt, answer, keys));
+    mayCommit = answer instanceof TxnAnswer.Committed;
+    return send(new TxnLogCommand.Decide(attempt, answer, keys));
   }
 
   /// The decision may be that of another attempt, or of an earlier call.
-  private List<Action> finish(Row.Decision decision) {
-    var verdict = new Reply.Decided(decision);
+  private List<Action> finish(TxnRow.Decision decision) {
+    var verdict = new TxnReply.Decided(decision);
     boolean isOwn = decision.attempt().equals(attempt);
-    boolean commits = decision.answer() instanceof Answer.Committed;
-    Answer answer = decision.answer();
-    if (isOwn && answer instanceof Answer.Committed atTheAnchor) {
+    boolean commits = decision.answer() instanceof TxnAnswer.Committed;
+    TxnAnswer answer = decision.answer();
+    if (isOwn && answer instanceof TxnAnswer.Committed atTheAnchor) {
       answer =
           Collections.disjoint(Set.copyOf(lastKeys), txn.reads())
-              ? new Answer.Committed(atTheAnchor.timeMs(), votes.found())
+              ? new TxnAnswer.Committed(atTheAnchor.timeMs(), votes.found())
               : votes.and(atTheAnchor);
     }
     written.putAll(decision.written());
@@ -249,21 +250,22 @@ public final class Coordinator implements Machine {
       return end(outcome(answer), verdict);
     }
     if (givenUp != null) {
-      return end(new Outcome.Unknown(givenUp), verdict);
+      return end(new TxnOutcome.Unknown(givenUp), verdict);
     }
     // A settled decision names no keys, but their shards still know the versions.
     unheard.addAll(decision.unresolved());
-    var holder = new Holder(decision.attempt(), List.copyOf(unheard));
+    var holder = new LockHolder(decision.attempt(), List.copyOf(unheard));
     var resolver =
-        new Resolver(routes, holder, new Reply.Decided(decision.withUnresolved(holder.keys())));
+        new TxnResolver(
+            routes, holder, new TxnReply.Decided(decision.withUnresolved(holder.keys())));
     finishing = new Finishing(answer, resolver, unheard);
     phase = Phase.RESOLVING;
     return both(isOwn ? List.of() : resolveOwn(verdict), resolver.start());
   }
 
-  private List<Action> hear(Finishing rest, Command sent, Reply reply) {
+  private List<Action> hear(Finishing rest, TxnLogCommand sent, TxnReply reply) {
     List<Action> next = rest.resolver().on(sent, reply);
-    if (reply instanceof Reply.Done(var more)) {
+    if (reply instanceof TxnReply.Done(var more)) {
       written.putAll(more);
       sent.target().forEach(rest.unheard()::remove);
     }
@@ -274,16 +276,16 @@ public final class Coordinator implements Machine {
     return both(next, List.of(new Action.Report(outcome(rest.answer()))));
   }
 
-  private Outcome outcome(Answer answer) {
-    return answer instanceof Answer.Committed(var _, var found)
+  private TxnOutcome outcome(TxnAnswer answer) {
+    return answer instanceof TxnAnswer.Committed(var _, var found)
             && (found == null
-                || !txn.writes().stream().map(Write::key).allMatch(written::containsKey))
-        ? new Outcome.Unknown(Reason.ANSWER_LOST)
-        : new Outcome.Answered(answer, Map.copyOf(written));
+                || !txn.writes().stream().map(TxnWrite::key).allMatch(written::containsKey))
+        ? new TxnOutcome.Unknown(TxnFailureReason.ANSWER_LOST)
+        : new TxnOutcome.Answered(answer, Map.copyOf(written));
   }
 
-  private List<Action> repeat(Command sent) {
-    if (sent instanceof Command.Prepare) {
+  private List<Action> repeat(TxnLogCommand sent) {
+    if (sent instanceof TxnLogCommand.Prepare) {
       return prepares(sent.target()).<Action>map(Action.SendLater::new).toList();
     }
     // It may have committed before the split, and that decision knows of no intents to resolve.
@@ -293,13 +295,13 @@ public final class Coordinator implements Machine {
     return List.of(new Action.SendLater(sent));
   }
 
-  private List<Action> tryAgain(Reply.Aborted aborted) {
+  private List<Action> tryAgain(TxnReply.Aborted aborted) {
     List<Action> release = resolveOwn(aborted);
     attempt = attempt.next();
     return both(release, beginAttempt());
   }
 
-  private List<Action> giveUp(Reason reason) {
+  private List<Action> giveUp(TxnFailureReason reason) {
     givenUp = reason;
     return phase == Phase.ABORTING ? List.of() : abort();
   }
@@ -308,38 +310,41 @@ public final class Coordinator implements Machine {
     phase = Phase.ABORTING;
     // One that was to commit in one shard may have claims, which a split has divided.
     heldKeys = keys;
-    return send(new Command.Abort(attempt));
+    return send(new TxnLogCommand.Abort(attempt));
   }
 
   /// The anchor has not confirmed the abort.
-  private List<Action> endUnconfirmed(Reason reason) {
+  private List<Action> endUnconfirmed(TxnFailureReason reason) {
     return mayCommit
-        ? end(new Outcome.Unknown(reason), null)
-        : end(new Outcome.NotApplied(reason), new Reply.Aborted());
+        ? end(new TxnOutcome.Unknown(reason), null)
+        : end(new TxnOutcome.NotApplied(reason), new TxnReply.Aborted());
   }
 
-  private List<Action> end(Outcome outcome, @Nullable Reply verdict) {
+  private List<Action> end(TxnOutcome outcome, @Nullable TxnReply verdict) {
     phase = Phase.DONE;
     return both(resolveOwn(verdict), List.of(new Action.Report(outcome)));
   }
 
-  private List<Action> resolveOwn(@Nullable Reply verdict) {
-    return heldKeys.isEmpty() ? List.of() : List.of(run(new Holder(attempt, heldKeys), verdict));
+  private List<Action> resolveOwn(@Nullable TxnReply verdict) {
+    return heldKeys.isEmpty()
+        ? List.of()
+        : List.of(run(new LockHolder(attempt, heldKeys), verdict));
   }
 
-  private Action run(Holder holder, @Nullable Reply verdict) {
-    return new Action.Run(new Resolver(routes, holder, verdict));
+  private Action run(LockHolder holder, @Nullable TxnReply verdict) {
+    return new Action.Run(new TxnResolver(routes, holder, verdict));
   }
 
   private boolean isInOneShard(List<Bytes> some) {
     return routes.divide(some).size() == 1;
   }
 
-  private Stream<Command> prepares(List<Bytes> wanted) {
-    return routes.divide(wanted).stream().map(part -> new Command.Prepare(attempt, txn.part(part)));
+  private Stream<TxnLogCommand> prepares(List<Bytes> wanted) {
+    return routes.divide(wanted).stream()
+        .map(part -> new TxnLogCommand.Prepare(attempt, txn.part(part)));
   }
 
-  private static List<Action> send(Command command) {
+  private static List<Action> send(TxnLogCommand command) {
     return List.of(new Action.Send(command));
   }
 

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// What a transaction asks, or the part of it that one shard gets. Conditions and reads see the
-/// state before the writes.
-public record Txn(List<Condition> conditions, List<Bytes> reads, List<Write> writes) {
+/// The conditions, reads and writes of a transaction, or the part of them that one shard gets.
+/// Conditions and reads see the state before the writes.
+public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrite> writes) {
   public Txn {
     if (conditions.isEmpty() && reads.isEmpty() && writes.isEmpty()) {
       throw new IllegalArgumentException("a transaction without a key");
     }
-    if (writes.stream().map(Write::key).distinct().count() < writes.size()) {
+    if (writes.stream().map(TxnWrite::key).distinct().count() < writes.size()) {
       throw new IllegalArgumentException("a transaction that writes a key twice");
     }
     conditions = List.copyOf(conditions);
@@ -39,12 +39,12 @@ public record Txn(List<Condition> conditions, List<Bytes> reads, List<Write> wri
   /// The anchor's shard takes no locks. So the start of a range is preferred, which cannot be
   /// locked, and then a counter among other writes, which is likely to be busy.
   public Bytes anchor() {
-    List<Bytes> preferred = ranges().stream().map(Condition::key).sorted().toList();
+    List<Bytes> preferred = ranges().stream().map(TxnCondition::key).sorted().toList();
     if (preferred.isEmpty() && writes.size() > 1) {
       preferred =
           writes.stream()
-              .filter(Write.Increment.class::isInstance)
-              .map(Write::key)
+              .filter(TxnWrite.Increment.class::isInstance)
+              .map(TxnWrite::key)
               .sorted()
               .toList();
     }
@@ -53,18 +53,18 @@ public record Txn(List<Condition> conditions, List<Bytes> reads, List<Write> wri
   }
 
   /// They must always lie in the shard of the anchor.
-  public List<Condition.IfCount> ranges() {
-    List<Condition.IfCount> ranges = new ArrayList<>();
-    for (Condition condition : conditions) {
-      if (condition instanceof Condition.IfCount range) {
+  public List<TxnCondition.IfCount> ranges() {
+    List<TxnCondition.IfCount> ranges = new ArrayList<>();
+    for (TxnCondition condition : conditions) {
+      if (condition instanceof TxnCondition.IfCount range) {
         ranges.add(range);
       }
     }
     return ranges;
   }
 
-  Map<Bytes, Write> writesByKey() {
-    return writes.stream().collect(Collectors.toMap(Write::key, write -> write));
+  Map<Bytes, TxnWrite> writesByKey() {
+    return writes.stream().collect(Collectors.toMap(TxnWrite::key, write -> write));
   }
 
   Txn part(List<Bytes> keys) {

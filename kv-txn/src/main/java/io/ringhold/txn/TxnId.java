@@ -3,7 +3,7 @@ package io.ringhold.txn;
 import io.ringhold.bytes.Bytes;
 import java.util.Comparator;
 
-/// The same in every retry of one request. The order is that of age: the oldest comes first.
+/// Identifies a transaction across all retries of its request. The oldest sorts first.
 ///
 /// @param issuedAtMs the client's clock at the first sending
 public record TxnId(long issuedAtMs, Bytes client, long request) implements Comparable<TxnId> {

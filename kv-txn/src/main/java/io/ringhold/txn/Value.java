@@ -2,7 +2,7 @@ package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
 
-/// What a key holds.
+/// The value of a key as a transaction reads it, with its version and expiry.
 ///
 /// @param expiresAtMs in the time of its shard
 public record Value(Bytes bytes, long version, long expiresAtMs) {

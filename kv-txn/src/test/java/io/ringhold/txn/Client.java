@@ -74,14 +74,15 @@ final class Client {
               }
               Value value = reply.get().value();
               request.isGet = true;
-              var answer = new Answer.Committed(0, value == null ? Map.of() : Map.of(key, value));
-              answered(request, new Outcome.Answered(answer, Map.of()));
+              var answer =
+                  new TxnAnswer.Committed(0, value == null ? Map.of() : Map.of(key, value));
+              answered(request, new TxnOutcome.Answered(answer, Map.of()));
             });
   }
 
   /// It takes a place in the queue once it has met a lock.
   private void put(Request request, @Nullable Attempt place) {
-    Write write = request.txn.writes().getFirst();
+    TxnWrite write = request.txn.writes().getFirst();
     anyNode()
         .ask(
             write.key(),
@@ -96,7 +97,7 @@ final class Client {
             });
   }
 
-  private void answered(Request request, Outcome.Answered outcome) {
+  private void answered(Request request, TxnOutcome.Answered outcome) {
     stage.ledger.ended(request, outcome);
     end(request);
   }
@@ -124,10 +125,10 @@ final class Client {
             request.txn,
             outcome -> {
               stage.ledger.ended(request, outcome);
-              if (outcome instanceof Outcome.NotApplied) {
+              if (outcome instanceof TxnOutcome.NotApplied) {
                 request.deniedCalls.add((long) call);
               }
-              if (!(outcome instanceof Outcome.Answered)) {
+              if (!(outcome instanceof TxnOutcome.Answered)) {
                 stage.afterAPause(retry);
                 return;
               }
@@ -142,9 +143,9 @@ final class Client {
     var keys = new ArrayList<>(Cluster.TAGS.stream().map(this::anyKeyOf).toList());
     Collections.shuffle(keys, stage.world.random);
     boolean onlyReads = stage.world.chance(20);
-    List<Condition> conditions = new ArrayList<>();
+    List<TxnCondition> conditions = new ArrayList<>();
     List<Bytes> reads = new ArrayList<>();
-    List<Write> writes = new ArrayList<>();
+    List<TxnWrite> writes = new ArrayList<>();
     for (Bytes key : keys.subList(0, stage.world.any(List.of(1, 2, 2, 2, 3, 3, 4, 6)))) {
       boolean isWritten = !onlyReads && stage.world.chance(60);
       boolean isChecked = stage.world.chance(25);
@@ -168,7 +169,7 @@ final class Client {
     return stage.world.any(Cluster.keysOf(List.of(tag)));
   }
 
-  private Condition anyRange() {
+  private TxnCondition anyRange() {
     Bytes start = Bytes.utf8(stage.world.any(List.of("f", "f", "f1")));
     Bytes end = Bytes.utf8(stage.world.any(List.of("f2", "g", "g")));
     long count =
@@ -177,33 +178,33 @@ final class Client {
             .map(stage.ledger::changesOf)
             .filter(changes -> !changes.isEmpty() && changes.getLast().value() != null)
             .count();
-    return new Condition.IfCount(start, end, (int) count);
+    return new TxnCondition.IfCount(start, end, (int) count);
   }
 
   /// Most hold when they are made, and some are out of date.
-  private Condition anyCondition(Bytes key) {
+  private TxnCondition anyCondition(Bytes key) {
     List<Change> changes = stage.ledger.changesOf(key);
     int seen = changes.size() - (stage.world.chance(25) ? 1 : 0);
     Value value = seen <= 0 ? null : changes.get(seen - 1).value();
     if (value == null) {
-      return new Condition.IfAbsent(key);
+      return new TxnCondition.IfAbsent(key);
     }
     return stage.world.chance(50)
-        ? new Condition.IfVersion(key, value.version())
-        : new Condition.IfValue(key, value.bytes());
+        ? new TxnCondition.IfVersion(key, value.version())
+        : new TxnCondition.IfValue(key, value.bytes());
   }
 
-  private Write anyWrite(TxnId id, Bytes key) {
+  private TxnWrite anyWrite(TxnId id, Bytes key) {
     return stage.world.chance(15)
-        ? new Write.Delete(key)
-        : new Write.Put(key, valueOf(id), anyTtlMs());
+        ? new TxnWrite.Delete(key)
+        : new TxnWrite.Put(key, valueOf(id), anyTtlMs());
   }
 
-  private Write anyEdit(TxnId id, Bytes key) {
+  private TxnWrite anyEdit(TxnId id, Bytes key) {
     return switch (stage.world.between(0, 2)) {
-      case 0 -> new Write.SetValue(key, valueOf(id));
-      case 1 -> new Write.SetTtl(key, anyTtlMs());
-      default -> new Write.Increment(key, stage.world.between(1, 9), 0);
+      case 0 -> new TxnWrite.SetValue(key, valueOf(id));
+      case 1 -> new TxnWrite.SetTtl(key, anyTtlMs());
+      default -> new TxnWrite.Increment(key, stage.world.between(1, 9), 0);
     };
   }
 

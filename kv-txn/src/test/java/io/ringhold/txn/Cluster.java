@@ -97,11 +97,11 @@ final class Cluster {
     }
     stage.tally.countIf(hasIntents(parent) && hasIntents(child), Event.SPLIT_WITH_INTENTS);
     stage.tally.countIf(
-        child.rows().stream().anyMatch(row -> row instanceof Row.Decision && !row.isFinished()),
+        child.rows().stream().anyMatch(row -> row instanceof TxnRow.Decision && !row.isFinished()),
         Event.SPLIT_WITH_AN_OPEN_DECISION);
   }
 
   private static boolean hasIntents(Shard shard) {
-    return shard.rows().stream().anyMatch(Row.Intent.class::isInstance);
+    return shard.rows().stream().anyMatch(TxnRow.Intent.class::isInstance);
   }
 }

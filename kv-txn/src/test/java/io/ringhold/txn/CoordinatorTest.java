@@ -24,18 +24,20 @@ import org.junit.jupiter.api.Test;
 class CoordinatorTest {
   private static final Attempt FIRST = attempt(5);
   private static final Txn TXN = putting("x", B, A);
-  private static final Command COMMIT = new Command.Commit(FIRST, TXN);
-  private static final Command PREPARE_A = new Command.Prepare(FIRST, putting("x", A));
-  private static final Command PREPARE_B = new Command.Prepare(FIRST, putting("x", B));
-  private static final Command DECIDE = new Command.Decide(FIRST, committedAt(9), List.of(A, B));
-  private static final Command ABORT = new Command.Abort(FIRST);
-  private static final Command RESOLVE_B =
-      new Command.Resolve(FIRST, List.of(B), new Fate.Committed(9));
+  private static final TxnLogCommand COMMIT = new TxnLogCommand.Commit(FIRST, TXN);
+  private static final TxnLogCommand PREPARE_A = new TxnLogCommand.Prepare(FIRST, putting("x", A));
+  private static final TxnLogCommand PREPARE_B = new TxnLogCommand.Prepare(FIRST, putting("x", B));
+  private static final TxnLogCommand DECIDE =
+      new TxnLogCommand.Decide(FIRST, committedAt(9), List.of(A, B));
+  private static final TxnLogCommand ABORT = new TxnLogCommand.Abort(FIRST);
+  private static final TxnLogCommand RESOLVE_B =
+      new TxnLogCommand.Resolve(FIRST, List.of(B), new IntentResolution.Committed(9));
   private static final Attempt EARLIER = new Attempt(FIRST.txn(), A, 77, 0);
-  private static final Map<Bytes, Written> AT_A = Map.of(A, version(1));
-  private static final Map<Bytes, Written> AT_B = Map.of(B, version(2));
-  private static final Map<Bytes, Written> AT_BOTH = Map.of(A, version(1), B, version(2));
-  private static final Action LOST = new Action.Report(new Outcome.Unknown(Reason.ANSWER_LOST));
+  private static final Map<Bytes, TxnWriteResult> AT_A = Map.of(A, version(1));
+  private static final Map<Bytes, TxnWriteResult> AT_B = Map.of(B, version(2));
+  private static final Map<Bytes, TxnWriteResult> AT_BOTH = Map.of(A, version(1), B, version(2));
+  private static final Action LOST =
+      new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.ANSWER_LOST));
 
   private int shardOfB = 1;
   private final Coordinator coordinator = coordinator(TXN);
@@ -52,8 +54,8 @@ class CoordinatorTest {
   @Test
   void severalShardsCommitAtTheTimeOfTheLatestPrepare() {
     assertThat(coordinator.start()).containsExactly(send(PREPARE_A), send(PREPARE_B));
-    assertThat(coordinator.on(PREPARE_B, new Reply.Voted(committedAt(9)))).isEmpty();
-    assertThat(coordinator.on(PREPARE_A, new Reply.Voted(committedAt(4))))
+    assertThat(coordinator.on(PREPARE_B, new TxnReply.Voted(committedAt(9)))).isEmpty();
+    assertThat(coordinator.on(PREPARE_A, new TxnReply.Voted(committedAt(4))))
         .containsExactly(send(DECIDE));
   }
 
@@ -63,10 +65,10 @@ class CoordinatorTest {
 
     assertThat(coordinator.on(DECIDE, decided(FIRST, committedAt(9), AT_A, B)))
         .containsExactly(send(RESOLVE_B));
-    assertThat(coordinator.on(RESOLVE_B, new Reply.Silent()))
+    assertThat(coordinator.on(RESOLVE_B, new TxnReply.Silent()))
         .containsExactly(new Action.SendLater(RESOLVE_B));
-    assertThat(coordinator.on(RESOLVE_B, new Reply.Done(AT_B)))
-        .containsExactly(send(new Command.Settle(FIRST)), answered(committedAt(9)));
+    assertThat(coordinator.on(RESOLVE_B, new TxnReply.Done(AT_B)))
+        .containsExactly(send(new TxnLogCommand.Settle(FIRST)), answered(committedAt(9)));
   }
 
   @Test
@@ -75,13 +77,14 @@ class CoordinatorTest {
     coordinator.on(DECIDE, decided(FIRST, committedAt(9), AT_A, B));
 
     assertThat(withResolvers(coordinator.expire()))
-        .containsExactly(send(ABORT), new Action.Report(new Outcome.Unknown(Reason.DEADLINE)));
-    assertThat(coordinator.on(RESOLVE_B, new Reply.Done(AT_B))).isEmpty();
+        .containsExactly(
+            send(ABORT), new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
+    assertThat(coordinator.on(RESOLVE_B, new TxnReply.Done(AT_B))).isEmpty();
   }
 
   @Test
   void aRetryAsksForTheVersionsThatASettledDecisionLacks() {
-    assertThat(coordinator.on(retryUpToTheResolve(), new Reply.Done(AT_B)))
+    assertThat(coordinator.on(retryUpToTheResolve(), new TxnReply.Done(AT_B)))
         .endsWith(answered(committedAt(2)));
   }
 
@@ -92,73 +95,74 @@ class CoordinatorTest {
 
   @Test
   void largeValuesAreReportedButNotRecorded() {
-    var large = new Answer.Committed(9, Map.of(B, value(10)));
-    var recorded = new Answer.Committed(9, null);
-    var decide = new Command.Decide(FIRST, recorded, List.of(A, B));
+    var large = new TxnAnswer.Committed(9, Map.of(B, value(10)));
+    var recorded = new TxnAnswer.Committed(9, null);
+    var decide = new TxnLogCommand.Decide(FIRST, recorded, List.of(A, B));
     Coordinator reader = coordinator(reading(A, B));
     reader.start();
-    reader.on(new Command.Prepare(FIRST, reading(A)), new Reply.Voted(committedAt(9)));
+    reader.on(new TxnLogCommand.Prepare(FIRST, reading(A)), new TxnReply.Voted(committedAt(9)));
 
-    assertThat(reader.on(new Command.Prepare(FIRST, reading(B)), new Reply.Voted(large)))
+    assertThat(reader.on(new TxnLogCommand.Prepare(FIRST, reading(B)), new TxnReply.Voted(large)))
         .containsExactly(send(decide));
     assertThat(reader.on(decide, decided(FIRST, recorded, B)))
-        .endsWith(new Action.Report(new Outcome.Answered(large, Map.of())));
+        .endsWith(new Action.Report(new TxnOutcome.Answered(large, Map.of())));
   }
 
   @Test
   void aRetryThatFindsNoValuesRecordedSaysThatTheAnswerIsLost() {
     coordinator.start();
 
-    assertThat(coordinator.on(PREPARE_A, decided(EARLIER, new Answer.Committed(9, null), AT_BOTH)))
+    assertThat(
+            coordinator.on(PREPARE_A, decided(EARLIER, new TxnAnswer.Committed(9, null), AT_BOTH)))
         .endsWith(LOST);
   }
 
   @Test
   void readsThatAreTooLargeOnlyTogetherAreNotApplied() {
     coordinator.start();
-    coordinator.on(PREPARE_A, new Reply.Voted(new Answer.Committed(9, Map.of(A, value(10)))));
-    var second = new Reply.Voted(new Answer.Committed(9, Map.of(B, value(10))));
+    coordinator.on(PREPARE_A, new TxnReply.Voted(new TxnAnswer.Committed(9, Map.of(A, value(10)))));
+    var second = new TxnReply.Voted(new TxnAnswer.Committed(9, Map.of(B, value(10))));
 
     assertThat(coordinator.on(PREPARE_B, second)).containsExactly(send(ABORT));
-    assertThat(coordinator.on(ABORT, new Reply.Aborted()))
-        .endsWith(new Action.Report(new Outcome.NotApplied(Reason.TOO_LARGE)));
+    assertThat(coordinator.on(ABORT, new TxnReply.Aborted()))
+        .endsWith(new Action.Report(new TxnOutcome.NotApplied(TxnFailureReason.TOO_LARGE)));
   }
 
   @Test
   void aFailedConditionYieldsToTheAnswerOfAnEarlierCall() {
-    var failed = new Answer.Failed(B, 0, 3);
-    var decide = new Command.Decide(FIRST, failed, List.of(A, B));
+    var failed = new TxnAnswer.Failed(B, 0, 3);
+    var decide = new TxnLogCommand.Decide(FIRST, failed, List.of(A, B));
     coordinator.start();
 
-    assertThat(coordinator.on(PREPARE_B, new Reply.Voted(failed))).containsExactly(send(decide));
+    assertThat(coordinator.on(PREPARE_B, new TxnReply.Voted(failed))).containsExactly(send(decide));
     assertThat(withResolvers(coordinator.on(decide, decided(EARLIER, committedAt(2), AT_BOTH))))
         .containsExactly(resolve(A, ABORTED), resolve(B, ABORTED), answered(committedAt(2)));
   }
 
   @Test
   void itAbortsTheYoungerInItsWayAndAsksAgain() {
-    var younger = new Holder(attempt(6), List.of(B));
+    var younger = new LockHolder(attempt(6), List.of(B));
     coordinator.start();
 
-    assertThat(withResolvers(coordinator.on(PREPARE_B, new Reply.Blocked(List.of(younger)))))
+    assertThat(withResolvers(coordinator.on(PREPARE_B, new TxnReply.Blocked(List.of(younger)))))
         .containsExactly(
-            send(new Command.Abort(younger.attempt())), new Action.SendLater(PREPARE_B));
+            send(new TxnLogCommand.Abort(younger.attempt())), new Action.SendLater(PREPARE_B));
   }
 
   @Test
   void afterAnAbortItTriesAgainAtTheSameAgeAndIgnoresOldVotes() {
     Attempt second = new Attempt(FIRST.txn(), A, FIRST.call(), 1);
-    var prepareA = new Command.Prepare(second, putting("x", A));
+    var prepareA = new TxnLogCommand.Prepare(second, putting("x", A));
     coordinator.start();
 
-    assertThat(withResolvers(coordinator.on(PREPARE_A, new Reply.Aborted())))
+    assertThat(withResolvers(coordinator.on(PREPARE_A, new TxnReply.Aborted())))
         .containsExactly(
             resolve(A, ABORTED),
             resolve(B, ABORTED),
             send(prepareA),
-            send(new Command.Prepare(second, putting("x", B))));
-    assertThat(coordinator.on(PREPARE_B, new Reply.Voted(committedAt(1)))).isEmpty();
-    assertThat(coordinator.on(prepareA, new Reply.Voted(committedAt(1)))).isEmpty();
+            send(new TxnLogCommand.Prepare(second, putting("x", B))));
+    assertThat(coordinator.on(PREPARE_B, new TxnReply.Voted(committedAt(1)))).isEmpty();
+    assertThat(coordinator.on(prepareA, new TxnReply.Voted(committedAt(1)))).isEmpty();
   }
 
   @Test
@@ -167,14 +171,14 @@ class CoordinatorTest {
     coordinator.start();
     shardOfB = 1;
 
-    assertThat(coordinator.on(COMMIT, new Reply.Elsewhere())).containsExactly(send(ABORT));
+    assertThat(coordinator.on(COMMIT, new TxnReply.Elsewhere())).containsExactly(send(ABORT));
     // Without the resolves, its next attempt would wait for its own claims.
-    assertThat(withResolvers(coordinator.on(ABORT, new Reply.Aborted())))
+    assertThat(withResolvers(coordinator.on(ABORT, new TxnReply.Aborted())))
         .containsExactly(
             resolve(A, ABORTED),
             resolve(B, ABORTED),
-            send(new Command.Prepare(FIRST.next(), putting("x", A))),
-            send(new Command.Prepare(FIRST.next(), putting("x", B))));
+            send(new TxnLogCommand.Prepare(FIRST.next(), putting("x", A))),
+            send(new TxnLogCommand.Prepare(FIRST.next(), putting("x", B))));
   }
 
   @Test
@@ -182,65 +186,67 @@ class CoordinatorTest {
     coordinator.start();
 
     assertThat(coordinator.expire()).containsExactly(send(ABORT));
-    assertThat(coordinator.on(ABORT, new Reply.Silent()))
-        .endsWith(new Action.Report(new Outcome.NotApplied(Reason.DEADLINE)));
+    assertThat(coordinator.on(ABORT, new TxnReply.Silent()))
+        .endsWith(new Action.Report(new TxnOutcome.NotApplied(TxnFailureReason.DEADLINE)));
   }
 
   @Test
   void afterThatSilenceMeansUnknownAndNoKeyIsFreed() {
     expireWhileDeciding();
 
-    assertThat(withResolvers(coordinator.on(ABORT, new Reply.Silent())))
-        .containsExactly(send(ABORT), new Action.Report(new Outcome.Unknown(Reason.DEADLINE)));
+    assertThat(withResolvers(coordinator.on(ABORT, new TxnReply.Silent())))
+        .containsExactly(
+            send(ABORT), new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
   }
 
   @Test
   void anAnchorThatHasForgottenDoesNotProveAnAbort() {
     expireWhileDeciding();
 
-    assertThat(coordinator.on(ABORT, new Reply.Refused(Reason.FORGOTTEN)))
-        .endsWith(new Action.Report(new Outcome.Unknown(Reason.FORGOTTEN)));
+    assertThat(coordinator.on(ABORT, new TxnReply.Refused(TxnFailureReason.FORGOTTEN)))
+        .endsWith(new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.FORGOTTEN)));
   }
 
   @Test
   void aRecordedAbortMeansNotApplied() {
     expireWhileDeciding();
 
-    assertThat(coordinator.on(ABORT, new Reply.Aborted()))
-        .endsWith(new Action.Report(new Outcome.NotApplied(Reason.DEADLINE)));
+    assertThat(coordinator.on(ABORT, new TxnReply.Aborted()))
+        .endsWith(new Action.Report(new TxnOutcome.NotApplied(TxnFailureReason.DEADLINE)));
   }
 
   @Test
   void theAnchorsShardCommitsLastInOneCommand() {
-    var last = new Command.PrepareAndDecide(FIRST, putting("x", A), committedAt(4), 0, List.of(B));
+    var last =
+        new TxnLogCommand.PrepareAndDecide(FIRST, putting("x", A), committedAt(4), 0, List.of(B));
     Coordinator cheap = coordinator(TXN, Plan.ANCHOR_LAST);
 
     assertThat(cheap.start()).containsExactly(send(PREPARE_B));
-    assertThat(cheap.on(PREPARE_B, new Reply.Voted(committedAt(4)))).containsExactly(send(last));
+    assertThat(cheap.on(PREPARE_B, new TxnReply.Voted(committedAt(4)))).containsExactly(send(last));
     assertThat(cheap.on(last, decided(FIRST, committedAt(9), AT_A, B)))
         .containsExactly(send(RESOLVE_B));
-    assertThat(cheap.on(RESOLVE_B, new Reply.Done(AT_B))).endsWith(answered(committedAt(9)));
+    assertThat(cheap.on(RESOLVE_B, new TxnReply.Done(AT_B))).endsWith(answered(committedAt(9)));
   }
 
   @Test
   void aCheckThatIsAlreadyFalseLocksNothing() {
-    List<Condition> absent = List.of(new Condition.IfAbsent(A));
-    var check = new Command.Check(FIRST, absent);
-    var failed = new Answer.Failed(A, 0, 7);
+    List<TxnCondition> absent = List.of(new TxnCondition.IfAbsent(A));
+    var check = new TxnLogCommand.Check(FIRST, absent);
+    var failed = new TxnAnswer.Failed(A, 0, 7);
     Coordinator wary = coordinator(new Txn(absent, List.of(), TXN.writes()), Plan.CHECK_FIRST);
 
     assertThat(wary.start()).containsExactly(send(check));
     assertThat(wary.on(check, decided(FIRST, failed)))
-        .containsExactly(new Action.Report(new Outcome.Answered(failed, Map.of())));
+        .containsExactly(new Action.Report(new TxnOutcome.Answered(failed, Map.of())));
   }
 
   /// A released build may have decided such a transaction under its shortest key.
   @Test
   void aCounterIsTheAnchorOnlyAmongOtherWrites() {
-    var count = new Write.Increment(B, 1, 0);
-    assertThat(new Txn(List.of(new Condition.IfHeld(A, 1)), List.of(), List.of(count)).anchor())
+    var count = new TxnWrite.Increment(B, 1, 0);
+    assertThat(new Txn(List.of(new TxnCondition.IfHeld(A, 1)), List.of(), List.of(count)).anchor())
         .isEqualTo(A);
-    assertThat(new Txn(List.of(), List.of(), List.of(new Write.Delete(A), count)).anchor())
+    assertThat(new Txn(List.of(), List.of(), List.of(new TxnWrite.Delete(A), count)).anchor())
         .isEqualTo(B);
   }
 
@@ -253,8 +259,8 @@ class CoordinatorTest {
         key -> key.equals(B) ? shardOfB : 0, LIMITS, FIRST.txn(), FIRST.call(), txn, plan);
   }
 
-  private Command retryUpToTheResolve() {
-    var resolve = new Command.Resolve(EARLIER, List.of(B), new Fate.Committed(2));
+  private TxnLogCommand retryUpToTheResolve() {
+    var resolve = new TxnLogCommand.Resolve(EARLIER, List.of(B), new IntentResolution.Committed(2));
     coordinator.start();
     assertThat(coordinator.on(PREPARE_A, decided(EARLIER, committedAt(2), AT_A)))
         .endsWith(send(resolve));
@@ -272,8 +278,8 @@ class CoordinatorTest {
 
   private void prepareBoth() {
     coordinator.start();
-    coordinator.on(PREPARE_A, new Reply.Voted(committedAt(9)));
-    coordinator.on(PREPARE_B, new Reply.Voted(committedAt(9)));
+    coordinator.on(PREPARE_A, new TxnReply.Voted(committedAt(9)));
+    coordinator.on(PREPARE_B, new TxnReply.Voted(committedAt(9)));
   }
 
   /// With the first actions of each resolver in its place.
@@ -284,23 +290,24 @@ class CoordinatorTest {
         .toList();
   }
 
-  private static Action resolve(Bytes key, Fate fate) {
-    return send(new Command.Resolve(FIRST, List.of(key), fate));
+  private static Action resolve(Bytes key, IntentResolution fate) {
+    return send(new TxnLogCommand.Resolve(FIRST, List.of(key), fate));
   }
 
-  private static Action answered(Answer answer) {
-    return new Action.Report(new Outcome.Answered(answer, AT_BOTH));
+  private static Action answered(TxnAnswer answer) {
+    return new Action.Report(new TxnOutcome.Answered(answer, AT_BOTH));
   }
 
   /// Each row repeats it, so a long one would turn a small request into megabytes.
   @Test
   void theAnchorIsTheShortestKey() {
     var txn = Examples.reading(Bytes.utf8("a".repeat(4_000)), Examples.B, Examples.C);
-    var limits = new Limits(1, 1, 1, 1, 1);
+    var limits = new TxnLimits(1, 1, 1, 1, 1);
     assertThat(
             new Coordinator(_ -> 0, limits, Examples.issuedAt(1), 1, txn, Plan.ANCHOR_LAST).start())
         .containsExactly(
             new Action.Send(
-                new Command.Commit(new Attempt(Examples.issuedAt(1), Examples.B, 1, 0), txn)));
+                new TxnLogCommand.Commit(
+                    new Attempt(Examples.issuedAt(1), Examples.B, 1, 0), txn)));
   }
 }

@@ -13,9 +13,9 @@ final class Examples {
   static final Bytes A = Bytes.utf8("a");
   static final Bytes B = Bytes.utf8("b");
   static final Bytes C = Bytes.utf8("c");
-  static final Fate ABORTED = new Fate.Aborted();
-  static final Reply DONE = new Reply.Done(Map.of());
-  static final Limits LIMITS = new Limits(100, 10_000, 20, 10, 600);
+  static final IntentResolution ABORTED = new IntentResolution.Aborted();
+  static final TxnReply DONE = new TxnReply.Done(Map.of());
+  static final TxnLimits LIMITS = new TxnLimits(100, 10_000, 20, 10, 600);
 
   private Examples() {}
 
@@ -32,32 +32,33 @@ final class Examples {
     return new Txn(
         List.of(),
         List.of(),
-        Stream.of(keys).<Write>map(key -> new Write.Put(key, Bytes.utf8(value), 0)).toList());
+        Stream.of(keys).<TxnWrite>map(key -> new TxnWrite.Put(key, Bytes.utf8(value), 0)).toList());
   }
 
   static Txn reading(Bytes... keys) {
     return new Txn(List.of(), List.of(keys), List.of());
   }
 
-  static Answer.Committed committedAt(long timeMs) {
-    return new Answer.Committed(timeMs, Map.of());
+  static TxnAnswer.Committed committedAt(long timeMs) {
+    return new TxnAnswer.Committed(timeMs, Map.of());
   }
 
-  static Reply decided(Attempt attempt, Answer answer, Bytes... unresolved) {
+  static TxnReply decided(Attempt attempt, TxnAnswer answer, Bytes... unresolved) {
     return decided(attempt, answer, Map.of(), unresolved);
   }
 
-  static Reply decided(
-      Attempt attempt, Answer answer, Map<Bytes, Written> written, Bytes... unresolved) {
-    return new Reply.Decided(new Row.Decision(attempt, answer, written, List.of(unresolved), 0));
+  static TxnReply decided(
+      Attempt attempt, TxnAnswer answer, Map<Bytes, TxnWriteResult> written, Bytes... unresolved) {
+    return new TxnReply.Decided(
+        new TxnRow.Decision(attempt, answer, written, List.of(unresolved), 0));
   }
 
   /// Of a put without a time to live.
-  static Written version(long version) {
-    return new Written(version, false, Value.NEVER);
+  static TxnWriteResult version(long version) {
+    return new TxnWriteResult(version, false, Value.NEVER);
   }
 
-  static Action send(Command command) {
+  static Action send(TxnLogCommand command) {
     return new Action.Send(command);
   }
 

@@ -47,35 +47,35 @@ enum Flaw {
   NO_CLAIMS;
 
   /// What the participant gets instead of the command.
-  Command distort(Command command, long shardTimeMs) {
+  TxnLogCommand distort(TxnLogCommand command, long shardTimeMs) {
     return switch (command) {
-      case Command.Prepare(var attempt, var part) when this == CONDITIONS_NOT_CHECKED ->
-          new Command.Prepare(attempt, new Txn(List.of(), part.keys(), part.writes()));
-      case Command.PrepareAndDecide(var attempt, var part, var votes, var bytes, var prepared)
+      case TxnLogCommand.Prepare(var attempt, var part) when this == CONDITIONS_NOT_CHECKED ->
+          new TxnLogCommand.Prepare(attempt, new Txn(List.of(), part.keys(), part.writes()));
+      case TxnLogCommand.PrepareAndDecide(var attempt, var part, var votes, var bytes, var prepared)
           when this == RANGE_NOT_CHECKED && part.conditions().equals(part.ranges()) ->
-          new Command.PrepareAndDecide(
+          new TxnLogCommand.PrepareAndDecide(
               attempt, new Txn(List.of(), part.keys(), part.writes()), votes, bytes, prepared);
-      case Command.Resolve(var attempt, var keys, Fate.Committed _)
+      case TxnLogCommand.Resolve(var attempt, var keys, IntentResolution.Committed _)
           when this == EACH_SHARD_ITS_OWN_TIME ->
-          new Command.Resolve(attempt, keys, new Fate.Committed(shardTimeMs));
-      case Command _ ->
-          this == ANOTHER_REPLICA ? Formats.command(Formats.encode(command)) : command;
+          new TxnLogCommand.Resolve(attempt, keys, new IntentResolution.Committed(shardTimeMs));
+      case TxnLogCommand _ ->
+          this == ANOTHER_REPLICA ? TxnCodec.command(TxnCodec.encode(command)) : command;
     };
   }
 
   /// Whether the participant does not see this lock while it applies the command.
-  boolean hides(Row lock, Command command, Rows rows) {
+  boolean hides(TxnRow lock, TxnLogCommand command, TxnStorage rows) {
     return switch (command) {
-      case Command.PrepareAndDecide _ ->
+      case TxnLogCommand.PrepareAndDecide _ ->
           this == ANCHOR_IGNORES_INTENTS
               || (this == RANGE_IGNORES_INTENTS && !command.target().contains(lock.key()));
-      case Command.Check _ -> this == EARLY_CHECK_IGNORES_INTENTS;
-      case Command.Commit _ -> this == ONE_SHARD_COMMIT_IGNORES_INTENTS;
-      case Command.Prepare(var _, var part) ->
+      case TxnLogCommand.Check _ -> this == EARLY_CHECK_IGNORES_INTENTS;
+      case TxnLogCommand.Commit _ -> this == ONE_SHARD_COMMIT_IGNORES_INTENTS;
+      case TxnLogCommand.Prepare(var _, var part) ->
           this == CONDITION_FAILS_BEHIND_AN_INTENT
               && !part.conditions().stream()
                   .allMatch(one -> one.holds(rows.value(one.key()), rows));
-      case Command _ -> false;
+      case TxnLogCommand _ -> false;
     };
   }
 
@@ -92,48 +92,48 @@ enum Flaw {
   }
 
   /// What a machine does with a reply.
-  List<Action> react(Machine machine, Command sent, Reply reply) {
+  List<Action> react(TxnStateMachine machine, TxnLogCommand sent, TxnReply reply) {
     List<Action> actions = machine.on(sent, distort(sent, reply));
     boolean skipsTheAbort =
         this == SAME_ATTEMPT_AFTER_A_SPLIT
-            && !(reply instanceof Reply.Refused)
-            && sent instanceof Command.Commit
-            && actions.contains(new Action.Send(new Command.Abort(sent.attempt())));
+            && !(reply instanceof TxnReply.Refused)
+            && sent instanceof TxnLogCommand.Commit
+            && actions.contains(new Action.Send(new TxnLogCommand.Abort(sent.attempt())));
     return skipsTheAbort ? machine.start() : actions;
   }
 
-  private Reply distort(Command sent, Reply reply) {
+  private TxnReply distort(TxnLogCommand sent, TxnReply reply) {
     return switch (reply) {
-      case Reply.Voted(Answer.Committed(var _, var found))
+      case TxnReply.Voted(TxnAnswer.Committed(var _, var found))
           when this == TIME_OF_THE_ANCHOR_ALONE
               && !sent.target().contains(sent.attempt().anchor()) ->
-          new Reply.Voted(new Answer.Committed(0, found));
-      case Reply.Voted(Answer.Failed failed) when this == FAILURE_NOT_RECORDED ->
-          new Reply.Decided(new Row.Decision(sent.attempt(), failed, Map.of(), List.of(), 0));
-      case Reply.Silent _
-          when this == SILENCE_TAKEN_FOR_AN_ABORT && sent instanceof Command.Abort ->
-          new Reply.Aborted();
-      case Reply.Blocked _ when this == YOUNGER_NOT_WOUNDED -> new Reply.Blocked(List.of());
-      case Reply.Done(var written) when this == VERSIONS_GUESSED -> {
+          new TxnReply.Voted(new TxnAnswer.Committed(0, found));
+      case TxnReply.Voted(TxnAnswer.Failed failed) when this == FAILURE_NOT_RECORDED ->
+          new TxnReply.Decided(new TxnRow.Decision(sent.attempt(), failed, Map.of(), List.of(), 0));
+      case TxnReply.Silent _
+          when this == SILENCE_TAKEN_FOR_AN_ABORT && sent instanceof TxnLogCommand.Abort ->
+          new TxnReply.Aborted();
+      case TxnReply.Blocked _ when this == YOUNGER_NOT_WOUNDED -> new TxnReply.Blocked(List.of());
+      case TxnReply.Done(var written) when this == VERSIONS_GUESSED -> {
         var guessed = new TreeMap<>(written);
-        guessed.replaceAll((_, one) -> new Written(1, one.existed(), one.expiresAtMs()));
-        yield new Reply.Done(guessed);
+        guessed.replaceAll((_, one) -> new TxnWriteResult(1, one.existed(), one.expiresAtMs()));
+        yield new TxnReply.Done(guessed);
       }
-      case Reply _ -> this == ANOTHER_REPLICA ? Formats.reply(Formats.encode(reply)) : reply;
+      case TxnReply _ -> this == ANOTHER_REPLICA ? TxnCodec.reply(TxnCodec.encode(reply)) : reply;
     };
   }
 
   /// What the store keeps of the marks behind an entry.
-  Marks distort(Marks before, Marks after, boolean wrote) {
-    return new Marks(
+  TxnWatermarks distort(TxnWatermarks before, TxnWatermarks after, boolean wrote) {
+    return new TxnWatermarks(
         after.nowMs(),
         this == TIME_NOT_RAISED_AT_READ_KEYS && !wrote ? before.timeMs() : after.timeMs(),
         after.elapsedMs(),
         hidesLocks() ? Long.MIN_VALUE : after.openFromMs());
   }
 
-  Limits distort(Limits limits) {
-    return new Limits(
+  TxnLimits distort(TxnLimits limits) {
+    return new TxnLimits(
         limits.patienceMs(),
         this == FORGOTTEN_AND_NOT_REFUSED ? Long.MAX_VALUE : limits.keepMs(),
         limits.readBytes(),
@@ -153,30 +153,36 @@ enum Flaw {
   }
 
   /// What the store keeps of a row.
-  Row distort(Row row) {
+  TxnRow distort(TxnRow row) {
     return switch (row) {
-      case Row.Intent read when this == READERS_IGNORE_EXPIRY && !read.writes() ->
-          new Row.Intent(
+      case TxnRow.Intent read when this == READERS_IGNORE_EXPIRY && !read.writes() ->
+          new TxnRow.Intent(
               read.attempt(), read.key(), null, read.sinceMs(), read.timeMs(), Value.NEVER);
-      case Row.Intent(var attempt, var key, Write.Edited edit, var sinceMs, var timeMs, var endMs)
+      case TxnRow.Intent(
+              var attempt,
+              var key,
+              TxnWrite.Edited edit,
+              var sinceMs,
+              var timeMs,
+              var endMs)
           when this == STAGED_EDIT_LOSES_THE_EXPIRY -> {
-        var immortal = new Write.Edited(key, edit.value(), edit.ttlMs(), Value.NEVER, 0);
-        yield new Row.Intent(attempt, key, immortal, sinceMs, timeMs, endMs);
+        var immortal = new TxnWrite.Edited(key, edit.value(), edit.ttlMs(), Value.NEVER, 0);
+        yield new TxnRow.Intent(attempt, key, immortal, sinceMs, timeMs, endMs);
       }
-      case Row _ -> Formats.row(Formats.name(row.name()), Formats.encode(row));
+      case TxnRow _ -> TxnCodec.row(TxnCodec.name(row.name()), TxnCodec.encode(row));
     };
   }
 
   /// Whether the store loses the row behind an entry.
-  boolean loses(Row row, Marks marks, Limits limits) {
+  boolean loses(TxnRow row, TxnWatermarks marks, TxnLimits limits) {
     return switch (row) {
-      case Row.Claim _ -> this == NO_CLAIMS;
-      case Row.Intent intent -> this == READ_KEYS_NOT_LOCKED && !intent.writes();
-      case Row.Ended(var attempt, var key, var _) ->
+      case TxnRow.Claim _ -> this == NO_CLAIMS;
+      case TxnRow.Intent intent -> this == READ_KEYS_NOT_LOCKED && !intent.writes();
+      case TxnRow.Ended(var attempt, var key, var _) ->
           this
               == (key.equals(attempt.anchor()) ? ABORT_NOT_RECORDED : PREPARED_AGAIN_AFTER_ITS_END);
-      case Row.Decision decision when decision.isFinished() -> this == ANSWER_NOT_KEPT;
-      case Row.Decision decision ->
+      case TxnRow.Decision decision when decision.isFinished() -> this == ANSWER_NOT_KEPT;
+      case TxnRow.Decision decision ->
           this == DECISION_NOT_RECORDED
               || (this == OPEN_DECISION_FORGOTTEN
                   && decision.attempt().txn().issuedAtMs() <= marks.nowMs() - limits.keepMs());

@@ -73,7 +73,7 @@ final class History {
     for (int ms = 0; ms < durationMs; ms += SWEEP_MS) {
       boolean wasBusy = stage.world.run(SWEEP_MS);
       for (Shard shard : cluster.shards()) {
-        for (Holder holder : shard.sweep()) {
+        for (LockHolder holder : shard.sweep()) {
           stage.tally.count(Event.ABANDONED);
           stage.world.any(nodes).resolve(holder);
         }
@@ -85,12 +85,12 @@ final class History {
   }
 
   /// One attempt may go beyond the limit.
-  private void requireWithinLimits(List<Row> rows) {
-    for (Class<? extends Row> kind : List.of(Row.Lock.class, Row.Decision.class)) {
+  private void requireWithinLimits(List<TxnRow> rows) {
+    for (Class<? extends TxnRow> kind : List.of(TxnRow.Lock.class, TxnRow.Decision.class)) {
       var bytes =
           rows.stream()
               .filter(row -> kind.isInstance(row) && !row.isFinished())
-              .collect(groupingBy(Row::attempt, summingLong(Row::bytes)))
+              .collect(groupingBy(TxnRow::attempt, summingLong(TxnRow::bytes)))
               .values()
               .stream()
               .collect(summarizingLong(Long::longValue));
@@ -104,18 +104,18 @@ final class History {
 
   private void count(Request request) {
     boolean isApplied = !request.changes.isEmpty();
-    for (Outcome outcome : request.outcomes) {
+    for (TxnOutcome outcome : request.outcomes) {
       switch (outcome) {
-        case Outcome.Answered(var answer, var _) ->
+        case TxnOutcome.Answered(var answer, var _) ->
             stage.tally.countIf(
-                answer instanceof Answer.Committed
+                answer instanceof TxnAnswer.Committed
                     && !isApplied
                     && request.preparedAtMs != Long.MIN_VALUE,
                 Event.READ_ONLY_ACROSS_SHARDS);
-        case Outcome.NotApplied _ -> stage.tally.count(Event.NOT_APPLIED);
-        case Outcome.Unknown(var reason) when reason == Reason.ANSWER_LOST ->
+        case TxnOutcome.NotApplied _ -> stage.tally.count(Event.NOT_APPLIED);
+        case TxnOutcome.Unknown(var reason) when reason == TxnFailureReason.ANSWER_LOST ->
             stage.tally.count(Event.ANSWER_LOST);
-        case Outcome.Unknown _ ->
+        case TxnOutcome.Unknown _ ->
             stage.tally.count(
                 isApplied ? Event.UNKNOWN_AND_APPLIED : Event.UNKNOWN_AND_NOT_APPLIED);
       }

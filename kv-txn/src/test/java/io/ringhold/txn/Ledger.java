@@ -27,9 +27,9 @@ final class Ledger {
     return request;
   }
 
-  void ended(Request request, Outcome outcome) {
+  void ended(Request request, TxnOutcome outcome) {
     request.outcomes.add(outcome);
-    if (outcome instanceof Outcome.Answered && request.firstAnswered == Long.MAX_VALUE) {
+    if (outcome instanceof TxnOutcome.Answered && request.firstAnswered == Long.MAX_VALUE) {
       request.firstAnswered = events++;
       request.changesWhenAnswered = request.changes.size();
     }
@@ -55,13 +55,13 @@ final class Ledger {
     keys.forEach(key -> completeAtMs.merge(key, timeMs, Math::max));
   }
 
-  void replied(Command command, Reply reply, long clockMs) {
+  void replied(TxnLogCommand command, TxnReply reply, long clockMs) {
     Attempt attempt = command.attempt();
-    if (reply instanceof Reply.Voted(Answer.Committed _)) {
+    if (reply instanceof TxnReply.Voted(TxnAnswer.Committed _)) {
       var times = prepares.computeIfAbsent(attempt, _ -> new HashMap<>());
       command.target().forEach(key -> times.putIfAbsent(key, clockMs));
-    } else if (reply instanceof Reply.Decided(var decision)
-        && decision.answer() instanceof Answer.Committed) {
+    } else if (reply instanceof TxnReply.Decided(var decision)
+        && decision.answer() instanceof TxnAnswer.Committed) {
       Request request = request(attempt.txn());
       request.committedCalls.add(decision.attempt().call());
       if (prepares.get(decision.attempt()) instanceof Map<Bytes, Long> times) {

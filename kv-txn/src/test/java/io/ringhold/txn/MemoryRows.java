@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A store in memory. Like a real one, it still has the rows of keys that a split gave away.
-final class MemoryRows implements Rows {
+final class MemoryRows implements TxnStorage {
   /// A test says what the server's leases would.
   final Set<Bytes> leases = new HashSet<>();
 
@@ -28,7 +28,7 @@ final class MemoryRows implements Rows {
   private final long keepMs;
   private final Consumer<Change> watcher;
   private final Map<Bytes, Change> latest = new TreeMap<>();
-  private final NavigableMap<Bytes, Row> rows = new TreeMap<>();
+  private final NavigableMap<Bytes, TxnRow> rows = new TreeMap<>();
   private long version;
   private long nowMs;
 
@@ -51,7 +51,7 @@ final class MemoryRows implements Rows {
   /// Drops what may be gone by then, and returns the changes whose values have expired.
   List<Change> advance(long shardTimeMs) {
     nowMs = Math.max(nowMs, shardTimeMs);
-    rows.headMap(Formats.firstName(nowMs - keepMs + 1)).values().removeIf(Row::isFinished);
+    rows.headMap(TxnCodec.firstName(nowMs - keepMs + 1)).values().removeIf(TxnRow::isFinished);
     List<Change> expired =
         latest.values().stream()
             .filter(change -> change.expiresAtMs() <= nowMs && owns(change.write().key()))
@@ -60,11 +60,11 @@ final class MemoryRows implements Rows {
     return expired;
   }
 
-  List<Row> own() {
+  List<TxnRow> own() {
     return rows.values().stream().filter(row -> owns(row.key())).toList();
   }
 
-  void removeIf(Predicate<Row> lost) {
+  void removeIf(Predicate<TxnRow> lost) {
     rows.values().removeIf(lost);
   }
 
@@ -110,62 +110,62 @@ final class MemoryRows implements Rows {
   }
 
   @Override
-  public Write.Effect effect(Write.Edit edit) {
+  public TxnWrite.Effect effect(TxnWrite.Edit edit) {
     Value old = value(edit.key());
     return switch (edit) {
-      case Write.SetValue(var key, var value) ->
-          new Write.Edited(key, value, 0, old == null ? Value.NEVER : old.expiresAtMs(), 0);
-      case Write.SetTtl(var key, var ttlMs) ->
+      case TxnWrite.SetValue(var key, var value) ->
+          new TxnWrite.Edited(key, value, 0, old == null ? Value.NEVER : old.expiresAtMs(), 0);
+      case TxnWrite.SetTtl(var key, var ttlMs) ->
           old == null
-              ? new Write.Impossible(0)
-              : new Write.Edited(key, old.bytes(), ttlMs, Value.NEVER, 0);
-      case Write.Increment(var key, var by, var _) -> {
+              ? new TxnWrite.Impossible(0)
+              : new TxnWrite.Edited(key, old.bytes(), ttlMs, Value.NEVER, 0);
+      case TxnWrite.Increment(var key, var by, var _) -> {
         long sum = by + (old == null ? 0 : Long.parseLong(old.bytes().toString()));
         long expiresAtMs = old == null ? Value.NEVER : old.expiresAtMs();
-        yield new Write.Edited(key, Bytes.utf8(Long.toString(sum)), 0, expiresAtMs, sum);
+        yield new TxnWrite.Edited(key, Bytes.utf8(Long.toString(sum)), 0, expiresAtMs, sum);
       }
     };
   }
 
   @Override
-  public List<Written> write(List<Write> writes, TxnId txn, long timeMs) {
-    List<Written> written = new ArrayList<>();
-    for (Write write : writes) {
+  public List<TxnWriteResult> write(List<TxnWrite> writes, TxnId txn, long timeMs) {
+    List<TxnWriteResult> written = new ArrayList<>();
+    for (TxnWrite write : writes) {
       long bornMs = Math.min(timeMs, nowMs);
       long expiresAtMs =
           switch (write) {
-            case Write.Put put when put.ttlMs() != 0 -> bornMs + put.ttlMs();
-            case Write.Edited edited ->
+            case TxnWrite.Put put when put.ttlMs() != 0 -> bornMs + put.ttlMs();
+            case TxnWrite.Edited edited ->
                 edited.ttlMs() == 0 ? edited.expiresAtMs() : bornMs + edited.ttlMs();
-            case Write _ -> Value.NEVER;
+            case TxnWrite _ -> Value.NEVER;
           };
-      boolean existed = write instanceof Write.Delete && value(write.key()) != null;
+      boolean existed = write instanceof TxnWrite.Delete && value(write.key()) != null;
       var change = new Change(write, ++version, expiresAtMs, txn, timeMs);
       latest.put(write.key(), change);
       watcher.accept(change);
-      written.add(new Written(version, existed, expiresAtMs));
+      written.add(new TxnWriteResult(version, existed, expiresAtMs));
     }
     return written;
   }
 
   @Override
-  public @Nullable Row get(Row.Name name) {
-    return rows.get(Formats.name(name));
+  public @Nullable TxnRow get(TxnRow.Name name) {
+    return rows.get(TxnCodec.name(name));
   }
 
   @Override
-  public void put(Row row) {
-    rows.put(Formats.name(row.name()), row);
+  public void put(TxnRow row) {
+    rows.put(TxnCodec.name(row.name()), row);
   }
 
   @Override
-  public void remove(Row.Name name) {
-    rows.remove(Formats.name(name));
+  public void remove(TxnRow.Name name) {
+    rows.remove(TxnCodec.name(name));
   }
 
   @Override
-  public void scan(long issuedFromMs, Consumer<Row> visitor) {
-    rows.tailMap(Formats.firstName(issuedFromMs)).values().stream()
+  public void scan(long issuedFromMs, Consumer<TxnRow> visitor) {
+    rows.tailMap(TxnCodec.firstName(issuedFromMs)).values().stream()
         .filter(row -> owns(row.key()))
         .forEach(visitor);
   }

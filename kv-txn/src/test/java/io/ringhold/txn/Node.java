@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /// The shell of coordinators and resolvers. It can be killed before any action of theirs, which
 /// ends all that it runs, and it learns of splits and moves late.
-final class Node implements Routes {
+final class Node implements TxnRoutes {
   private final Stage stage;
   private final Cluster cluster;
   private final Network network;
@@ -34,7 +34,7 @@ final class Node implements Routes {
     return id;
   }
 
-  void coordinate(TxnId id, long call, Txn txn, Consumer<Outcome> client) {
+  void coordinate(TxnId id, long call, Txn txn, Consumer<TxnOutcome> client) {
     // During an upgrade, the calls of one transaction follow different plans.
     Plan plan = stage.world.any(List.of(Plan.values()));
     if (plan == Plan.PREPARE_ALL && !txn.ranges().isEmpty()) {
@@ -46,11 +46,11 @@ final class Node implements Routes {
     run.step(coordinator::start);
   }
 
-  void resolve(Holder holder) {
-    resolve(new Resolver(this, holder));
+  void resolve(LockHolder holder) {
+    resolve(new TxnResolver(this, holder));
   }
 
-  private void resolve(Resolver resolver) {
+  private void resolve(TxnResolver resolver) {
     new Run(
             resolver,
             outcome -> {
@@ -82,10 +82,10 @@ final class Node implements Routes {
   /// One machine, for as long as the node lives.
   private final class Run {
     private final int born = life;
-    private final Machine machine;
-    private final Consumer<Outcome> client;
+    private final TxnStateMachine machine;
+    private final Consumer<TxnOutcome> client;
 
-    Run(Machine machine, Consumer<Outcome> client) {
+    Run(TxnStateMachine machine, Consumer<TxnOutcome> client) {
       this.machine = machine;
       this.client = client;
     }
@@ -110,19 +110,19 @@ final class Node implements Routes {
       }
     }
 
-    private void send(Command command) {
+    private void send(TxnLogCommand command) {
       Bytes key = command.target().getFirst();
       Shard address = map.get(shardOf(key));
       network.call(
-          () -> cluster.ask(address, key, shard -> shard.apply(command), new Reply.Elsewhere()),
-          reply -> step(() -> hear(command, reply.orElseGet(Reply.Silent::new))));
+          () -> cluster.ask(address, key, shard -> shard.apply(command), new TxnReply.Elsewhere()),
+          reply -> step(() -> hear(command, reply.orElseGet(TxnReply.Silent::new))));
     }
 
-    private List<Action> hear(Command sent, Reply reply) {
-      if (reply instanceof Reply.Elsewhere) {
+    private List<Action> hear(TxnLogCommand sent, TxnReply reply) {
+      if (reply instanceof TxnReply.Elsewhere) {
         hearOfChanges();
         stage.tally.countIf(
-            sent instanceof Command.Commit && divide(sent.target()).size() > 1,
+            sent instanceof TxnLogCommand.Commit && divide(sent.target()).size() > 1,
             Event.SPLIT_BEFORE_A_ONE_SHARD_COMMIT);
       }
       Sightings.of(machine, sent, reply).ifPresent(stage.tally::count);

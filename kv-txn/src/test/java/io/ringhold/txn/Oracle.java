@@ -63,10 +63,10 @@ final class Oracle {
 
   private static void judgeWrites(Request request) {
     // What an edit came to is judged by its place in the serial order.
-    List<Write> written =
+    List<TxnWrite> written =
         request.changes.stream()
             .map(Change::write)
-            .map(write -> write instanceof Write.Edited ? request.askedAt(write.key()) : write)
+            .map(write -> write instanceof TxnWrite.Edited ? request.askedAt(write.key()) : write)
             .toList();
     require(Set.copyOf(written).size() == written.size(), Finding.APPLIED_TWICE, request);
     require(
@@ -85,7 +85,7 @@ final class Oracle {
         hasFailed(request) || (request.calls > 0 && request.deniedCalls.size() == request.calls);
     boolean isConfirmed =
         (!request.answers().isEmpty() && !hasFailed(request))
-            || request.outcomes.contains(new Outcome.Unknown(Reason.ANSWER_LOST));
+            || request.outcomes.contains(new TxnOutcome.Unknown(TxnFailureReason.ANSWER_LOST));
     require(
         request.changes.isEmpty() ? !isConfirmed || request.txn.writes().isEmpty() : !isDenied,
         Finding.UNTRUE_OUTCOME,
@@ -93,12 +93,12 @@ final class Oracle {
   }
 
   private static void judgeReports(Request request) {
-    for (Map<Bytes, Written> report : request.reports()) {
+    for (Map<Bytes, TxnWriteResult> report : request.reports()) {
       require(
           report.size() == request.changes.size()
               && request.changes.stream()
                   .allMatch(change ->
-                      report.get(change.write().key()) instanceof Written written
+                      report.get(change.write().key()) instanceof TxnWriteResult written
                           && written.version() == change.version()
                           && written.expiresAtMs() == change.expiresAtMs()),
           Finding.UNTRUE_VERSIONS,
@@ -116,7 +116,7 @@ final class Oracle {
     for (Request request : committed) {
       var all = new TreeSet<Long>();
       request.changes.forEach(change -> all.add(change.timeMs()));
-      request.answers().forEach(answer -> all.add(((Answer.Committed) answer).timeMs()));
+      request.answers().forEach(answer -> all.add(((TxnAnswer.Committed) answer).timeMs()));
       require(all.size() == 1, Finding.CUT_TEARS_A_TRANSACTION, request);
       require(all.first() >= request.preparedAtMs, Finding.COMMITTED_BEFORE_A_PREPARE, request);
       times.put(request, all.first());
@@ -134,7 +134,7 @@ final class Oracle {
   }
 
   private static boolean hasFailed(Request request) {
-    return request.answers().stream().anyMatch(Answer.Failed.class::isInstance);
+    return request.answers().stream().anyMatch(TxnAnswer.Failed.class::isInstance);
   }
 
   static void require(boolean promise, Finding finding, Object evidence) {

@@ -25,31 +25,33 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// The shard has the keys a and b. Another has c, though [Rows#owns] does not tell.
+/// The shard has the keys a and b. Another has c, though [TxnStorage#owns] does not tell.
 class ParticipantTest {
   private static final KeyRange AT_B = KeyRange.prefix(B);
   private static final Attempt OLD = attempt(1);
   private static final Attempt MIDDLE = attempt(2);
   private static final Attempt YOUNG = attempt(3);
-  private static final Reply WAIT = new Reply.Blocked(List.of());
-  private static final Reply FORGOTTEN = new Reply.Refused(Reason.FORGOTTEN);
+  private static final TxnReply WAIT = new TxnReply.Blocked(List.of());
+  private static final TxnReply FORGOTTEN = new TxnReply.Refused(TxnFailureReason.FORGOTTEN);
 
   private final List<Change> changes = new ArrayList<>();
   private final MemoryRows rows = new MemoryRows(List.of(A, B, C), LIMITS.keepMs(), changes::add);
-  private final Participant shard = new Participant(rows, Marks.NEW, LIMITS);
+  private final Participant shard = new Participant(rows, TxnWatermarks.NEW, LIMITS);
 
   @Test
   void manyChecksOfAKeyLookItUpOnceAndTheFirstThatFailsIsNamed() {
     commit(OLD, putting("old", A));
-    List<Condition> checks =
-        new ArrayList<>(Collections.nCopies(100, new Condition.IfVersion(A, 1)));
+    List<TxnCondition> checks =
+        new ArrayList<>(Collections.nCopies(100, new TxnCondition.IfVersion(A, 1)));
     checks.addAll(
         List.of(
-            new Condition.IfAbsent(B), new Condition.IfVersion(B, 1), new Condition.IfAbsent(A)));
+            new TxnCondition.IfAbsent(B),
+            new TxnCondition.IfVersion(B, 1),
+            new TxnCondition.IfAbsent(A)));
     rows.lookUps = 0;
 
-    assertThat(shard.apply(new Command.Prepare(YOUNG, new Txn(checks, List.of(), List.of()))))
-        .isEqualTo(new Reply.Voted(new Answer.Failed(B, 1, 0)));
+    assertThat(shard.apply(new TxnLogCommand.Prepare(YOUNG, new Txn(checks, List.of(), List.of()))))
+        .isEqualTo(new TxnReply.Voted(new TxnAnswer.Failed(B, 1, 0)));
     assertThat(rows.lookUps).isEqualTo(2);
   }
 
@@ -63,7 +65,8 @@ class ParticipantTest {
         .isEqualTo(
             decided(
                 YOUNG,
-                new Answer.Committed(50, Map.of(A, new Value(Bytes.utf8("old"), 1, Value.NEVER))),
+                new TxnAnswer.Committed(
+                    50, Map.of(A, new Value(Bytes.utf8("old"), 1, Value.NEVER))),
                 Map.of(A, version(2), B, version(3))));
     assertThat(changes).extracting(Change::timeMs).containsExactly(0L, 50L, 50L);
     assertThat(shard.isAtRest()).isTrue();
@@ -72,13 +75,13 @@ class ParticipantTest {
   @Test
   void conditionsAskForAVersionAValueOrNothing() {
     var value = new Value(Bytes.utf8("x"), 7, Value.NEVER);
-    List<Condition> conditions =
+    List<TxnCondition> conditions =
         List.of(
-            new Condition.IfVersion(A, 7),
-            new Condition.IfValue(A, Bytes.utf8("x")),
-            new Condition.IfVersion(A, 0),
-            new Condition.IfValue(A, Bytes.EMPTY),
-            new Condition.IfAbsent(A));
+            new TxnCondition.IfVersion(A, 7),
+            new TxnCondition.IfValue(A, Bytes.utf8("x")),
+            new TxnCondition.IfVersion(A, 0),
+            new TxnCondition.IfValue(A, Bytes.EMPTY),
+            new TxnCondition.IfAbsent(A));
 
     assertThat(conditions.stream().map(one -> one.holds(value, rows)))
         .containsExactly(true, true, false, false, false);
@@ -94,11 +97,12 @@ class ParticipantTest {
 
   @Test
   void aRetryGetsTheFirstAnswerEvenIfItsConditionHoldsByNow() {
-    var txn = new Txn(List.of(new Condition.IfVersion(A, 1)), List.of(), putting("x", B).writes());
-    Reply first = commit(OLD, txn);
+    var txn =
+        new Txn(List.of(new TxnCondition.IfVersion(A, 1)), List.of(), putting("x", B).writes());
+    TxnReply first = commit(OLD, txn);
     commit(YOUNG, putting("y", A));
 
-    assertThat(first).isEqualTo(decided(OLD, new Answer.Failed(A, 0, 0)));
+    assertThat(first).isEqualTo(decided(OLD, new TxnAnswer.Failed(A, 0, 0)));
     assertThat(commit(OLD.next(), txn)).isEqualTo(first);
     assertThat(rows.value(B)).isNull();
   }
@@ -106,7 +110,7 @@ class ParticipantTest {
   @Test
   void aPrepareShowsNothingAndTheDecisionAppliesTheKeysOfItsShard() {
     shard.advance(10, 0);
-    assertThat(prepare(OLD, putting("x", A, B))).isEqualTo(new Reply.Voted(committedAt(10)));
+    assertThat(prepare(OLD, putting("x", A, B))).isEqualTo(new TxnReply.Voted(committedAt(10)));
     assertThat(changes).isEmpty();
 
     assertThat(decide(OLD, 30))
@@ -117,11 +121,11 @@ class ParticipantTest {
   @Test
   void whicheverOfDecisionAndAbortComesFirstHolds() {
     prepare(OLD, putting("x", A));
-    assertThat(abort(OLD)).isEqualTo(new Reply.Aborted());
-    assertThat(decide(OLD, 0)).isEqualTo(new Reply.Aborted());
+    assertThat(abort(OLD)).isEqualTo(new TxnReply.Aborted());
+    assertThat(decide(OLD, 0)).isEqualTo(new TxnReply.Aborted());
 
     prepare(YOUNG, putting("y", A));
-    Reply decided = decide(YOUNG, 0);
+    TxnReply decided = decide(YOUNG, 0);
     assertThat(abort(YOUNG)).isEqualTo(decided);
     assertThat(changes).extracting(Change::txn).containsExactly(YOUNG.txn());
   }
@@ -130,16 +134,16 @@ class ParticipantTest {
   void aPrepareAfterItsAbortIsRefusedAndTheNextAttemptIsNot() {
     resolve(OLD, B, ABORTED);
 
-    assertThat(prepare(OLD, putting("x", B))).isEqualTo(new Reply.Aborted());
-    assertThat(prepare(OLD.next(), putting("x", B))).isInstanceOf(Reply.Voted.class);
+    assertThat(prepare(OLD, putting("x", B))).isEqualTo(new TxnReply.Aborted());
+    assertThat(prepare(OLD.next(), putting("x", B))).isInstanceOf(TxnReply.Voted.class);
   }
 
   @Test
   void aPrepareAndAResolveThatComeAgainWriteNothingAgain() {
     for (int copy = 0; copy < 2; copy++) {
       prepare(OLD, putting("x", B));
-      assertThat(resolve(OLD, B, new Fate.Committed(5)))
-          .isEqualTo(new Reply.Done(Map.of(B, version(1))));
+      assertThat(resolve(OLD, B, new IntentResolution.Committed(5)))
+          .isEqualTo(new TxnReply.Done(Map.of(B, version(1))));
     }
     assertThat(changes).hasSize(1);
     assertThat(shard.writtenBy(OLD, B)).isEqualTo(version(1));
@@ -147,8 +151,8 @@ class ParticipantTest {
 
   @Test
   void readersShareAKeyAndKeepWritersOut() {
-    assertThat(prepare(OLD, reading(B))).isInstanceOf(Reply.Voted.class);
-    assertThat(prepare(MIDDLE, reading(B))).isInstanceOf(Reply.Voted.class);
+    assertThat(prepare(OLD, reading(B))).isInstanceOf(TxnReply.Voted.class);
+    assertThat(prepare(MIDDLE, reading(B))).isInstanceOf(TxnReply.Voted.class);
 
     assertThat(shard.beforeRead(AT_B, null)).isEmpty();
     assertThat(prepare(YOUNG, putting("x", B))).isEqualTo(WAIT);
@@ -158,7 +162,7 @@ class ParticipantTest {
   @Test
   void aConditionDoesNotFailBehindAnIntent() {
     prepare(OLD, putting("x", B));
-    var txn = new Txn(List.of(new Condition.IfValue(B, Bytes.utf8("x"))), List.of(), List.of());
+    var txn = new Txn(List.of(new TxnCondition.IfValue(B, Bytes.utf8("x"))), List.of(), List.of());
 
     assertThat(prepare(YOUNG, txn)).isEqualTo(WAIT);
   }
@@ -167,11 +171,11 @@ class ParticipantTest {
   void theOlderWoundsTheYoungerAndNoNewcomerOvertakesIt() {
     prepare(YOUNG, putting("x", B));
     assertThat(prepare(OLD, putting("x", B)))
-        .isEqualTo(new Reply.Blocked(List.of(new Holder(YOUNG, List.of(B)))));
+        .isEqualTo(new TxnReply.Blocked(List.of(new LockHolder(YOUNG, List.of(B)))));
     resolve(YOUNG, B, ABORTED);
 
     assertThat(prepare(MIDDLE, putting("x", B))).isEqualTo(WAIT);
-    assertThat(prepare(OLD, putting("x", B))).isInstanceOf(Reply.Voted.class);
+    assertThat(prepare(OLD, putting("x", B))).isInstanceOf(TxnReply.Voted.class);
   }
 
   @Test
@@ -182,7 +186,7 @@ class ParticipantTest {
 
     assertThat(prepare(YOUNG, reading(B))).isEqualTo(WAIT);
     assertThat(admitsAWriteOfB(MIDDLE)).isTrue();
-    assertThat(prepare(YOUNG, reading(B))).isInstanceOf(Reply.Voted.class);
+    assertThat(prepare(YOUNG, reading(B))).isInstanceOf(TxnReply.Voted.class);
   }
 
   @Test
@@ -204,7 +208,7 @@ class ParticipantTest {
     prepare(YOUNG, reading(B));
 
     assertThat(admitsAWriteOfB(MIDDLE)).isFalse();
-    assertThat(shard.overdue()).containsExactly(new Holder(YOUNG, List.of(B)));
+    assertThat(shard.overdue()).containsExactly(new LockHolder(YOUNG, List.of(B)));
   }
 
   @Test
@@ -252,7 +256,7 @@ class ParticipantTest {
     assertThat(shard.completeAtMs()).isEqualTo(20);
     assertThat(without().completeAtMs()).isEqualTo(20);
 
-    resolve(YOUNG, B, new Fate.Committed(25));
+    resolve(YOUNG, B, new IntentResolution.Committed(25));
     assertThat(shard.completeAtMs()).isEqualTo(30);
   }
 
@@ -268,31 +272,31 @@ class ParticipantTest {
     assertThat(shard.admits(null, Set.of(A, B), Set.of(A))).isFalse();
     assertThat(commit(YOUNG, reading(B))).isEqualTo(WAIT);
     assertThat(prepare(OLD, reading(B)))
-        .isEqualTo(new Reply.Blocked(List.of(new Holder(MIDDLE, List.of(B)))));
+        .isEqualTo(new TxnReply.Blocked(List.of(new LockHolder(MIDDLE, List.of(B)))));
 
-    resolve(MIDDLE, B, new Fate.Committed(0));
+    resolve(MIDDLE, B, new IntentResolution.Committed(0));
     assertThat(shard.beforeRead(AT_B, null)).isEmpty();
-    assertThat(prepare(OLD, reading(B))).isEqualTo(new Reply.Voted(committedAt(50)));
+    assertThat(prepare(OLD, reading(B))).isEqualTo(new TxnReply.Voted(committedAt(50)));
     assertThat(shard.beforeRead(AT_B, null)).isEmpty();
   }
 
   @Test
   void theCommitTimeOfAnotherShardEndsNoValueAndForgetsNothing() {
     putBUntil(50);
-    resolve(OLD, A, new Fate.Committed(1_000_000));
+    resolve(OLD, A, new IntentResolution.Committed(1_000_000));
 
-    assertThat(prepare(YOUNG, reading(B))).isInstanceOf(Reply.Voted.class);
+    assertThat(prepare(YOUNG, reading(B))).isInstanceOf(TxnReply.Voted.class);
     assertThat(shard.beforeRead(AT_B, null)).isEmpty();
   }
 
   @Test
   void aDeleteFindsTheValueThatItsPrepareFound() {
     putBUntil(50);
-    prepare(OLD, new Txn(List.of(), List.of(B), List.of(new Write.Delete(B))));
+    prepare(OLD, new Txn(List.of(), List.of(B), List.of(new TxnWrite.Delete(B))));
     advance(50);
 
-    assertThat(resolve(OLD, B, new Fate.Committed(0)))
-        .isEqualTo(new Reply.Done(Map.of(B, new Written(2, true, Value.NEVER))));
+    assertThat(resolve(OLD, B, new IntentResolution.Committed(0)))
+        .isEqualTo(new TxnReply.Done(Map.of(B, new TxnWriteResult(2, true, Value.NEVER))));
   }
 
   @Test
@@ -301,20 +305,23 @@ class ParticipantTest {
     prepare(OLD, reading(B));
     advance(50);
 
-    assertThat(prepare(OLD, reading(B))).isEqualTo(new Reply.Aborted());
+    assertThat(prepare(OLD, reading(B))).isEqualTo(new TxnReply.Aborted());
     assertThat(shard.intents(AT_B)).as("the first vote may count").hasSize(1);
   }
 
   @Test
   void aFenceHoldsOnlyForALeaseWithItsToken() {
     commit(attempt(0), putting("x", B));
-    var held = new Condition.IfHeld(B, 1);
-    assertThat(prepare(OLD, checking(held))).isEqualTo(new Reply.Voted(new Answer.Failed(B, 0, 1)));
+    var held = new TxnCondition.IfHeld(B, 1);
+    assertThat(prepare(OLD, checking(held)))
+        .isEqualTo(new TxnReply.Voted(new TxnAnswer.Failed(B, 0, 1)));
     rows.leases.add(B);
 
-    assertThat(prepare(OLD, checking(new Condition.IfAbsent(A), held, new Condition.IfHeld(B, 2))))
-        .isEqualTo(new Reply.Voted(new Answer.Failed(B, 1, 1)));
-    assertThat(prepare(OLD, checking(held))).isEqualTo(new Reply.Voted(committedAt(0)));
+    assertThat(
+            prepare(
+                OLD, checking(new TxnCondition.IfAbsent(A), held, new TxnCondition.IfHeld(B, 2))))
+        .isEqualTo(new TxnReply.Voted(new TxnAnswer.Failed(B, 1, 1)));
+    assertThat(prepare(OLD, checking(held))).isEqualTo(new TxnReply.Voted(committedAt(0)));
     assertThat(admitsAWriteOfB(null)).isFalse();
   }
 
@@ -323,7 +330,7 @@ class ParticipantTest {
     rows.withAttachedKeys.add(B);
 
     assertThat(commit(OLD, putting("x", A, B)))
-        .isEqualTo(decided(OLD, new Answer.Failed(B, Answer.Failed.ENDS_A_LEASE, 0)));
+        .isEqualTo(decided(OLD, new TxnAnswer.Failed(B, TxnAnswer.Failed.ENDS_A_LEASE, 0)));
     assertThat(changes).isEmpty();
     assertThat(commit(YOUNG, reading(B))).isEqualTo(decided(YOUNG, committedAt(0)));
   }
@@ -336,7 +343,7 @@ class ParticipantTest {
     assertThat(admitsAWriteOfB(null)).isFalse();
     assertThat(prepare(MIDDLE, reading(A))).isEqualTo(WAIT);
     assertThat(shard.isTurnOf(MIDDLE, true)).isFalse();
-    assertThat(prepare(OLD, reading(A))).isInstanceOf(Reply.Voted.class);
+    assertThat(prepare(OLD, reading(A))).isInstanceOf(TxnReply.Voted.class);
 
     resolve(OLD, A, ABORTED);
     rows.due.clear();
@@ -348,9 +355,9 @@ class ParticipantTest {
   void theOlderWoundsTheYoungerThatKeepsItsLeaseFromEnding() {
     prepare(YOUNG, reading(A));
     rows.due.addAll(List.of(A, B));
-    var younger = new Holder(YOUNG, List.of(A));
+    var younger = new LockHolder(YOUNG, List.of(A));
 
-    assertThat(prepare(OLD, reading(B))).isEqualTo(new Reply.Blocked(List.of(younger)));
+    assertThat(prepare(OLD, reading(B))).isEqualTo(new TxnReply.Blocked(List.of(younger)));
     assertThat(shard.overdue()).containsExactly(younger);
   }
 
@@ -360,7 +367,7 @@ class ParticipantTest {
     assertThat(shard.beforeRead(AT_B, null)).containsExactly(OLD);
     assertThat(shard.beforeRead(AT_B, Set.of(OLD))).containsExactly(OLD);
 
-    resolve(OLD, B, new Fate.Committed(0));
+    resolve(OLD, B, new IntentResolution.Committed(0));
     prepare(YOUNG, putting("y", B));
     assertThat(shard.beforeRead(AT_B, Set.of(OLD))).isEmpty();
   }
@@ -368,10 +375,10 @@ class ParticipantTest {
   @Test
   void whatFollowsACommitHasNoEarlierTimeEvenIfThatOnlyRead() {
     prepare(OLD, reading(B));
-    resolve(OLD, B, new Fate.Committed(900));
+    resolve(OLD, B, new IntentResolution.Committed(900));
     shard.advance(20, 0);
 
-    assertThat(prepare(YOUNG, putting("x", B))).isEqualTo(new Reply.Voted(committedAt(900)));
+    assertThat(prepare(YOUNG, putting("x", B))).isEqualTo(new TxnReply.Voted(committedAt(900)));
   }
 
   @Test
@@ -384,7 +391,7 @@ class ParticipantTest {
     assertThat(shard.overdue()).isEmpty();
     shard.advance(0, 1);
     assertThat(shard.overdue())
-        .containsExactly(new Holder(YOUNG, List.of(B)), new Holder(OLD, List.of(C)));
+        .containsExactly(new LockHolder(YOUNG, List.of(B)), new LockHolder(OLD, List.of(C)));
   }
 
   @Test
@@ -392,12 +399,12 @@ class ParticipantTest {
     prepare(OLD, putting("x", A, B));
     Participant parent = without(B);
     Participant child = without(A);
-    var resolve = new Command.Resolve(OLD, List.of(B), new Fate.Committed(7));
+    var resolve = new TxnLogCommand.Resolve(OLD, List.of(B), new IntentResolution.Committed(7));
 
-    assertThat(parent.apply(new Command.Decide(OLD, committedAt(7), List.of(A, B))))
+    assertThat(parent.apply(new TxnLogCommand.Decide(OLD, committedAt(7), List.of(A, B))))
         .isEqualTo(decided(OLD, committedAt(7), Map.of(A, version(1)), B));
-    assertThat(parent.apply(resolve)).isEqualTo(new Reply.Elsewhere());
-    assertThat(child.apply(resolve)).isEqualTo(new Reply.Done(Map.of(B, version(1))));
+    assertThat(parent.apply(resolve)).isEqualTo(new TxnReply.Elsewhere());
+    assertThat(child.apply(resolve)).isEqualTo(new TxnReply.Done(Map.of(B, version(1))));
     assertThat(changes).extracting(change -> change.write().key()).containsExactly(A, B);
   }
 
@@ -406,8 +413,8 @@ class ParticipantTest {
     commit(OLD, putting("x", A));
     Participant child = without(A);
 
-    assertThat(child.apply(new Command.Prepare(OLD.next(), reading(B))))
-        .isInstanceOf(Reply.Voted.class);
+    assertThat(child.apply(new TxnLogCommand.Prepare(OLD.next(), reading(B))))
+        .isInstanceOf(TxnReply.Voted.class);
   }
 
   @Test
@@ -415,16 +422,16 @@ class ParticipantTest {
     prepare(OLD, putting("x", A));
     assertThat(commit(YOUNG, putting("y", A, B))).isEqualTo(WAIT);
     Participant child = without(A);
-    var next = new Command.Prepare(YOUNG.next(), putting("y", B));
+    var next = new TxnLogCommand.Prepare(YOUNG.next(), putting("y", B));
 
     assertThat(child.apply(next)).isEqualTo(WAIT);
-    assertThat(child.apply(new Command.Resolve(YOUNG, List.of(B), ABORTED))).isEqualTo(DONE);
-    assertThat(child.apply(next)).isInstanceOf(Reply.Voted.class);
+    assertThat(child.apply(new TxnLogCommand.Resolve(YOUNG, List.of(B), ABORTED))).isEqualTo(DONE);
+    assertThat(child.apply(next)).isInstanceOf(TxnReply.Voted.class);
   }
 
   @Test
   void aRetryIsRefusedFromWhenItsAnswerMayBeGone() {
-    Reply first = commit(OLD, putting("x", A));
+    TxnReply first = commit(OLD, putting("x", A));
     advance(LIMITS.keepMs());
     assertThat(commit(OLD.next(), putting("x", A))).isEqualTo(first);
 
@@ -439,12 +446,12 @@ class ParticipantTest {
   @Test
   void aDecisionIsForgottenOnlyWhenItIsSettled() {
     prepare(OLD, putting("x", A));
-    Reply decided = decide(OLD, 0);
+    TxnReply decided = decide(OLD, 0);
     advance(2 * LIMITS.keepMs());
     assertThat(abort(OLD)).isEqualTo(decided);
     assertThat(without().unsettled()).containsExactly(OLD);
 
-    shard.apply(new Command.Settle(OLD));
+    shard.apply(new TxnLogCommand.Settle(OLD));
     assertThat(abort(OLD)).isEqualTo(FORGOTTEN);
     assertThat(shard.isAtRest()).isTrue();
   }
@@ -454,8 +461,8 @@ class ParticipantTest {
     prepare(OLD, putting("x", B));
     advance(2 * LIMITS.keepMs());
 
-    assertThat(resolve(OLD, B, new Fate.Committed(5)))
-        .isEqualTo(new Reply.Done(Map.of(B, version(1))));
+    assertThat(resolve(OLD, B, new IntentResolution.Committed(5)))
+        .isEqualTo(new TxnReply.Done(Map.of(B, version(1))));
     assertThat(rows.own()).isEmpty();
     assertThat(prepare(OLD, putting("x", B))).isEqualTo(FORGOTTEN);
   }
@@ -466,40 +473,42 @@ class ParticipantTest {
     var value = new Value(Bytes.utf8("x".repeat(10)), 1, Value.NEVER);
 
     assertThat(commit(YOUNG, reading(A)))
-        .isEqualTo(decided(YOUNG, new Answer.Committed(0, Map.of(A, value))));
-    assertThat(commit(YOUNG, reading(A))).isEqualTo(decided(YOUNG, new Answer.Committed(0, null)));
+        .isEqualTo(decided(YOUNG, new TxnAnswer.Committed(0, Map.of(A, value))));
+    assertThat(commit(YOUNG, reading(A)))
+        .isEqualTo(decided(YOUNG, new TxnAnswer.Committed(0, null)));
   }
 
   @Test
   void aLargeTransactionGetsIntoANearlyFullShardAndThenNobodyElse() {
     for (int issued = 10; issued < 14; issued++) {
-      assertThat(prepare(attempt(issued), reading(A))).isInstanceOf(Reply.Voted.class);
+      assertThat(prepare(attempt(issued), reading(A))).isInstanceOf(TxnReply.Voted.class);
     }
     Txn large = putting("x".repeat(1_000), B);
 
-    assertThat(prepare(YOUNG, large)).isInstanceOf(Reply.Voted.class);
-    assertThat(prepare(YOUNG, large)).isInstanceOf(Reply.Voted.class);
-    assertThat(prepare(OLD, reading(A))).isEqualTo(new Reply.Refused(Reason.FULL));
+    assertThat(prepare(YOUNG, large)).isInstanceOf(TxnReply.Voted.class);
+    assertThat(prepare(YOUNG, large)).isInstanceOf(TxnReply.Voted.class);
+    assertThat(prepare(OLD, reading(A))).isEqualTo(new TxnReply.Refused(TxnFailureReason.FULL));
     resolve(YOUNG, B, ABORTED);
-    assertThat(prepare(OLD, reading(A))).isInstanceOf(Reply.Voted.class);
+    assertThat(prepare(OLD, reading(A))).isInstanceOf(TxnReply.Voted.class);
   }
 
   @Test
   void openDecisionsBeyondTheLimitAreRefused() {
-    assertThat(decide(OLD, 0)).isInstanceOf(Reply.Decided.class);
-    assertThat(decide(MIDDLE, 0)).isInstanceOf(Reply.Decided.class);
-    assertThat(decide(YOUNG, 0)).isEqualTo(new Reply.Refused(Reason.FULL));
+    assertThat(decide(OLD, 0)).isInstanceOf(TxnReply.Decided.class);
+    assertThat(decide(MIDDLE, 0)).isInstanceOf(TxnReply.Decided.class);
+    assertThat(decide(YOUNG, 0)).isEqualTo(new TxnReply.Refused(TxnFailureReason.FULL));
 
-    shard.apply(new Command.Settle(OLD));
-    assertThat(decide(YOUNG, 0)).isInstanceOf(Reply.Decided.class);
+    shard.apply(new TxnLogCommand.Settle(OLD));
+    assertThat(decide(YOUNG, 0)).isInstanceOf(TxnReply.Decided.class);
   }
 
   @Test
   void readsBeyondTheLimitAreRefused() {
     commit(OLD, putting("x".repeat(10), A, B));
 
-    assertThat(commit(MIDDLE, reading(A, A))).isInstanceOf(Reply.Decided.class);
-    assertThat(commit(YOUNG, reading(A, B))).isEqualTo(new Reply.Refused(Reason.TOO_LARGE));
+    assertThat(commit(MIDDLE, reading(A, A))).isInstanceOf(TxnReply.Decided.class);
+    assertThat(commit(YOUNG, reading(A, B)))
+        .isEqualTo(new TxnReply.Refused(TxnFailureReason.TOO_LARGE));
   }
 
   @Test
@@ -511,7 +520,7 @@ class ParticipantTest {
 
     assertThat(shard.isTurnOf(YOUNG, false)).isTrue();
     assertThat(admitsAWriteOfB(null)).isTrue();
-    assertThat(commit(attempt(4), putting("y", B))).isInstanceOf(Reply.Decided.class);
+    assertThat(commit(attempt(4), putting("y", B))).isInstanceOf(TxnReply.Decided.class);
     assertThat(prepare(attempt(5), putting("y", B))).isEqualTo(WAIT);
 
     shard.letClaimsStopAll(true);
@@ -531,22 +540,22 @@ class ParticipantTest {
 
   @Test
   void aRangeWaitsForAKeyThatIsAboutToBeCreated() {
-    Txn isEmpty = checking(new Condition.IfCount(A, C, 0));
+    Txn isEmpty = checking(new TxnCondition.IfCount(A, C, 0));
     prepare(OLD, putting("x", B));
     assertThat(commit(YOUNG, isEmpty)).isEqualTo(WAIT);
 
-    resolve(OLD, B, new Fate.Committed(0));
+    resolve(OLD, B, new IntentResolution.Committed(0));
     assertThat(commit(YOUNG, isEmpty))
-        .isEqualTo(Examples.decided(YOUNG, new Answer.Failed(A, 0, 0)));
+        .isEqualTo(Examples.decided(YOUNG, new TxnAnswer.Failed(A, 0, 0)));
   }
 
   @Test
   void editsThatWouldCopyTooMuchAreRefused() {
     commit(OLD, putting("x".repeat(11), A, B));
-    List<Write> edits = List.of(new Write.SetTtl(A, 1), new Write.SetTtl(B, 1));
+    List<TxnWrite> edits = List.of(new TxnWrite.SetTtl(A, 1), new TxnWrite.SetTtl(B, 1));
 
     assertThat(commit(YOUNG, new Txn(List.of(), List.of(), edits)))
-        .isEqualTo(new Reply.Refused(Reason.TOO_LARGE));
+        .isEqualTo(new TxnReply.Refused(TxnFailureReason.TOO_LARGE));
   }
 
   /// Made anew from the rows and marks, as after a split or, without any key, a restart.
@@ -560,10 +569,11 @@ class ParticipantTest {
   }
 
   private void putBUntil(long ms) {
-    commit(attempt(0), new Txn(List.of(), List.of(), List.of(new Write.Put(B, Bytes.EMPTY, ms))));
+    commit(
+        attempt(0), new Txn(List.of(), List.of(), List.of(new TxnWrite.Put(B, Bytes.EMPTY, ms))));
   }
 
-  private static Txn checking(Condition... conditions) {
+  private static Txn checking(TxnCondition... conditions) {
     return new Txn(List.of(conditions), List.of(), List.of());
   }
 
@@ -571,23 +581,23 @@ class ParticipantTest {
     return shard.admits(place, Set.of(B), Set.of(B));
   }
 
-  private Reply commit(Attempt attempt, Txn txn) {
-    return shard.apply(new Command.Commit(attempt, txn));
+  private TxnReply commit(Attempt attempt, Txn txn) {
+    return shard.apply(new TxnLogCommand.Commit(attempt, txn));
   }
 
-  private Reply prepare(Attempt attempt, Txn part) {
-    return shard.apply(new Command.Prepare(attempt, part));
+  private TxnReply prepare(Attempt attempt, Txn part) {
+    return shard.apply(new TxnLogCommand.Prepare(attempt, part));
   }
 
-  private Reply decide(Attempt attempt, long timeMs) {
-    return shard.apply(new Command.Decide(attempt, committedAt(timeMs), List.of(A, B, C)));
+  private TxnReply decide(Attempt attempt, long timeMs) {
+    return shard.apply(new TxnLogCommand.Decide(attempt, committedAt(timeMs), List.of(A, B, C)));
   }
 
-  private Reply abort(Attempt attempt) {
-    return shard.apply(new Command.Abort(attempt));
+  private TxnReply abort(Attempt attempt) {
+    return shard.apply(new TxnLogCommand.Abort(attempt));
   }
 
-  private Reply resolve(Attempt attempt, Bytes key, Fate fate) {
-    return shard.apply(new Command.Resolve(attempt, List.of(key), fate));
+  private TxnReply resolve(Attempt attempt, Bytes key, IntentResolution fate) {
+    return shard.apply(new TxnLogCommand.Resolve(attempt, List.of(key), fate));
   }
 }

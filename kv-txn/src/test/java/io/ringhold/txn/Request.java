@@ -22,7 +22,7 @@ final class Request {
 
   long firstAnswered = Long.MAX_VALUE;
 
-  final List<Outcome> outcomes = new ArrayList<>();
+  final List<TxnOutcome> outcomes = new ArrayList<>();
   final List<Change> changes = new ArrayList<>();
 
   /// How many of its changes were applied when it was first answered.
@@ -58,14 +58,14 @@ final class Request {
     this.began = began;
   }
 
-  Write askedAt(Bytes key) {
+  TxnWrite askedAt(Bytes key) {
     return requireNonNull(txn.writesByKey().get(key));
   }
 
-  List<Answer> answers() {
+  List<TxnAnswer> answers() {
     return outcomes.stream()
         .flatMap(outcome ->
-            outcome instanceof Outcome.Answered(var answer, var _)
+            outcome instanceof TxnOutcome.Answered(var answer, var _)
                 ? Stream.of(answer)
                 : Stream.empty())
         .distinct()
@@ -73,10 +73,10 @@ final class Request {
   }
 
   /// What its answers say of its writes.
-  List<Map<Bytes, Written>> reports() {
+  List<Map<Bytes, TxnWriteResult>> reports() {
     return outcomes.stream()
         .flatMap(outcome ->
-            outcome instanceof Outcome.Answered(var _, var written)
+            outcome instanceof TxnOutcome.Answered(var _, var written)
                 ? Stream.of(written)
                 : Stream.empty())
         .distinct()

@@ -96,10 +96,10 @@ final class SerialOrder {
       Bytes key = change.write().key();
       return ledger.changesOf(key).indexOf(change) < made.getOrDefault(key, 0);
     }
-    List<Condition> conditions = request.txn.conditions();
-    Answer answer = request.answers().stream().findFirst().orElse(null);
-    if (answer instanceof Answer.Failed(var key, var place, var version)) {
-      if (place == Answer.Failed.CANNOT_EDIT) {
+    List<TxnCondition> conditions = request.txn.conditions();
+    TxnAnswer answer = request.answers().stream().findFirst().orElse(null);
+    if (answer instanceof TxnAnswer.Failed(var key, var place, var version)) {
+      if (place == TxnAnswer.Failed.CANNOT_EDIT) {
         return value(key) == null;
       }
       return version == (value(key) instanceof Value value ? value.version() : 0)
@@ -109,7 +109,7 @@ final class SerialOrder {
         && request.changes.stream().allMatch(change -> keepsWhatItShould(request, change))
         && conditions.stream().allMatch(this::holds)
         && request.reports().stream().allMatch(report -> tellsWhatExisted(request, report))
-        && (!(answer instanceof Answer.Committed(var _, var found))
+        && (!(answer instanceof TxnAnswer.Committed(var _, var found))
             || request.txn.reads().stream()
                 .allMatch(key -> Objects.equals(requireNonNull(found).get(key), value(key))));
   }
@@ -118,21 +118,21 @@ final class SerialOrder {
     Value old = value(change.write().key());
     Bytes written = change.write().value();
     return switch (request.askedAt(change.write().key())) {
-      case Write.SetValue(var _, var bytes) ->
+      case TxnWrite.SetValue(var _, var bytes) ->
           Objects.equals(bytes, written)
               && change.expiresAtMs() == (old == null ? Value.NEVER : old.expiresAtMs());
-      case Write.SetTtl _ -> old != null && Objects.equals(old.bytes(), written);
-      case Write.Increment increment ->
+      case TxnWrite.SetTtl _ -> old != null && Objects.equals(old.bytes(), written);
+      case TxnWrite.Increment increment ->
           Long.parseLong(String.valueOf(written))
               == increment.by() + (old == null ? 0 : Long.parseLong(old.bytes().toString()));
-      case Write _ -> true;
+      case TxnWrite _ -> true;
     };
   }
 
-  private boolean tellsWhatExisted(Request request, Map<Bytes, Written> report) {
+  private boolean tellsWhatExisted(Request request, Map<Bytes, TxnWriteResult> report) {
     return request.txn.writes().stream()
-        .filter(Write.Delete.class::isInstance)
-        .map(Write::key)
+        .filter(TxnWrite.Delete.class::isInstance)
+        .map(TxnWrite::key)
         .allMatch(key -> requireNonNull(report.get(key)).existed() == (value(key) != null));
   }
 
@@ -141,9 +141,9 @@ final class SerialOrder {
     return ledger.changesOf(key).get(made.getOrDefault(key, 0)).equals(change);
   }
 
-  /// Not by [Condition#holds], which is under test.
-  private boolean holds(Condition condition) {
-    if (condition instanceof Condition.IfCount is) {
+  /// Not by [TxnCondition#holds], which is under test.
+  private boolean holds(TxnCondition condition) {
+    if (condition instanceof TxnCondition.IfCount is) {
       return is.count()
           == Cluster.KEYS.stream()
               .filter(key -> Examples.isIn(is.range(), key) && value(key) != null)
@@ -151,9 +151,9 @@ final class SerialOrder {
     }
     Bytes key = condition.key();
     return value(key) instanceof Value(var bytes, var version, var _)
-        ? condition.equals(new Condition.IfVersion(key, version))
-            || condition.equals(new Condition.IfValue(key, bytes))
-        : condition instanceof Condition.IfAbsent;
+        ? condition.equals(new TxnCondition.IfVersion(key, version))
+            || condition.equals(new TxnCondition.IfValue(key, bytes))
+        : condition instanceof TxnCondition.IfAbsent;
   }
 
   private @Nullable Value value(Bytes key) {

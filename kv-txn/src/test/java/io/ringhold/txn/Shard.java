@@ -22,7 +22,7 @@ final class Shard {
   private final MemoryRows rows;
 
   /// Stands in for the sessions of the server, which make a plain put happen once.
-  private final Map<TxnId, Outcome.Answered> puts = new HashMap<>();
+  private final Map<TxnId, TxnOutcome.Answered> puts = new HashMap<>();
 
   private Participant participant;
   private int skewMs;
@@ -35,10 +35,10 @@ final class Shard {
         stage.flaw == Flaw.ANOTHER_REPLICA ? Long.MAX_VALUE : stage.weather.limits().keepMs();
     List<Bytes> owned = stage.world.chance(50) ? Cluster.KEYS : keys;
     return new Shard(
-        stage, id, keys, new MemoryRows(owned, keepMs, stage.ledger::applied), Marks.NEW);
+        stage, id, keys, new MemoryRows(owned, keepMs, stage.ledger::applied), TxnWatermarks.NEW);
   }
 
-  private Shard(Stage stage, int id, List<Bytes> keys, MemoryRows rows, Marks marks) {
+  private Shard(Stage stage, int id, List<Bytes> keys, MemoryRows rows, TxnWatermarks marks) {
     this.stage = stage;
     this.id = id;
     this.keys = keys;
@@ -48,7 +48,7 @@ final class Shard {
     this.lastEntryMs = stage.world.now();
   }
 
-  private Participant open(Marks marks) {
+  private Participant open(TxnWatermarks marks) {
     return new Participant(rows, marks, stage.flaw.distort(stage.weather.limits()));
   }
 
@@ -73,11 +73,11 @@ final class Shard {
     return stage.world.now() >= downUntilMs;
   }
 
-  Reply apply(Command command) {
+  TxnReply apply(TxnLogCommand command) {
     long nowMs = beginEntry();
-    Marks before = participant.marks();
+    TxnWatermarks before = participant.marks();
     long version = rows.version();
-    Reply reply =
+    TxnReply reply =
         stage.flaw.hidesLocks()
             ? applyBlindly(command)
             : participant.apply(stage.flaw.distort(command, before.timeMs()));
@@ -88,27 +88,27 @@ final class Shard {
     return reply;
   }
 
-  private Reply applyBlindly(Command command) {
-    List<Row> locks =
+  private TxnReply applyBlindly(TxnLogCommand command) {
+    List<TxnRow> locks =
         rows.own().stream()
-            .filter(row -> row instanceof Row.Lock && stage.flaw.hides(row, command, rows))
+            .filter(row -> row instanceof TxnRow.Lock && stage.flaw.hides(row, command, rows))
             .toList();
     rows.removeIf(locks::contains);
     participant = open(participant.marks());
-    Reply reply = participant.apply(command);
+    TxnReply reply = participant.apply(command);
     locks.forEach(rows::put);
     return reply;
   }
 
   /// Answers as a transaction would, once it is applied.
-  Optional<Outcome.Answered> put(TxnId txn, Write write, @Nullable Attempt place) {
+  Optional<TxnOutcome.Answered> put(TxnId txn, TxnWrite write, @Nullable Attempt place) {
     beginEntry();
     if (!puts.containsKey(txn)) {
       Set<Bytes> key = Set.of(write.key());
       if (participant.admits(place, key, key) || stage.flaw == Flaw.PUT_IGNORES_INTENTS) {
-        var answer = new Answer.Committed(participant.timeMs(), Map.of());
-        Written written = rows.write(List.of(write), txn, answer.timeMs()).getFirst();
-        puts.put(txn, new Outcome.Answered(answer, Map.of(write.key(), written)));
+        var answer = new TxnAnswer.Committed(participant.timeMs(), Map.of());
+        TxnWriteResult written = rows.write(List.of(write), txn, answer.timeMs()).getFirst();
+        puts.put(txn, new TxnOutcome.Answered(answer, Map.of(write.key(), written)));
       } else {
         stage.tally.count(place == null ? Event.PUT_MET_A_LOCK : Event.PUT_QUEUED);
       }
@@ -130,7 +130,7 @@ final class Shard {
   }
 
   /// What the leader does on a timer.
-  List<Holder> sweep() {
+  List<LockHolder> sweep() {
     if (!isUp() || participant.isAtRest() || !stage.flaw.sweeps()) {
       return List.of();
     }
@@ -155,12 +155,12 @@ final class Shard {
     return nowMs;
   }
 
-  private void endEntry(Marks marks) {
+  private void endEntry(TxnWatermarks marks) {
     // A late resolve can write a value that has already expired.
     rows.advance(participant.marks().nowMs()).forEach(stage.ledger::expired);
     if (stage.flaw != Flaw.NONE) {
       // As a compaction would, this also drops what a split has left behind.
-      Limits limits = stage.weather.limits();
+      TxnLimits limits = stage.weather.limits();
       rows.removeIf(row -> stage.flaw.loses(row, marks, limits) || !rows.owns(row.key()));
       if (stage.flaw.distortsRows()) {
         rows.own().forEach(row -> rows.put(stage.flaw.distort(row)));
@@ -175,7 +175,7 @@ final class Shard {
     stage.ledger.completeAt(keys, isRash ? participant.timeMs() : participant.completeAtMs());
   }
 
-  List<Row> rows() {
+  List<TxnRow> rows() {
     return rows.own();
   }
 }

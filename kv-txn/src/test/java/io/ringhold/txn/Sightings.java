@@ -8,52 +8,54 @@ import org.jspecify.annotations.Nullable;
 final class Sightings {
   private Sightings() {}
 
-  static Optional<Event> of(Machine machine, Command sent, Reply reply) {
+  static Optional<Event> of(TxnStateMachine machine, TxnLogCommand sent, TxnReply reply) {
     return Optional.ofNullable(
         switch (reply) {
-          case Reply.Decided(var decision) when machine instanceof Coordinator ->
+          case TxnReply.Decided(var decision) when machine instanceof Coordinator ->
               decided(sent, decision);
-          case Reply.Decided(var decision) ->
+          case TxnReply.Decided(var decision) ->
               decision.isFinished() ? null : Event.COMMIT_FOUND_BY_A_RESOLVER;
-          case Reply.Voted(Answer.Committed _)
-              when sent instanceof Command.Prepare(var _, var part)
-                  && part.writes().stream().anyMatch(Write.Edit.class::isInstance) ->
+          case TxnReply.Voted(TxnAnswer.Committed _)
+              when sent instanceof TxnLogCommand.Prepare(var _, var part)
+                  && part.writes().stream().anyMatch(TxnWrite.Edit.class::isInstance) ->
               Event.EDIT_STAGED;
-          case Reply.Blocked(var younger) ->
+          case TxnReply.Blocked(var younger) ->
               younger.isEmpty() ? Event.WAITED_FOR_AN_OLDER : Event.WOUNDED_A_YOUNGER;
-          case Reply.Aborted _ when sent instanceof Command.Prepare -> Event.PREPARE_AFTER_ITS_END;
-          case Reply.Aborted _
-              when sent instanceof Command.Decide || sent instanceof Command.PrepareAndDecide ->
+          case TxnReply.Aborted _ when sent instanceof TxnLogCommand.Prepare ->
+              Event.PREPARE_AFTER_ITS_END;
+          case TxnReply.Aborted _
+              when sent instanceof TxnLogCommand.Decide
+                  || sent instanceof TxnLogCommand.PrepareAndDecide ->
               Event.DECIDE_AFTER_ITS_ABORT;
-          case Reply.Refused(var reason) ->
+          case TxnReply.Refused(var reason) ->
               switch (reason) {
                 case FULL -> Event.REFUSED_AS_FULL;
                 case TOO_LARGE -> Event.REFUSED_AS_TOO_LARGE;
                 case FORGOTTEN -> Event.REFUSED_AS_FORGOTTEN;
                 case DEADLINE, ANSWER_LOST -> throw new AssertionError("a shard says " + reason);
               };
-          case Reply _ -> null;
+          case TxnReply _ -> null;
         });
   }
 
-  private static @Nullable Event decided(Command sent, Row.Decision decision) {
+  private static @Nullable Event decided(TxnLogCommand sent, TxnRow.Decision decision) {
     if (decision.attempt().call() != sent.attempt().call()) {
       return Event.ANSWER_OF_ANOTHER_CALL;
     }
-    if (decision.answer() instanceof Answer.Failed) {
+    if (decision.answer() instanceof TxnAnswer.Failed) {
       return switch (sent) {
-        case Command.Decide _ -> Event.FAILED_ACROSS_SHARDS;
-        case Command.Check _ -> Event.FAILED_BEFORE_ANY_LOCK;
-        case Command _ -> null;
+        case TxnLogCommand.Decide _ -> Event.FAILED_ACROSS_SHARDS;
+        case TxnLogCommand.Check _ -> Event.FAILED_BEFORE_ANY_LOCK;
+        case TxnLogCommand _ -> null;
       };
     }
-    if (sent instanceof Command.PrepareAndDecide last && !last.part().ranges().isEmpty()) {
+    if (sent instanceof TxnLogCommand.PrepareAndDecide last && !last.part().ranges().isEmpty()) {
       return Event.RANGE_HELD_ACROSS_SHARDS;
     }
     if (decision.attempt().number() > 0) {
       return Event.COMMITTED_AT_A_LATER_ATTEMPT;
     }
-    return sent instanceof Command.Commit
+    return sent instanceof TxnLogCommand.Commit
         ? Event.COMMITTED_IN_ONE_SHARD
         : decision.isFinished() ? null : Event.COMMITTED_ACROSS_SHARDS;
   }
@@ -61,11 +63,11 @@ final class Sightings {
   static Optional<Event> killedBefore(Action action) {
     return Optional.ofNullable(
         switch (action) {
-          case Action.Send(Command.Prepare _) -> Event.KILLED_BEFORE_A_PREPARE;
-          case Action.Send(Command.Decide _), Action.Send(Command.PrepareAndDecide _) ->
+          case Action.Send(TxnLogCommand.Prepare _) -> Event.KILLED_BEFORE_A_PREPARE;
+          case Action.Send(TxnLogCommand.Decide _), Action.Send(TxnLogCommand.PrepareAndDecide _) ->
               Event.KILLED_BEFORE_THE_DECISION;
-          case Action.Send(Command.Resolve _) -> Event.KILLED_BEFORE_A_RESOLVE;
-          case Action.Send(Command.Settle _) -> Event.KILLED_BEFORE_SETTLING;
+          case Action.Send(TxnLogCommand.Resolve _) -> Event.KILLED_BEFORE_A_RESOLVE;
+          case Action.Send(TxnLogCommand.Settle _) -> Event.KILLED_BEFORE_SETTLING;
           case Action.Report _ -> Event.KILLED_BEFORE_THE_REPORT;
           case Action _ -> null;
         });

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A side log of what writers were told, and the judge of whether that was true.
+/// Records the outcome of each write of a test, and checks the cluster's final contents against it.
 ///
 /// It asks for little and proves much if three rules are kept: each key has one writer, which waits
 /// for each answer; no value is written to a key twice; after an answer that left the outcome
@@ -51,7 +51,7 @@ public final class AcknowledgedWrites {
   private final Map<String, History> histories = new HashMap<>();
   private final Map<Integer, Set<Long>> versions = new HashMap<>();
   private final List<String> surprises = new ArrayList<>();
-  private final Pauses pauses = new Pauses();
+  private final WritePauseTracker pauses = new WritePauseTracker();
   private long acknowledged;
   private long refused;
   private long unknown;
@@ -123,7 +123,7 @@ public final class AcknowledgedWrites {
   }
 
   /// The longest time between two acknowledged writes of one shard.
-  public synchronized Pauses.Pause longestPause() {
+  public synchronized WritePauseTracker.Pause longestPause() {
     return pauses.longest();
   }
 

@@ -28,7 +28,7 @@ public final class ProcessCluster implements AutoCloseable {
   private static final int REPLICATION = 3;
 
   private final Path root;
-  private final Network network;
+  private final NodeEnvironment network;
   private final int shards;
   private final int founders;
   private final AtomicInteger numbers = new AtomicInteger();
@@ -41,13 +41,14 @@ public final class ProcessCluster implements AutoCloseable {
   ///
   /// @param root directory for its data and logs
   public ProcessCluster(Path root, int nodes, int shards) throws IOException {
-    this(root, nodes, shards, Network.loopback());
+    this(root, nodes, shards, NodeEnvironment.loopback());
   }
 
   /// A cluster that is not started yet.
   ///
   /// @param root directory for its data and logs
-  public ProcessCluster(Path root, int nodes, int shards, Network network) throws IOException {
+  public ProcessCluster(Path root, int nodes, int shards, NodeEnvironment network)
+      throws IOException {
     this.root = Files.createDirectories(root).toAbsolutePath();
     this.network = network;
     this.shards = shards;
@@ -92,7 +93,7 @@ public final class ProcessCluster implements AutoCloseable {
     node.kill();
   }
 
-  private ServerProcess place(Network.Place place) {
+  private ServerProcess place(NodeEnvironment.Place place) {
     String name = "node-" + numbers.getAndIncrement();
     var environment = new HashMap<>(settings);
     environment.put("RINGHOLD_CLUSTER", "verify");

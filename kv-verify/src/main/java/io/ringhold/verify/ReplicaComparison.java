@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
-/// All replicas of all shards, each compared with the others of its shard at the same log index.
+/// The result of comparing the digests of each shard's replicas at the same log index.
 ///
 /// @param wanted how many replicas each shard should have
 /// @param replicas how many of each shard were compared; the index is the shard

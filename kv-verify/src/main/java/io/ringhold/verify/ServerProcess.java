@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/// One server: a JVM of its own, started from the packaged kv-server, or not running.
+/// Starts, probes, freezes and kills one node of a test cluster: a JVM with the packaged kv-server.
 public final class ServerProcess {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration END_TIMEOUT = Duration.ofSeconds(45);

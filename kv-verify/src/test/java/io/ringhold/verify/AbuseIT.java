@@ -114,9 +114,7 @@ class AbuseIT extends WithUsers {
 
   @Test
   void aNodeThatLetsStrangersSendWithoutLimitIsCaught() throws Exception {
-    start(
-        Defect.NO_LIMIT_BEFORE_LOGIN,
-        Timeouts.HALF);
+    start(Defect.NO_LIMIT_BEFORE_LOGIN, Timeouts.HALF);
     try (KvClient user = admin()) {
       assertThatThrownBy(
               () -> flood(user, "flood without the limit", _ -> frame(99, 0, 0, new byte[1_000])))

@@ -18,9 +18,7 @@ import org.junit.jupiter.api.Test;
 class AccessIT extends WithUsers {
   @Test
   void aServerThatForgetsToLookAtScansIsCaught() throws Exception {
-    start(
-        Defect.UNAUTHORIZED_SCANS,
-        Timeouts.HALF);
+    start(Defect.UNAUTHORIZED_SCANS, Timeouts.HALF);
     users();
 
     var reader = AccessMatrix.as(channel(""), "reader", passwords.getOrDefault("reader", ""));

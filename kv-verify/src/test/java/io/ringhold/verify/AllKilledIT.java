@@ -22,7 +22,7 @@ class AllKilledIT {
     ProcessCluster cluster = clusters.three(Soak.or(3, 6));
     var log = new AcknowledgedWrites();
     try (var client = cluster.client(AMPLE);
-        var writers = new Writers(client, log)) {
+        var writers = new CheckingWriters(client, log)) {
       writers.start(WRITERS, OPERATIONS_EACH, seed);
       await()
           .atMost(Duration.ofSeconds(60))
@@ -44,7 +44,7 @@ class AllKilledIT {
     ProcessCluster cluster = clusters.running(1, 1, Timeouts.FIFTH);
     var log = new AcknowledgedWrites();
     try (var client = cluster.client(AMPLE);
-        var writers = new Writers(client, log)) {
+        var writers = new CheckingWriters(client, log)) {
       writers.start(4, 25, Seeds.next("AllKilledIT"));
       writers.join();
       assertThat(log.contradictions(writers.everything())).isEmpty();

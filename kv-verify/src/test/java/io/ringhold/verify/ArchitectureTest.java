@@ -26,7 +26,7 @@ class ArchitectureTest {
   static final ArchRule onlyTheCheckOfRestoresUsesBackups =
       noClasses()
           .that()
-          .doNotHaveFullyQualifiedName("io.ringhold.verify.txn.Archive")
+          .doNotHaveFullyQualifiedName("io.ringhold.verify.txn.RestoreWorkload")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.ringhold.backup..");

@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.backup.Backup;
+import io.ringhold.backup.BackupRate;
 import io.ringhold.backup.Bucket;
+import io.ringhold.backup.KeyVersion;
 import io.ringhold.backup.LogShipper;
-import io.ringhold.backup.Pace;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
 import io.ringhold.backup.Restore;
 import io.ringhold.backup.Retention;
-import io.ringhold.backup.Write;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Entry;
 import io.ringhold.client.Keyspace;
@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 /// One writer makes numbered changes, one after the other. So the state of any moment is known from
 /// the number alone.
 class BackupIT extends WithUsers {
-  private static final Pace UNLIMITED = new Pace.Fixed(0);
+  private static final BackupRate UNLIMITED = new BackupRate.Fixed(0);
   private static final String KEY = "0123456789abcdef".repeat(2);
 
   private final AtomicLong steps = new AtomicLong();
@@ -408,14 +408,14 @@ class BackupIT extends WithUsers {
       long twice = client.batch("", both, Scope.ATOMIC).versions().getFirst();
       ship(client, repository);
 
-      var moment = new Replay.Moment(null, new Write("a", version).timeIn(repository));
+      var moment = new Replay.Moment(null, new KeyVersion("a", version).timeIn(repository));
       restore(repository, moment, new Restore.Selection(null, null, "", true), client);
 
       assertThat(state(client, "")).containsEntry("a", "right");
       assertThat(state(client, "later")).containsEntry("b", "stays");
-      assertThatThrownBy(() -> new Write("c", twice).timeIn(repository))
+      assertThatThrownBy(() -> new KeyVersion("c", twice).timeIn(repository))
           .hasMessageContaining("in the same millisecond");
-      assertThatThrownBy(() -> new Write("b", version).timeIn(repository))
+      assertThatThrownBy(() -> new KeyVersion("b", version).timeIn(repository))
           .hasMessageContaining("has no write of 'b'");
     }
     editsAndDeletedPrefixesComeBackFromTheLog();

@@ -73,10 +73,10 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
   /// A cluster that is not started yet.
   ProcessCluster prepare(int nodes, int shards) throws IOException {
-    return prepare(nodes, shards, Network.loopback());
+    return prepare(nodes, shards, NodeEnvironment.loopback());
   }
 
-  ProcessCluster prepare(int nodes, int shards, Network network) throws IOException {
+  ProcessCluster prepare(int nodes, int shards, NodeEnvironment network) throws IOException {
     var cluster = new ProcessCluster(directory(), nodes, shards, network);
     clusters.add(cluster);
     return cluster;

@@ -34,7 +34,7 @@ public enum Defect {
       "shard/ShardMachine.java",
       "Written(receipt, firstVersion",
       "Written(new Receipt(shard, receipt.term(), receipt.index() ^ 1), firstVersion"),
-  RETRY_APPLIED_AGAIN("shard/Sessions.java", "if (answer != null) {", "if (false) {"),
+  RETRY_APPLIED_AGAIN("shard/ClientSessions.java", "if (answer != null) {", "if (false) {"),
   REFUSED_WRITE_APPLIED(
       "shard/ShardMachine.java",
       "return new Outcome.ConditionFailed(receipt, i, version);",
@@ -45,7 +45,7 @@ public enum Defect {
       return new Outcome.ConditionFailed(receipt, i, version);
       """),
   STALE_FOLLOWER_READS(
-      "request/StrongKeys.java",
+      "request/StrongBackend.java",
       "level == null ? new ReadLevel.Linearizable() : level",
       "level == null || level instanceof ReadLevel.Linearizable ? new ReadLevel.Stale() : level"),
   PARTIAL_BATCH(
@@ -61,23 +61,23 @@ public enum Defect {
       "Path root = data.root();",
       "Path root = data.root().resolve(\"disk-\" + System.nanoTime());"),
   ROLLED_BACK_DISK_VOTES(
-      "membership/SetBackDetector.java", "!marks.history().contains(mark)", "false"),
+      "membership/DiskRollbackDetector.java", "!marks.history().contains(mark)", "false"),
   INCONSISTENT_ROUTING(
       "routing/Router.java",
       "return view.state().sharding();",
       "var starts = new java.util.ArrayList<>(view.state().sharding().starts()); java.util.Collections.rotate(starts, self.equals(\"node-0\") ? 0 : 1); return Sharding.of(starts);"),
   SILENT_NODE_EVICTED(
-      "membership/Mover.java",
+      "membership/ClusterController.java",
       "if (meta.own().filter(due.negate()).isPresent()) {",
       """
       if (meta.own().filter(due.negate()).isPresent()) {
       for (Member member : founding.members()) {
         boolean silent =
-            peerCalls.replica(member, 0, 0) instanceof NextStep.Replica.Unknown;
+            peerCalls.replica(member, 0, 0) instanceof NextMoveStep.Replica.Unknown;
         meta.change(
             java.util.Optional.empty(),
             now -> {
-              var verbs = io.ringhold.server.cluster.Verbs.on(now, 0);
+              var verbs = io.ringhold.server.cluster.AdminCommands.on(now, 0);
               return silent
                   ? verbs.beginMaintenance(member.name())
                   : verbs.endMaintenance(member.name());
@@ -87,22 +87,26 @@ public enum Defect {
       """),
   IMMEDIATE_EXPIRY("shard/ShardMachine.java", ": nowMs + ttlMs", ": nowMs"),
   UNCHECKED_TRANSACTION(
-      "request/TransactionCall.java",
+      "request/TransactionHandler.java",
       "new Txn(checks, reads, writes)",
       "new Txn(writes.isEmpty() ? checks : List.of(), reads, writes)"),
-  UNPINNED_SNAPSHOT("request/Scan.java", "return cut == null", "return true"),
-  NO_LIMIT_BEFORE_LOGIN("edge/connections/Connection.java", "unpaidBytes > bytesAtOnce", "false"),
+  UNPINNED_SNAPSHOT("request/PagedScan.java", "return cut == null", "return true"),
+  NO_LIMIT_BEFORE_LOGIN(
+      "edge/connections/PreLoginThrottle.java", "unpaidBytes > bytesAtOnce", "false"),
   UNAUTHORIZED_SCANS(
-  "request/Gate.java", "if (use.reads() ", "if (use.reads() && use.range() == null "),
+      "request/RequestAuthorizer.java",
+      "if (use.reads() ",
+      "if (use.reads() && use.range() == null "),
   WRONG_BACKUP_DIGEST("edge/admin/BackupDigest.java", "digest.add(cursor);", ""),
   BLOCKED_LEADER_STAYS(
-  "raft/leadership/Fitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false"),
-  ACCEPTS_DURING_TLS_RELOAD("edge/connections/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
+      "raft/leadership/LeaderFitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false"),
+  ACCEPTS_DURING_TLS_RELOAD(
+      "edge/connections/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
   WRITES_TO_SPLIT_OFF_KEYS("shard/ShardMachine.java", "if (!isOwn(write)) {", "if (false) {"),
   WATCH_DROPS_CHANGES(
-  "shard/History.java",
-  "changes.add(change);",
-  "if (version % 10_000 != 9_999) changes.add(change);");
+      "shard/ChangeHistory.java",
+      "changes.add(change);",
+      "if (version % 10_000 != 9_999) changes.add(change);");
 
   private static final String SOURCES = "kv-server/src/main/java/io/ringhold/server";
 

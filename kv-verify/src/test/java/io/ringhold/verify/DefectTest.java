@@ -15,11 +15,12 @@ class DefectTest {
     try (var jars = Defect.serverJars()) {
       assertAll(
           Stream.of(Defect.values())
-              .map(defect -> () -> {
-                assertThat(defect.source()).contains(defect.wrong());
-                assertThat(defect.compile(jars, directory.resolve(defect.name())))
-                    .isNotEmptyDirectory();
-              }));
+              .map(defect ->
+                  () -> {
+                    assertThat(defect.source()).contains(defect.wrong());
+                    assertThat(defect.compile(jars, directory.resolve(defect.name())))
+                        .isNotEmptyDirectory();
+                  }));
     }
   }
 }

@@ -47,8 +47,7 @@ class FailoverIT {
 
   @Test
   void aBlockedLeaderThatDoesNotHandOverIsCaught() throws Exception {
-    var defect =
-        Defect.BLOCKED_LEADER_STAYS;
+    var defect = Defect.BLOCKED_LEADER_STAYS;
     ProcessCluster cluster = started(clusters.prepare(3, 1, defect));
     try (KvClient client = cluster.client(BLOCKED);
         var _ = new BlockedLoops(preferredLeader(cluster, client))) {

@@ -3,11 +3,11 @@ package io.ringhold.verify;
 import static java.util.Objects.requireNonNullElse;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.verify.nemesis.Clocks;
+import io.ringhold.verify.nemesis.FaketimeClocks;
+import io.ringhold.verify.nemesis.FaultKind;
 import io.ringhold.verify.nemesis.FaultLog;
-import io.ringhold.verify.nemesis.Kind;
-import io.ringhold.verify.nemesis.Namespaces;
 import io.ringhold.verify.nemesis.Nemesis;
+import io.ringhold.verify.nemesis.NetworkNamespaces;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,26 +23,28 @@ import org.jspecify.annotations.Nullable;
 final class Faults implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-  static final Set<Kind> KINDS =
+  static final Set<FaultKind> KINDS =
       Stream.of(System.getProperty("ringhold.faults", "").split(","))
-          .flatMap(word -> Kind.of(word).stream())
+          .flatMap(word -> FaultKind.of(word).stream())
           .collect(Collectors.toSet());
 
   final ProcessCluster cluster;
-  private final @Nullable Namespaces network;
-  private final @Nullable Clocks clocks;
+  private final @Nullable NetworkNamespaces network;
+  private final @Nullable FaketimeClocks clocks;
   private final FaultLog log;
 
   Faults(Clusters clusters) throws IOException {
-    network = KINDS.isEmpty() ? null : Namespaces.create();
+    network = KINDS.isEmpty() ? null : NetworkNamespaces.create();
     clocks =
-        network != null && KINDS.contains(Kind.CLOCK)
-            ? Clocks.over(network, clusters.directory())
+        network != null && KINDS.contains(FaultKind.CLOCK)
+            ? FaketimeClocks.over(network, clusters.directory())
             : null;
     log = FaultLog.create(clusters.directory().resolve("faults.jsonl"));
     cluster =
         clusters.prepare(
-            3, 1, clocks != null ? clocks : requireNonNullElse(network, Network.loopback()));
+            3,
+            1,
+            clocks != null ? clocks : requireNonNullElse(network, NodeEnvironment.loopback()));
     (KINDS.isEmpty() ? Timeouts.HALF : Timeouts.FULL).on(cluster).start();
   }
 

@@ -29,7 +29,7 @@ class LeaderKillIT {
     ProcessCluster cluster = clusters.three(Soak.or(4, 12));
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
-        var writers = new Writers(client, log)) {
+        var writers = new CheckingWriters(client, log)) {
       writers.start(WRITERS, OPERATIONS_EACH, seed);
       awaitAcknowledged(log, 0.15);
       ServerProcess victim = cluster.busiestLeader(client);

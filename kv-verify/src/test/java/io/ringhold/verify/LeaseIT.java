@@ -16,7 +16,7 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
-import io.ringhold.verify.nemesis.Kind;
+import io.ringhold.verify.nemesis.FaultKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,7 +172,7 @@ class LeaseIT {
 
   /// A clock has jumped ahead. An earlier attempt may have been applied.
   private static boolean isCausedByAClock(KvException e) {
-    return e.reason().equals("SESSION_EXPIRED") && Faults.KINDS.contains(Kind.CLOCK);
+    return e.reason().equals("SESSION_EXPIRED") && Faults.KINDS.contains(FaultKind.CLOCK);
   }
 
   private boolean write(KvClient client, String lock, Object value) {

@@ -20,7 +20,7 @@ class LockingIT extends WithUsers {
     cluster = clusters.three(1);
     var log = new AcknowledgedWrites();
     try (var plain = cluster.client();
-        var writers = new Writers(plain, log)) {
+        var writers = new CheckingWriters(plain, log)) {
       writers.start(1, Integer.MAX_VALUE, Seeds.next("LockingIT"));
       restartAll("send", plain);
       restartAll("accept", plain);
@@ -32,7 +32,7 @@ class LockingIT extends WithUsers {
         .hasMessageContaining("UNAUTHENTICATED");
 
     try (var secure = admin();
-        var readers = new Writers(secure, log)) {
+        var readers = new CheckingWriters(secure, log)) {
       restartAll("refuse", secure);
       assertThat(log.acknowledged()).isPositive();
       assertThat(log.contradictions(readers.everything())).isEmpty();

@@ -32,7 +32,8 @@ import java.util.Map;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 
-/// What nodes on a JVM reach by name must be registered for a native image. See docs/internals/native.md.
+/// What nodes on a JVM reach by name must be registered for a native image. See
+/// docs/internals/native.md.
 class NativeMetadataIT extends WithUsers {
   private static final Path NATIVE =
       Path.of(System.getProperty("ringhold.home", ".."), "kv-server/native");

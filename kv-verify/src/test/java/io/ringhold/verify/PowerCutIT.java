@@ -3,7 +3,7 @@ package io.ringhold.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.verify.nemesis.Disks;
+import io.ringhold.verify.nemesis.PowerCutDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +20,11 @@ class PowerCutIT {
   private static final int OPERATIONS_EACH = 40;
 
   @RegisterExtension final Clusters clusters = new Clusters();
-  private final Disks disks = Disks.over(Network.loopback());
+  private final PowerCutDisks disks = PowerCutDisks.over(NodeEnvironment.loopback());
 
   @BeforeAll
   static void onlyWherePowerCanBeCut() {
-    Prerequisite.require(Disks.arePossible(), Disks.howToGetThem());
+    Prerequisite.require(PowerCutDisks.arePossible(), PowerCutDisks.howToGetThem());
   }
 
   @Test
@@ -40,12 +40,12 @@ class PowerCutIT {
     Path lie = clusters.directory().resolve("lie");
     Path library = libraryThatDoesNotSyncOnceThereIs(lie);
     Prerequisite.require(Files.exists(library), "there is no C compiler (cc), so all is synced");
-    Network lying =
+    NodeEnvironment lying =
         () -> {
-          Network.Place place = disks.next();
+          NodeEnvironment.Place place = disks.next();
           var launcher = new ArrayList<>(place.launcher());
           launcher.addAll(List.of("env", "LD_PRELOAD=" + library));
-          return new Network.Place(place.host(), place.ports(), launcher);
+          return new NodeEnvironment.Place(place.host(), place.ports(), launcher);
         };
     ProcessCluster cluster = Timeouts.FIFTH.on(clusters.prepare(1, 1, lying));
     cluster.start();
@@ -83,7 +83,7 @@ class PowerCutIT {
     long seed = Seeds.next("PowerCutIT");
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
-        var writers = new Writers(client, log)) {
+        var writers = new CheckingWriters(client, log)) {
       writers.start(WRITERS, OPERATIONS_EACH, seed);
       await()
           .atMost(Duration.ofMinutes(2))

@@ -28,9 +28,7 @@ class RenewalIT extends WithUsers {
 
   @Test
   void aNodeThatAcceptsConnectionsWhileItLoadsIsCaught() throws Exception {
-    start(
-        Defect.ACCEPTS_DURING_TLS_RELOAD,
-        Timeouts.FIFTH);
+    start(Defect.ACCEPTS_DURING_TLS_RELOAD, Timeouts.FIFTH);
     await().atMost(Duration.ofMinutes(3)).until(() -> renew().contains(DROPPED));
   }
 

@@ -10,8 +10,8 @@ import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.UploadShardRequest;
 import io.ringhold.backup.Backup;
+import io.ringhold.backup.BackupRate;
 import io.ringhold.backup.Bucket;
-import io.ringhold.backup.Pace;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
 import io.ringhold.backup.Restore;
@@ -185,7 +185,7 @@ class RestoreIT extends WithUsers {
       for (int lease = 0; lease < 6; lease++) {
         client.acquire("", "left out " + lease, bytes(""), Duration.ofHours(1));
       }
-      Backup.create(client.options(), repository, new Pace.Fixed(0), _ -> {});
+      Backup.create(client.options(), repository, new BackupRate.Fixed(0), _ -> {});
       return saved;
     }
   }

@@ -35,7 +35,7 @@ class RollingUpgradeIT {
     ProcessCluster cluster = clusters.three(4);
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
-        var writers = new Writers(client, log)) {
+        var writers = new CheckingWriters(client, log)) {
       await().atMost(TIMEOUT).until(() -> state(client).featureLevel() == LEVEL);
       writers.start(WRITERS, OPERATIONS_EACH, seed);
       for (ServerProcess node : cluster.nodes()) {

@@ -82,7 +82,7 @@ class SplitsIT {
     Random random = new Random(seed);
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
-        var writers = new Writers(client, log)) {
+        var writers = new CheckingWriters(client, log)) {
       writers.start(WRITERS, Integer.MAX_VALUE, seed);
       long begun = System.nanoTime();
       for (int shards = 1; shards <= splits; shards++) {

@@ -36,7 +36,7 @@ class UpgradeFromReleaseIT {
     cluster.start();
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
-        var writers = new Writers(client, log)) {
+        var writers = new CheckingWriters(client, log)) {
       FeatureLevel.awaitCommon(client);
       writers.start(WRITERS, Integer.MAX_VALUE, seed);
       awaitWritesAndHealth(client, log);

@@ -67,9 +67,7 @@ class WatchIT extends WithUsers {
 
   @Test
   void aServerThatDropsOneChangeInTenThousandIsCaught() throws Exception {
-    start(
-        Defect.WATCH_DROPS_CHANGES,
-        Timeouts.HALF);
+    start(Defect.WATCH_DROPS_CHANGES, Timeouts.HALF);
     try (var client = patient()) {
       assertThatThrownBy(() -> Faults.awaitProgress(seen, 100_000, List.of(count(client))))
           .hasMessageContaining("a gap or a repeat");

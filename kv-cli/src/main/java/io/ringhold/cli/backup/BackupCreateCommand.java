@@ -1,7 +1,7 @@
 package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Backup;
-import io.ringhold.backup.Pace;
+import io.ringhold.backup.BackupRate;
 import io.ringhold.backup.Retention;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.options.Connection;
@@ -49,7 +49,8 @@ final class BackupCreateCommand implements Callable<Integer> {
     if (keep != null && keep < 1) {
       throw Failure.usage("--keep must be 1 or more");
     }
-    Pace pace = rate == null ? new Pace.Adaptive() : new Pace.Fixed(Sizes.bytes(rate));
+    BackupRate pace =
+        rate == null ? new BackupRate.Adaptive() : new BackupRate.Fixed(Sizes.bytes(rate));
     try (var repository = location.open(console);
         var client = connection.open();
         var steps = new Steps(console);

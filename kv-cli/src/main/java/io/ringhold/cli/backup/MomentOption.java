@@ -1,9 +1,9 @@
 package io.ringhold.cli.backup;
 
+import io.ringhold.backup.KeyVersion;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
 import io.ringhold.backup.Restore;
-import io.ringhold.backup.Write;
 import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ final class MomentOption {
   private static Instant time(String moment, Repository repository) throws IOException {
     Matcher write = WRITE.matcher(moment);
     if (write.matches()) {
-      return new Write(write.group(1), Long.parseLong(write.group(2))).timeIn(repository);
+      return new KeyVersion(write.group(1), Long.parseLong(write.group(2))).timeIn(repository);
     }
     try {
       return Instant.ofEpochMilli(Instant.parse(moment).toEpochMilli());

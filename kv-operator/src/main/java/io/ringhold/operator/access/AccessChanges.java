@@ -10,12 +10,12 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.ringhold.operator.admin.AccessClient;
+import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.admin.AdminClient;
-import io.ringhold.operator.admin.AdminRefusal;
 import io.ringhold.operator.api.AccessStatus;
 import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.objects.AuthorityCopy;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.CaBundleCopy;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.TlsReader;
 import io.ringhold.operator.report.ReadyCondition;
 import java.lang.System.Logger;
@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a change in the cluster that a KvUser or a KvRole names, and reports how it went.
+/// Applies a KvUser's or KvRole's change to its cluster, and sets the resource's Ready condition.
 ///
 /// @param address `host:port` of a cluster
 record AccessChanges(KubernetesClient client, Function<KvCluster, String> address) {
@@ -34,11 +34,12 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
   AccessChanges(KubernetesClient client) {
-    this(client, cluster -> Names.host(cluster) + ":" + Names.GRPC);
+    this(client, cluster -> ResourceNames.host(cluster) + ":" + ResourceNames.GRPC);
   }
 
   interface Change {
-    void make(KvCluster cluster, AccessClient access) throws AdminRefusal, NotReady;
+    void make(KvCluster cluster, AccessClient access)
+        throws AdminCallException, NotAppliedException;
   }
 
   /// @param patch a new, empty resource of the same kind
@@ -67,7 +68,7 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
         status.conditions.equals(before)
             ? UpdateControl.noUpdate()
             : UpdateControl.patchStatus(patch);
-    return update.rescheduleAfter(problem == null ? AuthorityCopy.PERIOD : AFTER_FAILURE);
+    return update.rescheduleAfter(problem == null ? CaBundleCopy.PERIOD : AFTER_FAILURE);
   }
 
   /// The resource stays until the change is made, or its cluster is deleted.
@@ -113,7 +114,7 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
       var service = new AdminClient.Endpoint(name, address.apply(cluster));
       change.make(cluster, new AccessClient(new AdminClient(credentials, List.of(service))));
       return null;
-    } catch (AdminRefusal | NotReady e) {
+    } catch (AdminCallException | NotAppliedException e) {
       return e.getMessage();
     } catch (KubernetesClientException e) {
       return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());

@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvUser;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.TlsReader;
 import java.net.HttpURLConnection;
@@ -45,10 +45,10 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     return namespace(user).equals(user.getMetadata().getNamespace());
   }
 
-  void copyAuthority(KvCluster cluster, Instant now) throws NotReady {
+  void copyAuthority(KvCluster cluster, Instant now) throws NotAppliedException {
     Secret nodes = TlsReader.certificate(client, cluster);
     if (nodes == null) {
-      throw new NotReady(
+      throw new NotAppliedException(
           "the KvCluster has no certificates, so it does not check users. Set its spec.tls");
     }
     if (isBesideCluster()) {
@@ -56,26 +56,32 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     }
     ConfigMap wanted =
         new ConfigMapBuilder()
-            .withMetadata(metadata(Names.trust(cluster), Names.clusterName(cluster)))
+            .withMetadata(
+                metadata(ResourceNames.trust(cluster), ResourceNames.clusterName(cluster)))
             .addToData(TlsObjects.AUTHORITIES, TlsObjects.text(nodes, TlsObjects.AUTHORITIES))
             .build();
     ConfigMap there = existing(cluster, wanted);
     if (there == null) {
       client.resource(wanted).create();
     } else if (!wanted.getData().equals(there.getData())) {
-      wanted.getMetadata().getAnnotations().put(Names.CHANGE_TIME, now.toString());
+      wanted.getMetadata().getAnnotations().put(ResourceNames.CHANGE_TIME, now.toString());
       wanted.getMetadata().setResourceVersion(there.getMetadata().getResourceVersion());
-      client.resource(wanted).fieldManager(Names.OPERATOR).forceConflicts().serverSideApply();
+      client
+          .resource(wanted)
+          .fieldManager(ResourceNames.OPERATOR)
+          .forceConflicts()
+          .serverSideApply();
     }
   }
 
   /// The password in the user's Secret. Makes the Secret if there is none.
-  String password(KvCluster cluster) throws NotReady {
+  String password(KvCluster cluster) throws NotAppliedException {
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);
     Secret wanted =
         secret()
-            .addToStringData("RINGHOLD_ENDPOINTS", Names.host(cluster) + ":" + Names.GRPC)
+            .addToStringData(
+                "RINGHOLD_ENDPOINTS", ResourceNames.host(cluster) + ":" + ResourceNames.GRPC)
             .addToStringData("RINGHOLD_USER", user.getMetadata().getName())
             .addToStringData(PASSWORD, Base64.getUrlEncoder().encodeToString(random))
             .build();
@@ -83,7 +89,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     String password =
         TlsObjects.text(there == null ? client.resource(wanted).create() : there, PASSWORD);
     if (password.length() < PASSWORD_BYTES) {
-      throw new NotReady(
+      throw new NotAppliedException(
           "the password in the Secret %s is too short. Delete the Secret to get a new one"
               .formatted(wanted.getMetadata().getName()));
     }
@@ -118,21 +124,21 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     return new ObjectMetaBuilder()
         .withNamespace(namespace(user))
         .withName(name)
-        .addToAnnotations(Names.OWNER, owner)
+        .addToAnnotations(ResourceNames.OWNER, owner)
         .build();
   }
 
-  /// @throws NotReady when the operator must not write the object
+  /// @throws NotAppliedException when the operator must not write the object
   private <T extends HasMetadata> @Nullable T existing(KvCluster cluster, T wanted)
-      throws NotReady {
+      throws NotAppliedException {
     if (!isBesideCluster() && !agrees(cluster)) {
-      throw new NotReady(
+      throw new NotAppliedException(
           "the namespace %1$s has not agreed to get objects from this cluster. Run: kubectl annotate namespace %1$s %2$s=%3$s"
-              .formatted(namespace(user), CLUSTERS, Names.clusterName(cluster)));
+              .formatted(namespace(user), CLUSTERS, ResourceNames.clusterName(cluster)));
     }
     T there = client.resource(wanted).get();
     if (there != null && !hasSameOwner(there, wanted)) {
-      throw new NotReady(
+      throw new NotAppliedException(
           "the %s %s/%s exists already, and belongs to somebody else. Delete it if nobody needs it"
               .formatted(wanted.getKind(), namespace(user), wanted.getMetadata().getName()));
     }
@@ -143,11 +149,11 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     Namespace target = client.namespaces().withName(namespace(user)).get();
     return target != null
         && List.of(annotation(target, CLUSTERS).split("\\s*,\\s*"))
-            .contains(Names.clusterName(cluster));
+            .contains(ResourceNames.clusterName(cluster));
   }
 
   private static boolean hasSameOwner(HasMetadata there, HasMetadata wanted) {
-    return annotation(there, Names.OWNER).equals(annotation(wanted, Names.OWNER));
+    return annotation(there, ResourceNames.OWNER).equals(annotation(wanted, ResourceNames.OWNER));
   }
 
   private static String annotation(HasMetadata object, String name) {

@@ -35,7 +35,7 @@ public final class KvRoleReconciler implements Reconciler<KvRole>, Cleaner<KvRol
         (_, access) -> {
           var problems = access.setRole(role.getMetadata().getName(), role.getSpec().grants);
           if (!problems.isEmpty()) {
-            throw new NotReady(String.join("; ", problems) + ". The other grants apply");
+            throw new NotAppliedException(String.join("; ", problems) + ". The other grants apply");
           }
         });
   }

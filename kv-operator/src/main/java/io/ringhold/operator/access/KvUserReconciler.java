@@ -53,7 +53,7 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
                   .min(OLDEST_FIRST)
                   .map(ObjectMeta::getName);
           if (older.isPresent()) {
-            throw new NotReady(
+            throw new NotAppliedException(
                 "the KvUser %s already describes this service account; delete one of the two"
                     .formatted(older.get()));
           }
@@ -70,7 +70,7 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
             objects.copyAuthority(cluster, clock.instant());
           }
           if (!missing.isEmpty()) {
-            throw new NotReady(
+            throw new NotAppliedException(
                 "these roles do not exist: %s. Create a KvRole for each"
                     .formatted(String.join(", ", missing)));
           }

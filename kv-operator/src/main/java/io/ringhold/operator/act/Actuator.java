@@ -18,13 +18,13 @@ import io.ringhold.api.admin.v1.LimitMovesRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
+import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.admin.AdminClient;
-import io.ringhold.operator.admin.AdminRefusal;
 import io.ringhold.operator.objects.ArgoCd;
-import io.ringhold.operator.objects.Names;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.objects.ResourceNames;
+import io.ringhold.operator.observe.NoOpApplyCache;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.observe.Observer;
-import io.ringhold.operator.observe.UnchangedObjects;
 import io.ringhold.operator.plan.Action;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -34,16 +34,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Does one step. Every step can be done twice, and fails when what it was decided on has changed.
+/// Executes one planned [Action]. Each is safe to repeat, and fails if it was planned on old state.
 public final class Actuator {
   private static final Logger LOG = System.getLogger(Actuator.class.getName());
   private static final PatchContext CREATE = applying(false);
   private static final PatchContext CHANGE = applying(true);
 
   private final KubernetesClient client;
-  private final UnchangedObjects unchanged;
+  private final NoOpApplyCache unchanged;
 
-  public Actuator(KubernetesClient client, UnchangedObjects unchanged) {
+  public Actuator(KubernetesClient client, NoOpApplyCache unchanged) {
     this.client = client;
     this.unchanged = unchanged;
   }
@@ -51,13 +51,13 @@ public final class Actuator {
   private static PatchContext applying(boolean force) {
     return new PatchContext.Builder()
         .withPatchType(PatchType.SERVER_SIDE_APPLY)
-        .withFieldManager(Names.OPERATOR)
+        .withFieldManager(ResourceNames.OPERATOR)
         .withForce(force)
         .build();
   }
 
-  /// @throws AdminRefusal when the cluster refuses, or cannot be asked
-  public void act(Observed seen, Action action) throws AdminRefusal {
+  /// @throws AdminCallException when the cluster refuses, or cannot be asked
+  public void act(ObservedState seen, Action action) throws AdminCallException {
     String namespace = seen.cluster().getMetadata().getNamespace();
     AdminClient admin = Observer.admin(seen.cluster(), seen.kube());
     switch (action) {
@@ -77,7 +77,8 @@ public final class Actuator {
               namespace,
               name,
               uid,
-              claim -> claim.getMetadata().setAnnotations(with(claim, Names.STORE, storeId)));
+              claim ->
+                  claim.getMetadata().setAnnotations(with(claim, ResourceNames.STORE, storeId)));
       case Action.ProtectVolume(var name, var uid) ->
           editVolume(namespace, name, uid, claim -> protect(claim, ArgoCd.FOR_CLAIMS));
       case Action.GrowVolume(var name, var uid, var size) ->
@@ -132,7 +133,7 @@ public final class Actuator {
   /// On the version that was seen, and with its uid: of two operators that want different sizes one
   /// fails, and an object that somebody has made under this name meanwhile is refused. Where there
   /// was none, whatever another has made since is not taken from him by force.
-  private void apply(Observed seen, HasMetadata wanted) {
+  private void apply(ObservedState seen, HasMetadata wanted) {
     HasMetadata there = seen.kube().object(wanted).orElse(null);
     if (there == null) {
       client.resource(wanted).patch(CREATE);

@@ -34,7 +34,8 @@ public record AccessClient(AdminClient admin) {
   /// Leaves out grants that the cluster would refuse, so that they do not keep old grants in force.
   ///
   /// @return why each of them was left out
-  public List<String> setRole(String name, List<KvRoleSpec.Grant> grants) throws AdminRefusal {
+  public List<String> setRole(String name, List<KvRoleSpec.Grant> grants)
+      throws AdminCallException {
     ClusterResponse now = admin.call(stub -> stub.cluster(ClusterRequest.getDefaultInstance()));
     Set<String> known = new HashSet<>(Set.of("", "*"));
     now.getKeyspacesList().forEach(keyspace -> known.add(keyspace.getName()));
@@ -74,7 +75,7 @@ public record AccessClient(AdminClient admin) {
   }
 
   /// A role that users still have stays, but permits nothing any more.
-  public void dropRole(String name) throws AdminRefusal {
+  public void dropRole(String name) throws AdminCallException {
     AccessResponse now = admin.call(AccessClient::list);
     if (now.getUsersList().stream().anyMatch(user -> user.getRolesList().contains(name))) {
       setRole(name, List.of());
@@ -88,7 +89,7 @@ public record AccessClient(AdminClient admin) {
   /// Leaves out roles that do not exist, so that a typing error does not keep old roles in force.
   ///
   /// @return the roles that were left out
-  public List<String> setUser(String name, KvUserSpec user) throws AdminRefusal {
+  public List<String> setUser(String name, KvUserSpec user) throws AdminCallException {
     return admin.call(stub -> {
       AccessResponse now = list(stub);
       List<String> known = user.roles.stream().filter(roles(now)::contains).toList();
@@ -113,7 +114,7 @@ public record AccessClient(AdminClient admin) {
   }
 
   /// All other passwords of the user stop working.
-  public void setPassword(String user, String password) throws AdminRefusal {
+  public void setPassword(String user, String password) throws AdminCallException {
     ByteString hash = ByteString.copyFrom(Hashing.sha256().hashString(password, UTF_8).asBytes());
     admin.call(stub ->
         stub.addPassword(
@@ -125,7 +126,7 @@ public record AccessClient(AdminClient admin) {
                 .build()));
   }
 
-  public void dropUser(String name) throws AdminRefusal {
+  public void dropUser(String name) throws AdminCallException {
     AccessResponse now = admin.call(AccessClient::list);
     if (now.getUsersList().stream().anyMatch(user -> user.getName().equals(name))) {
       admin.call(stub ->

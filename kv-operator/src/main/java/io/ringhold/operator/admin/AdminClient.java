@@ -10,9 +10,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Asks the members of one cluster, one after the other, until one of them answers. All that
-/// changes something carries the epoch that it was decided on, so an answer that was lost is no
-/// harm: the same order is then refused as old.
+/// Sends an admin RPC to a cluster's members in turn until one responds. Every change carries the
+/// epoch that it was planned on, so a lost response does no harm: the retry is refused as stale.
 public final class AdminClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
@@ -20,20 +19,20 @@ public final class AdminClient {
   /// @param address `host:port`
   public record Endpoint(String member, String address) {}
 
-  private final Credentials credentials;
+  private final AdminCredentials credentials;
   private final List<Endpoint> endpoints;
 
   /// @param endpoints the likeliest to answer first
-  public AdminClient(Credentials credentials, List<Endpoint> endpoints) {
+  public AdminClient(AdminCredentials credentials, List<Endpoint> endpoints) {
     this.credentials = credentials;
     this.endpoints = List.copyOf(endpoints);
   }
 
-  /// @throws AdminRefusal a refusal, or why the first one did not answer when nobody did
+  /// @throws AdminCallException a refusal, or why the first one did not answer when nobody did
   /// @throws CancellationException when the operator is being stopped, which says nothing about the
   ///   cluster
-  public <T> T call(Function<AdminBlockingStub, T> question) throws AdminRefusal {
-    AdminRefusal first = null;
+  public <T> T call(Function<AdminBlockingStub, T> question) throws AdminCallException {
+    AdminCallException first = null;
     for (Endpoint endpoint : endpoints) {
       try {
         return ask(endpoint, question);
@@ -41,14 +40,14 @@ public final class AdminClient {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("stopped while it asked " + endpoint.member());
         }
-        AdminRefusal refusal = AdminRefusal.of(endpoint.member(), TIMEOUT, e);
+        AdminCallException refusal = AdminCallException.of(endpoint.member(), TIMEOUT, e);
         if (isAnswer(e)) {
           throw refusal;
         }
         first = first == null ? refusal : first;
       }
     }
-    throw first == null ? AdminRefusal.nobody() : first;
+    throw first == null ? AdminCallException.nobody() : first;
   }
 
   /// A refusal would be the same anywhere.

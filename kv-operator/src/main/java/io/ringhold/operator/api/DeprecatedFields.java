@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What counts when a field of a KvCluster has a deprecated name too.
+/// Resolves the effective value of KvCluster fields that also have a deprecated name.
 public final class DeprecatedFields {
   static final String DURATION = "^([0-9]+(ms|s|m|h))+$";
   static final int DEFAULT_SECONDS = 600;

@@ -17,10 +17,10 @@ import java.time.Duration;
 public final class KvBackupReconciler implements Reconciler<KvBackup> {
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
-  private final Workloads workloads;
+  private final BackupWorkloads workloads;
 
   KvBackupReconciler(KubernetesClient client) {
-    workloads = new Workloads(client);
+    workloads = new BackupWorkloads(client);
   }
 
   @Override
@@ -29,7 +29,7 @@ public final class KvBackupReconciler implements Reconciler<KvBackup> {
       return UpdateControl.noUpdate();
     }
     KvBackupSpec spec = backup.getSpec();
-    return Workloads.report(
+    return BackupWorkloads.report(
             backup,
             new KvBackup(),
             status -> {

@@ -19,7 +19,7 @@ import io.ringhold.operator.api.KvBackupSchedule;
 import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.BackupObjects;
-import io.ringhold.operator.observe.UnchangedObjects;
+import io.ringhold.operator.observe.NoOpApplyCache;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,15 +36,15 @@ import org.jspecify.annotations.Nullable;
 public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSchedule> {
   private static final Duration PERIOD = Duration.ofSeconds(20);
 
-  private final UnchangedObjects unchanged = new UnchangedObjects();
-  private final Workloads workloads;
+  private final NoOpApplyCache unchanged = new NoOpApplyCache();
+  private final BackupWorkloads workloads;
   private final MeterRegistry registry;
 
   /// Whether the pod that uploads the log is available, for each schedule that should have one.
   private final Map<ResourceID, Boolean> shippers = new ConcurrentHashMap<>();
 
   KvBackupScheduleReconciler(KubernetesClient client, MeterRegistry registry) {
-    workloads = new Workloads(client);
+    workloads = new BackupWorkloads(client);
     this.registry = registry;
   }
 
@@ -62,11 +62,13 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         context,
         status -> status.lastVerifiedRestore);
     publishShipper(schedule, context);
-    return Workloads.report(schedule, new KvBackupSchedule(), status -> apply(schedule, status))
+    return BackupWorkloads.report(
+            schedule, new KvBackupSchedule(), status -> apply(schedule, status))
         .rescheduleAfter(PERIOD);
   }
 
-  private String apply(KvBackupSchedule schedule, BackupStatus status) throws Workloads.Unfinished {
+  private String apply(KvBackupSchedule schedule, BackupStatus status)
+      throws BackupWorkloads.Unfinished {
     KvBackupScheduleSpec spec = schedule.getSpec();
     KvCluster cluster = workloads.cluster(schedule, spec.cluster);
     boolean hibernated = cluster.getSpec().hibernated;
@@ -90,7 +92,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     requireNoFailure(create);
     requireNoFailure(verify);
     if (lacksShipper) {
-      throw new Workloads.Unfinished(
+      throw new BackupWorkloads.Unfinished(
           "no pod uploads the log, so the changes since the last backup may be in no repository. See: kubectl describe deployments,pods -l app.kubernetes.io/component=%s-follow"
               .formatted(schedule.getMetadata().getName()));
     }
@@ -99,7 +101,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
 
   /// Returns false if a pod should upload the log, and none is available.
   private boolean applyShipper(KvBackupSchedule schedule, BackupObjects objects, boolean wanted)
-      throws Workloads.Unfinished {
+      throws BackupWorkloads.Unfinished {
     boolean available = false;
     try {
       Deployment shipper = workloads.apply(objects.logShipper(wanted), unchanged);
@@ -145,12 +147,12 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     return Optional.ofNullable(job.getStatus()).map(CronJobStatus::getLastSuccessfulTime);
   }
 
-  private static void requireNoFailure(CronJob job) throws Workloads.Unfinished {
+  private static void requireNoFailure(CronJob job) throws BackupWorkloads.Unfinished {
     if (job.getStatus() instanceof CronJobStatus status
         && status.getActive().isEmpty()
         && status.getLastScheduleTime() instanceof String began
         && lastSuccess(job).orElse("").compareTo(began) < 0) {
-      throw new Workloads.Unfinished(
+      throw new BackupWorkloads.Unfinished(
           "the last job has failed. See: kubectl logs -l app.kubernetes.io/component="
               + job.getMetadata().getName());
     }

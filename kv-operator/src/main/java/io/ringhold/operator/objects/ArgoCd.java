@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Keeps Argo CD from deleting what it has not made. It can track objects by the label
-/// [Names#INSTANCE], and then counts claims and pods as its own while their stateful set is gone.
+/// [ResourceNames#INSTANCE], and then counts claims and pods as its own while their stateful set is
+/// gone.
 public final class ArgoCd {
   public static final String SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
 
@@ -23,7 +24,7 @@ public final class ArgoCd {
   /// Whether a claim has the operator's labels, and lacks an option that protects it.
   public static boolean mayDelete(HasMetadata claim) {
     Map<String, String> labels = requireNonNullElse(claim.getMetadata().getLabels(), Map.of());
-    return Names.OPERATOR.equals(labels.get(Names.MANAGED_BY))
+    return ResourceNames.OPERATOR.equals(labels.get(ResourceNames.MANAGED_BY))
         && !missing(claim, FOR_CLAIMS).isEmpty();
   }
 

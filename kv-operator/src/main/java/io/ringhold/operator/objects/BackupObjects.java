@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The workloads that run `kv backup` for a cluster, with the image of its servers.
+/// Builds the Jobs, CronJobs and Deployment that run `kv backup` with a cluster's server image.
 ///
 /// @param owner they are named after it, and deleted with it
 /// @param scratch where their pods rebuild data; null for the disk of the machine
@@ -149,7 +149,7 @@ public record BackupObjects(
         .withNamespace(owner.getMetadata().getNamespace())
         .withName(owner.getMetadata().getName() + "-" + verb)
         .withLabels(selector(verb))
-        .withOwnerReferences(Names.owner(owner))
+        .withOwnerReferences(ResourceNames.owner(owner))
         .build();
   }
 
@@ -170,7 +170,7 @@ public record BackupObjects(
             .withServiceAccountName(repository.serviceAccountName)
             .withAutomountServiceAccountToken(false)
             .withEnableServiceLinks(false)
-            .withSecurityContext(Privileges.ofPod(spec.pod))
+            .withSecurityContext(SecurityContexts.ofPod(spec.pod))
             .withTolerations(spec.pod.tolerations)
             .withNodeSelector(spec.pod.nodeSelector)
             .withImagePullSecrets(
@@ -181,7 +181,9 @@ public record BackupObjects(
       connect(
           pod,
           container,
-          verb.equals("restore") ? members() : Names.host(cluster) + ":" + Names.GRPC);
+          verb.equals("restore")
+              ? members()
+              : ResourceNames.host(cluster) + ":" + ResourceNames.GRPC);
     }
     return new PodTemplateSpecBuilder()
         .withNewMetadata()
@@ -251,7 +253,7 @@ public record BackupObjects(
         .withArgs(options.stream().map(BackupObjects::literal).toList())
         .withEnv(OPTIONAL_SECRETS.stream().map(name -> secret(name, true)).toList())
         .addToEnv(secret("RINGHOLD_BACKUP_KEY", false))
-        .withSecurityContext(Privileges.ofContainer())
+        .withSecurityContext(SecurityContexts.ofContainer())
         .withTerminationMessagePolicy("FallbackToLogsOnError")
         .withNewResources()
         .withRequests(Map.of("cpu", new Quantity("50m"), "memory", new Quantity("256Mi")))
@@ -285,7 +287,11 @@ public record BackupObjects(
         .mapToObj(member ->
             "%s-%s.%s.%s.svc:%s"
                 .formatted(
-                    of.getName(), member, Names.peers(cluster), of.getNamespace(), Names.GRPC))
+                    of.getName(),
+                    member,
+                    ResourceNames.peers(cluster),
+                    of.getNamespace(),
+                    ResourceNames.GRPC))
         .collect(Collectors.joining(","));
   }
 
@@ -295,7 +301,7 @@ public record BackupObjects(
       pod.addNewVolume()
           .withName("tls")
           .withNewSecret()
-          .withSecretName(requireNonNullElse(tls.secretName, Names.admin(cluster)))
+          .withSecretName(requireNonNullElse(tls.secretName, ResourceNames.admin(cluster)))
           .endSecret()
           .endVolume();
       container

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The names under which pods are found.
+/// Builds a cluster's Kubernetes Services: one for peers and two for clients.
 public final class Services {
   private static final String NAME = "app.kubernetes.io/name";
 
-  /// No pod has it. An additional label would never be taken away again: see [Difference].
+  /// No pod has it. An additional label would never be taken away again: see [ObjectDiff].
   private static final String CLOSED = "ringhold-restoring";
 
   private Services() {}
@@ -25,9 +25,9 @@ public final class Services {
   static Service peers(KvCluster cluster) {
     return headless(
         cluster,
-        Names.peers(cluster),
+        ResourceNames.peers(cluster),
         true,
-        List.of(grpc(cluster), port("raft", Names.RAFT, rpcProtocol(cluster))));
+        List.of(grpc(cluster), port("raft", ResourceNames.RAFT, rpcProtocol(cluster))));
   }
 
   /// Clients that balance over all ready members themselves.
@@ -39,18 +39,19 @@ public final class Services {
   /// One address for all clients.
   static Service clients(KvCluster cluster) {
     return new ServiceBuilder()
-        .withMetadata(Names.owned(cluster, cluster.getMetadata().getName()))
+        .withMetadata(ResourceNames.owned(cluster, cluster.getMetadata().getName()))
         .withNewSpec()
         .withType("ClusterIP")
         .withSelector(forClients(cluster))
         .withPorts(
-            grpc(cluster), port("http", Names.HTTP, cluster.getSpec().tls == null ? null : "https"))
+            grpc(cluster),
+            port("http", ResourceNames.HTTP, cluster.getSpec().tls == null ? null : "https"))
         .endSpec()
         .build();
   }
 
   /// Whether a Service for clients still leads to no pod, as during a restore.
-  public static boolean areClosed(Kube kube) {
+  public static boolean areClosed(KubeView kube) {
     return kube.objects().stream().anyMatch(Services::isClosed);
   }
 
@@ -66,7 +67,7 @@ public final class Services {
   }
 
   private static Map<String, String> forClients(KvCluster cluster) {
-    Map<String, String> selector = new LinkedHashMap<>(Names.selector(cluster));
+    Map<String, String> selector = new LinkedHashMap<>(ResourceNames.selector(cluster));
     if (cluster.getSpec().restoreFrom != null
         && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null)) {
       selector.put(NAME, CLOSED);
@@ -77,11 +78,11 @@ public final class Services {
   private static Service headless(
       KvCluster cluster, String name, boolean notReadyToo, List<ServicePort> ports) {
     return new ServiceBuilder()
-        .withMetadata(Names.owned(cluster, name))
+        .withMetadata(ResourceNames.owned(cluster, name))
         .withNewSpec()
         .withType("ClusterIP")
         .withClusterIP("None")
-        .withSelector(notReadyToo ? Names.selector(cluster) : forClients(cluster))
+        .withSelector(notReadyToo ? ResourceNames.selector(cluster) : forClients(cluster))
         .withPublishNotReadyAddresses(notReadyToo ? true : null)
         .withPorts(ports)
         .endSpec()
@@ -89,7 +90,7 @@ public final class Services {
   }
 
   private static ServicePort grpc(KvCluster cluster) {
-    return port("grpc", Names.GRPC, rpcProtocol(cluster));
+    return port("grpc", ResourceNames.GRPC, rpcProtocol(cluster));
   }
 
   /// Without it, a service mesh goes by the name of the port, and reads TLS as HTTP.

@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The set that makes the pods and their volumes. All pods start at once, for they need each other,
-/// and Kubernetes never restarts one by itself: it cannot see which shards that would stop.
+/// Builds a cluster's StatefulSet. Pods start in parallel because they need each other. Updates are
+/// `OnDelete`, because Kubernetes cannot see which shards a restart would stop.
 public final class StatefulSets {
   private static final String TLS_DIR = "/etc/ringhold-tls";
 
@@ -53,16 +53,20 @@ public final class StatefulSets {
   public static StatefulSet of(KvCluster cluster, int replicas, int founders, TlsStage tls) {
     PodTemplateSpec template = template(cluster, founders, tls);
     String revision = hash(template);
-    template.getMetadata().getAnnotations().put(Names.REVISION, revision);
-    var metadata = Names.owned(cluster, cluster.getMetadata().getName());
+    template.getMetadata().getAnnotations().put(ResourceNames.REVISION, revision);
+    var metadata = ResourceNames.owned(cluster, cluster.getMetadata().getName());
     metadata.setAnnotations(
         new LinkedHashMap<>(
-            Map.of(Names.FOUNDERS, Integer.toString(founders), Names.WISH, wish(cluster))));
+            Map.of(
+                ResourceNames.FOUNDERS,
+                Integer.toString(founders),
+                ResourceNames.WISH,
+                wish(cluster))));
     return new StatefulSetBuilder()
         .withMetadata(metadata)
         .withNewSpec()
         .withReplicas(replicas)
-        .withServiceName(Names.peers(cluster))
+        .withServiceName(ResourceNames.peers(cluster))
         .withPodManagementPolicy("Parallel")
         .withNewUpdateStrategy()
         .withType("OnDelete")
@@ -73,7 +77,7 @@ public final class StatefulSets {
         .withWhenScaled("Retain")
         .endPersistentVolumeClaimRetentionPolicy()
         .withNewSelector()
-        .withMatchLabels(Names.selector(cluster))
+        .withMatchLabels(ResourceNames.selector(cluster))
         .endSelector()
         .withTemplate(template)
         .withVolumeClaimTemplates(volume(cluster))
@@ -114,13 +118,13 @@ public final class StatefulSets {
   public static @Nullable String revision(StatefulSet set) {
     return set.getSpec().getTemplate().getMetadata().getAnnotations() == null
         ? null
-        : set.getSpec().getTemplate().getMetadata().getAnnotations().get(Names.REVISION);
+        : set.getSpec().getTemplate().getMetadata().getAnnotations().get(ResourceNames.REVISION);
   }
 
   private static PodTemplateSpec template(KvCluster cluster, int founders, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     Map<String, String> labels = new LinkedHashMap<>(spec.pod.labels);
-    labels.putAll(Names.selector(cluster));
+    labels.putAll(ResourceNames.selector(cluster));
     labels.put("app.kubernetes.io/component", "server");
     Map<String, String> annotations = new LinkedHashMap<>(spec.pod.annotations);
     if (spec.restartTime != null) {
@@ -140,12 +144,12 @@ public final class StatefulSets {
             .withAutomountServiceAccountToken(false)
             .withEnableServiceLinks(false)
             .withTerminationGracePeriodSeconds((long) spec.pod.terminationGracePeriodSeconds)
-            .withSecurityContext(Privileges.ofPod(spec.pod))
+            .withSecurityContext(SecurityContexts.ofPod(spec.pod))
             .withContainers(container(cluster, founders, tls))
             .addNewVolume()
             .withName("cluster-info")
             .withNewConfigMap()
-            .withName(Names.clusterInfo(cluster))
+            .withName(ResourceNames.clusterInfo(cluster))
             .endConfigMap()
             .endVolume()
             .addNewVolume()
@@ -153,8 +157,8 @@ public final class StatefulSets {
             .withNewEmptyDir()
             .endEmptyDir()
             .endVolume()
-            .withTopologySpreadConstraints(Placement.zones(cluster))
-            .withAffinity(Placement.hosts(cluster))
+            .withTopologySpreadConstraints(PodPlacement.zones(cluster))
+            .withAffinity(PodPlacement.hosts(cluster))
             .withTolerations(spec.pod.tolerations)
             .withNodeSelector(spec.pod.nodeSelector)
             .withPriorityClassName(spec.pod.priorityClassName)
@@ -178,12 +182,12 @@ public final class StatefulSets {
         .withNewProjected()
         .addNewSource()
         .withNewSecret()
-        .withName(Names.certificate(cluster))
+        .withName(ResourceNames.certificate(cluster))
         .endSecret()
         .endSource()
         .addNewSource()
         .withNewConfigMap()
-        .withName(Names.trust(cluster))
+        .withName(ResourceNames.trust(cluster))
         .addNewItem(TlsObjects.ISSUERS, null, TlsObjects.ISSUERS)
         .withOptional(true)
         .endConfigMap()
@@ -204,14 +208,14 @@ public final class StatefulSets {
   private static Container container(KvCluster cluster, int founders, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     return new ContainerBuilder()
-        .withName(Names.CONTAINER)
+        .withName(ResourceNames.CONTAINER)
         .withImage(spec.image.repository + ":" + spec.version)
         .withImagePullPolicy(spec.image.pullPolicy.name())
         .withPorts(
-            port("grpc", Names.GRPC),
-            port("raft", Names.RAFT),
-            port("http", Names.HTTP),
-            port("management", Names.MANAGEMENT))
+            port("grpc", ResourceNames.GRPC),
+            port("raft", ResourceNames.RAFT),
+            port("http", ResourceNames.HTTP),
+            port("management", ResourceNames.MANAGEMENT))
         .withEnv(environment(cluster, founders, tls))
         .withResources(spec.resources)
         // Half an hour: it reads logs, and says that it is stuck when it makes no progress.
@@ -219,7 +223,7 @@ public final class StatefulSets {
         .withLivenessProbe(probe(spec, "live", 10, 6))
         .withReadinessProbe(probe(spec, "ready", 2, 2))
         .addNewVolumeMount()
-        .withName(Names.VOLUME)
+        .withName(ResourceNames.VOLUME)
         .withMountPath("/data")
         .endVolumeMount()
         .addNewVolumeMount()
@@ -231,7 +235,7 @@ public final class StatefulSets {
         .withName("tmp")
         .withMountPath("/tmp")
         .endVolumeMount()
-        .withSecurityContext(Privileges.ofContainer())
+        .withSecurityContext(SecurityContexts.ofContainer())
         .build();
   }
 
@@ -241,7 +245,7 @@ public final class StatefulSets {
     List<EnvVar> environment = new ArrayList<>();
     environment.add(field("RINGHOLD_NODE", "metadata.name"));
     environment.add(field("RINGHOLD_MACHINE", "spec.nodeName"));
-    environment.add(value("RINGHOLD_CLUSTER", Names.clusterName(cluster)));
+    environment.add(value("RINGHOLD_CLUSTER", ResourceNames.clusterName(cluster)));
     environment.add(value("RINGHOLD_DATA_DIR", "/data/ringhold"));
     environment.add(value("RINGHOLD_CLUSTER_INFO_DIR", "/etc/ringhold"));
     environment.add(value("RINGHOLD_SHARDS", Integer.toString(spec.shards)));
@@ -278,8 +282,8 @@ public final class StatefulSets {
   private static String addresses(KvCluster cluster, String member) {
     String host =
         "%s.%s.%s.svc"
-            .formatted(member, Names.peers(cluster), cluster.getMetadata().getNamespace());
-    return "%s:%s/%s:%s".formatted(host, Names.GRPC, host, Names.RAFT);
+            .formatted(member, ResourceNames.peers(cluster), cluster.getMetadata().getNamespace());
+    return "%s:%s/%s:%s".formatted(host, ResourceNames.GRPC, host, ResourceNames.RAFT);
   }
 
   private static EnvVar value(String name, String value) {
@@ -320,8 +324,8 @@ public final class StatefulSets {
     KvClusterSpec.Storage storage = cluster.getSpec().storage;
     return new PersistentVolumeClaimBuilder()
         .withNewMetadata()
-        .withName(Names.VOLUME)
-        .withLabels(Names.selector(cluster))
+        .withName(ResourceNames.VOLUME)
+        .withLabels(ResourceNames.selector(cluster))
         .addToAnnotations(ArgoCd.SYNC_OPTIONS, String.join(",", ArgoCd.FOR_CLAIMS))
         .endMetadata()
         .withNewSpec()

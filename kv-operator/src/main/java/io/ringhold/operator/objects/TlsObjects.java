@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.tls.Authority;
-import io.ringhold.operator.tls.Identity;
+import io.ringhold.operator.tls.ClusterCa;
+import io.ringhold.operator.tls.TlsKeyPair;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a cluster with `spec.tls` needs: an authority, a certificate for its nodes, and what others
-/// need to trust them.
+/// Builds and renews the Secrets and the ConfigMap for `spec.tls`: the CA, the node and admin
+/// certificates, and the trust bundle.
 public final class TlsObjects {
   public static final String CERTIFICATE = "tls.crt";
   public static final String KEY = "tls.key";
@@ -43,61 +43,61 @@ public final class TlsObjects {
     ConfigMap trust = trust(cluster, Map.of());
     return cluster.getSpec().tls.secretName == null
         ? List.of(
-            secret(cluster, Names.trust(cluster), Map.of()),
-            secret(cluster, Names.certificate(cluster), Map.of()),
-            secret(cluster, Names.admin(cluster), Map.of()),
+            secret(cluster, ResourceNames.trust(cluster), Map.of()),
+            secret(cluster, ResourceNames.certificate(cluster), Map.of()),
+            secret(cluster, ResourceNames.admin(cluster), Map.of()),
             trust)
         : List.of(trust);
   }
 
   /// In the order in which they are made. Whatever is still good stays as it is.
-  public static List<HasMetadata> of(KvCluster cluster, Kube kube, Instant now) {
+  public static List<HasMetadata> of(KvCluster cluster, KubeView kube, Instant now) {
     if (cluster.getSpec().tls == null) {
       return List.of();
     }
     if (cluster.getSpec().tls.secretName != null) {
       return List.of(trust(cluster, trusted(kube.tls().certificate(), kube)));
     }
-    Identity known = identity(kube.objects(), Names.trust(cluster));
-    Authority authority =
-        known != null && new Authority(known).isGood(rotated(cluster, now), now)
-            ? new Authority(known)
-            : Authority.make(Names.trust(cluster), now);
+    TlsKeyPair known = identity(kube.objects(), ResourceNames.trust(cluster));
+    ClusterCa authority =
+        known != null && new ClusterCa(known).isGood(rotated(cluster, now), now)
+            ? new ClusterCa(known)
+            : ClusterCa.make(ResourceNames.trust(cluster), now);
     List<X509Certificate> authorities = authorities(cluster, kube, authority, now);
     Issuing issuing = new Issuing(cluster, kube, authority, authorities, now);
-    Secret nodes = issuing.secret(Names.certificate(cluster), "node", hosts(cluster));
+    Secret nodes = issuing.secret(ResourceNames.certificate(cluster), "node", hosts(cluster));
     return List.of(
         secret(
             cluster,
-            Names.trust(cluster),
+            ResourceNames.trust(cluster),
             Map.of(
                 CERTIFICATE, authority.own().certificateText(),
                 KEY, authority.own().keyText())),
         nodes,
-        issuing.secret(Names.admin(cluster), "admin", List.of()),
+        issuing.secret(ResourceNames.admin(cluster), "admin", List.of()),
         trust(cluster, trusted(nodes, kube)));
   }
 
   /// Whether the nodes still have a certificate of an earlier authority of the operator.
   public static boolean isChangingAuthority(KvCluster cluster, List<HasMetadata> objects) {
-    return identity(objects, Names.trust(cluster)) instanceof Identity authority
-        && identity(objects, Names.certificate(cluster)) instanceof Identity nodes
+    return identity(objects, ResourceNames.trust(cluster)) instanceof TlsKeyPair authority
+        && identity(objects, ResourceNames.certificate(cluster)) instanceof TlsKeyPair nodes
         && !nodes.isFrom(authority.certificate());
   }
 
   /// The namespaces whose applications should trust the present authority by now, and may not. One
   /// more period is allowed for, so that a copy that was a few seconds late is not reported.
-  public static List<String> lateCopies(KvCluster cluster, Kube kube, Instant now) {
+  public static List<String> lateCopies(KvCluster cluster, KubeView kube, Instant now) {
     Duration spread = kube.tls().spread();
     if (kube.tls().copies().isEmpty()
-        || !(identity(kube.objects(), Names.trust(cluster)) instanceof Identity authority)
+        || !(identity(kube.objects(), ResourceNames.trust(cluster)) instanceof TlsKeyPair authority)
         || now.isBefore(
-            Authority.madeAt(authority.certificate()).plus(spread).plus(AuthorityCopy.PERIOD))) {
+            ClusterCa.madeAt(authority.certificate()).plus(spread).plus(CaBundleCopy.PERIOD))) {
       return List.of();
     }
     return kube.tls().copies().stream()
         .filter(copy -> !copy.hasSpread(authority.certificate(), spread, now))
-        .map(AuthorityCopy::namespace)
+        .map(CaBundleCopy::namespace)
         .toList();
   }
 
@@ -114,26 +114,26 @@ public final class TlsObjects {
   /// new authority, also one in the place of a lost one, is trusted everywhere before anybody shows
   /// a certificate of it.
   private static List<X509Certificate> authorities(
-      KvCluster cluster, Kube kube, Authority present, Instant now) {
-    Identity inUse = identity(kube.objects(), Names.certificate(cluster));
+      KvCluster cluster, KubeView kube, ClusterCa present, Instant now) {
+    TlsKeyPair inUse = identity(kube.objects(), ResourceNames.certificate(cluster));
     Instant oldest =
         inUse != null && present.hasTakenOver(inUse, kube.tls().spread(), now)
             ? rotated(cluster, now)
             : Instant.MIN;
     Stream<X509Certificate> earlier =
-        secret(kube.objects(), Names.certificate(cluster))
-            .map(nodes -> Identity.certificates(text(nodes, AUTHORITIES)))
+        secret(kube.objects(), ResourceNames.certificate(cluster))
+            .map(nodes -> TlsKeyPair.certificates(text(nodes, AUTHORITIES)))
             .orElse(List.of())
             .stream()
-            .filter(authority -> !Authority.madeAt(authority).isBefore(oldest))
+            .filter(authority -> !ClusterCa.madeAt(authority).isBefore(oldest))
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now));
     return Stream.concat(Stream.of(present.own().certificate()), earlier).distinct().toList();
   }
 
   private record Issuing(
       KvCluster cluster,
-      Kube kube,
-      Authority authority,
+      KubeView kube,
+      ClusterCa authority,
       List<X509Certificate> authorities,
       Instant now) {
     private boolean isCopied() {
@@ -144,11 +144,11 @@ public final class TlsObjects {
 
     /// @param role `node` or `admin`
     Secret secret(String name, String role, List<String> hosts) {
-      Identity issued = identity(kube.objects(), name);
+      TlsKeyPair issued = identity(kube.objects(), name);
       if (issued == null
           || !authority.isGood(
               issued, authorities, isCopied(), rotated(cluster, now), kube.tls().spread(), now)) {
-        String uri = "ringhold://" + Names.clusterName(cluster) + "/" + role;
+        String uri = "ringhold://" + ResourceNames.clusterName(cluster) + "/" + role;
         issued = authority.issue(name, List.of(uri), hosts, now);
       }
       return TlsObjects.secret(
@@ -157,7 +157,8 @@ public final class TlsObjects {
           Map.of(
               CERTIFICATE, issued.certificateText(),
               KEY, issued.keyText(),
-              AUTHORITIES, authorities.stream().map(Identity::text).collect(Collectors.joining())));
+              AUTHORITIES,
+                  authorities.stream().map(TlsKeyPair::text).collect(Collectors.joining())));
     }
   }
 
@@ -166,9 +167,9 @@ public final class TlsObjects {
     String namespace = cluster.getMetadata().getNamespace();
     String name = cluster.getMetadata().getName();
     return List.of(
-        "*.%s.%s.svc".formatted(Names.peers(cluster), namespace),
-        Names.host(cluster),
-        Names.host(cluster) + ".cluster.local",
+        "*.%s.%s.svc".formatted(ResourceNames.peers(cluster), namespace),
+        ResourceNames.host(cluster),
+        ResourceNames.host(cluster) + ".cluster.local",
         "%s.%s".formatted(name, namespace),
         name,
         "%s-ready.%s.svc".formatted(name, namespace),
@@ -176,7 +177,7 @@ public final class TlsObjects {
         "127.0.0.1");
   }
 
-  private static Map<String, String> trusted(@Nullable Secret nodes, Kube kube) {
+  private static Map<String, String> trusted(@Nullable Secret nodes, KubeView kube) {
     Map<String, String> data = new LinkedHashMap<>();
     if (nodes != null) {
       data.put(AUTHORITIES, text(nodes, AUTHORITIES));
@@ -188,7 +189,7 @@ public final class TlsObjects {
   }
 
   /// What others trust, with the present keys of tokens and no other change; empty if it has them.
-  public static Optional<ConfigMap> withNewIssuers(KvCluster cluster, Kube kube) {
+  public static Optional<ConfigMap> withNewIssuers(KvCluster cluster, KubeView kube) {
     String issuers = kube.tls().issuers();
     if (issuers == null || issuers.equals(issuers(kube.objects()))) {
       return Optional.empty();
@@ -221,10 +222,10 @@ public final class TlsObjects {
         .findFirst();
   }
 
-  private static @Nullable Identity identity(List<HasMetadata> objects, String name) {
+  private static @Nullable TlsKeyPair identity(List<HasMetadata> objects, String name) {
     Secret secret = secret(objects, name).orElse(null);
     try {
-      return secret == null ? null : Identity.read(text(secret, CERTIFICATE), text(secret, KEY));
+      return secret == null ? null : TlsKeyPair.read(text(secret, CERTIFICATE), text(secret, KEY));
     } catch (GeneralSecurityException _) {
       return null;
     }
@@ -244,7 +245,7 @@ public final class TlsObjects {
         data.put(
             key, Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII))));
     return new SecretBuilder()
-        .withMetadata(Names.owned(cluster, name))
+        .withMetadata(ResourceNames.owned(cluster, name))
         .withType("kubernetes.io/tls")
         .withData(data)
         .build();
@@ -252,7 +253,7 @@ public final class TlsObjects {
 
   private static ConfigMap trust(KvCluster cluster, Map<String, String> data) {
     return new ConfigMapBuilder()
-        .withMetadata(Names.owned(cluster, Names.trust(cluster)))
+        .withMetadata(ResourceNames.owned(cluster, ResourceNames.trust(cluster)))
         .withData(data)
         .build();
   }

@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// How far a pod is on the way from plain text to TLS. Pods that are one stage apart can talk to
-/// each other.
+/// A pod's stage in the rolling migration from plaintext to TLS. Pods that are one stage apart can
+/// talk to each other.
 public enum TlsStage {
   OFF,
   /// The other three are the values of the server's setting `ringhold.plaintext`.
@@ -51,7 +51,7 @@ public enum TlsStage {
 
   private static Optional<String> variable(PodSpec pod, String name) {
     return pod.getContainers().stream()
-        .filter(container -> container.getName().equals(Names.CONTAINER))
+        .filter(container -> container.getName().equals(ResourceNames.CONTAINER))
         .flatMap(container -> container.getEnv().stream())
         .filter(variable -> variable.getName().equals(name))
         .findAny()

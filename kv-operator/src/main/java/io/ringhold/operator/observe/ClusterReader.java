@@ -14,14 +14,14 @@ import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplicaHealth;
 import io.ringhold.api.admin.v1.ShardHealth;
+import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.admin.AdminClient;
-import io.ringhold.operator.admin.AdminRefusal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Makes a view of the cluster of what its admin service answers.
+/// Builds a [KvView] from the responses of a cluster's admin service.
 final class ClusterReader {
   /// Every released build of this feature level or a later one empties a member in maintenance.
   private static final int LEAVES_MAINTENANCE_LEVEL = 8;
@@ -42,7 +42,7 @@ final class ClusterReader {
         return new KvView.Unknown("the cluster answered without members");
       }
       return known(cluster, health, imbalance(admin, cluster, health));
-    } catch (AdminRefusal e) {
+    } catch (AdminCallException e) {
       return new KvView.Unknown(Objects.toString(e.getMessage()));
     }
   }
@@ -62,7 +62,7 @@ final class ClusterReader {
                       .setDryRun(true)
                       .build()));
       return plan.getSplits() + plan.getMovesCount() + plan.getLeaders();
-    } catch (AdminRefusal _) {
+    } catch (AdminCallException _) {
       return 0;
     }
   }

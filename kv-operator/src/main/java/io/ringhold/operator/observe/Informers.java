@@ -19,7 +19,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.TransformingItemStore;
 import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.ResourceNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Watches the machines and the objects with the operator's label, and keeps a copy of each.
+/// Sets up the informers that cache Kubernetes Nodes and the objects with the operator's label.
 final class Informers {
   /// A change of one of these starts a round at once.
   private static final List<Class<? extends HasMetadata>> WAKING =
@@ -71,7 +71,7 @@ final class Informers {
             .withSecondaryToPrimaryMapper(
                 object -> WAKING.contains(kind) ? clusterOf(object) : Set.of());
     if (!kind.equals(Node.class)) {
-      informer.withLabelSelector(Names.MANAGED_BY + "=" + Names.OPERATOR);
+      informer.withLabelSelector(ResourceNames.MANAGED_BY + "=" + ResourceNames.OPERATOR);
     }
     return new InformerEventSource<>(informer.build(), context);
   }
@@ -86,7 +86,7 @@ final class Informers {
   }
 
   private static Set<ResourceID> clusterOf(HasMetadata object) {
-    String cluster = object.getMetadata().getLabels().get(Names.INSTANCE);
+    String cluster = object.getMetadata().getLabels().get(ResourceNames.INSTANCE);
     return cluster == null
         ? Set.of()
         : Set.of(new ResourceID(cluster, object.getMetadata().getNamespace()));

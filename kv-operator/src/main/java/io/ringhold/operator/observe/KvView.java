@@ -3,7 +3,7 @@ package io.ringhold.operator.observe;
 import java.util.List;
 import java.util.Optional;
 
-/// The cluster as its nodes tell it. Without proof it is unknown, never empty.
+/// A cluster's members and shard health as its nodes report them; if unconfirmed, it is `Unknown`.
 public sealed interface KvView {
   /// Nothing that destroys may follow from this.
   record Unknown(String why) implements KvView {}

@@ -9,13 +9,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.ringhold.operator.admin.AdminClient;
-import io.ringhold.operator.admin.Credentials;
+import io.ringhold.operator.admin.AdminCredentials;
 import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
-import io.ringhold.operator.objects.Objects;
-import io.ringhold.operator.objects.Owner;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ObjectOwner;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.StatefulSets;
+import io.ringhold.operator.objects.SupportObjects;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;
 import java.time.Duration;
@@ -26,22 +26,19 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/// Looks at everything: at Kubernetes, afresh or in the caches, and then at the cluster itself.
+/// Collects an [ObservedState]: it reads Kubernetes, live or cached, and then asks the nodes.
 public final class Observer {
   private final Informers informers = new Informers();
-  private final FreshReads fresh;
-  private final CachedReads cached;
+  private final LiveKubeReader fresh;
+  private final CachedKubeReader cached;
   private final InstantSource clock;
-  private final UnchangedObjects unchanged;
+  private final NoOpApplyCache unchanged;
   private final Duration tlsSpread;
-  private final BiFunction<KvCluster, Kube, KvView> askNodes;
+  private final BiFunction<KvCluster, KubeView, KvView> askNodes;
 
-  /// @param tlsSpread see [Kube.Tls]
+  /// @param tlsSpread see [KubeView.Tls]
   public Observer(
-      KubernetesClient client,
-      InstantSource clock,
-      UnchangedObjects unchanged,
-      Duration tlsSpread) {
+      KubernetesClient client, InstantSource clock, NoOpApplyCache unchanged, Duration tlsSpread) {
     this(
         client,
         clock,
@@ -53,18 +50,18 @@ public final class Observer {
   public Observer(
       KubernetesClient client,
       InstantSource clock,
-      UnchangedObjects unchanged,
+      NoOpApplyCache unchanged,
       Duration tlsSpread,
-      BiFunction<KvCluster, Kube, KvView> askNodes) {
-    fresh = new FreshReads(client);
-    cached = new CachedReads(informers, fresh, clock);
+      BiFunction<KvCluster, KubeView, KvView> askNodes) {
+    fresh = new LiveKubeReader(client);
+    cached = new CachedKubeReader(informers, fresh, clock);
     this.clock = clock;
     this.unchanged = unchanged;
     this.tlsSpread = tlsSpread;
     this.askNodes = askNodes;
   }
 
-  public UnchangedObjects unchanged() {
+  public NoOpApplyCache unchanged() {
     return unchanged;
   }
 
@@ -74,7 +71,7 @@ public final class Observer {
   }
 
   /// What the API server has now. Empty when the resource is gone.
-  public Optional<Observed> observe(String namespace, String name) {
+  public Optional<ObservedState> observe(String namespace, String name) {
     return Optional.ofNullable(fresh.get(KvCluster.class, namespace, name))
         .map(cluster -> {
           cached.forget(cluster);
@@ -83,42 +80,47 @@ public final class Observer {
   }
 
   /// What the caches have. It may be older than the last step, so no write may follow from it.
-  public Observed fromCaches(KvCluster cluster) {
+  public ObservedState fromCaches(KvCluster cluster) {
     return read(cached, cluster);
   }
 
-  private Observed read(Reads reads, KvCluster cluster) {
-    Kube kube = kube(reads, cluster);
-    return new Observed(clock.instant(), cluster, kube, askNodes.apply(cluster, kube));
+  private ObservedState read(KubeReader reads, KvCluster cluster) {
+    KubeView kube = kube(reads, cluster);
+    return new ObservedState(clock.instant(), cluster, kube, askNodes.apply(cluster, kube));
   }
 
   /// Ready members first.
-  public static AdminClient admin(KvCluster cluster, Kube kube) {
+  public static AdminClient admin(KvCluster cluster, KubeView kube) {
     return new AdminClient(
         kube.tls().lowest() == TlsStage.OFF
-            ? Credentials.PLAIN
+            ? AdminCredentials.PLAIN
             : TlsReader.credentials(cluster, kube.tls().certificate()),
         kube.pods().stream()
             .filter(pod -> pod.address() != null && !pod.terminating())
-            .sorted(Comparator.comparing(Kube.Pod::ready).reversed())
+            .sorted(Comparator.comparing(KubeView.Pod::ready).reversed())
             .map(pod ->
                 new AdminClient.Endpoint(
                     pod.name(),
-                    HostAndPort.fromParts(requireNonNull(pod.address()), Names.GRPC).toString()))
+                    HostAndPort.fromParts(requireNonNull(pod.address()), ResourceNames.GRPC)
+                        .toString()))
             .toList());
   }
 
-  private Kube kube(Reads reads, KvCluster cluster) {
+  private KubeView kube(KubeReader reads, KvCluster cluster) {
     List<HasMetadata> there = objects(reads, cluster);
     List<HasMetadata> ours =
-        there.stream().filter(object -> Owner.of(cluster, object) == Owner.CLUSTER).toList();
+        there.stream()
+            .filter(object -> ObjectOwner.of(cluster, object) == ObjectOwner.CLUSTER)
+            .toList();
     List<Pod> members =
         reads.pods(cluster).stream().filter(pod -> isMember(cluster, ours, pod)).toList();
-    List<Kube.Pod> pods = members.stream().map(PodReader::read).toList();
+    List<KubeView.Pod> pods = members.stream().map(PodReader::read).toList();
     VolumeReader volumes = new VolumeReader(reads, pods);
-    return new Kube(
+    return new KubeView(
         ours,
-        there.stream().filter(object -> Owner.of(cluster, object) != Owner.CLUSTER).toList(),
+        there.stream()
+            .filter(object -> ObjectOwner.of(cluster, object) != ObjectOwner.CLUSTER)
+            .toList(),
         unchanged.of(ours),
         pods,
         volumes.read(cluster),
@@ -128,11 +130,11 @@ public final class Observer {
   }
 
   /// All that there is under a name that the cluster needs, whosever it is.
-  private static List<HasMetadata> objects(Reads reads, KvCluster cluster) {
+  private static List<HasMetadata> objects(KubeReader reads, KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     return Stream.of(
             TlsObjects.empty(cluster),
-            Objects.around(cluster, List.of(), null),
+            SupportObjects.around(cluster, List.of(), null),
             List.of(StatefulSets.of(cluster, 0, 0)))
         .flatMap(List::stream)
         .map(wanted ->
@@ -145,8 +147,8 @@ public final class Observer {
   /// A copy that somebody looks into has the labels, too. A set adopts pods that have no
   /// controller.
   private static boolean isMember(KvCluster cluster, List<HasMetadata> ours, Pod pod) {
-    return Names.isMember(cluster, pod.getMetadata().getName())
-        && Owner.controller(pod)
+    return ResourceNames.isMember(cluster, pod.getMetadata().getName())
+        && ObjectOwner.controller(pod)
             .map(controller ->
                 ours.stream()
                     .anyMatch(there -> there.getMetadata().getUid().equals(controller.getUid())))

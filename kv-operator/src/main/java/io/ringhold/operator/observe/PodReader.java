@@ -3,15 +3,15 @@ package io.ringhold.operator.observe;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What matters of a pod.
+/// Reduces a Kubernetes Pod to the fields that the planner needs.
 final class PodReader {
   /// Kubernetes waits with these, and only a change helps.
   private static final List<String> STUCK =
@@ -27,18 +27,18 @@ final class PodReader {
 
   private PodReader() {}
 
-  static Kube.Pod read(Pod pod) {
+  static KubeView.Pod read(Pod pod) {
     String name = pod.getMetadata().getName();
     Map<String, String> annotations = pod.getMetadata().getAnnotations();
-    return new Kube.Pod(
-        Names.ordinal(name),
+    return new KubeView.Pod(
+        ResourceNames.ordinal(name),
         name,
         pod.getMetadata().getUid(),
         pod.getSpec().getNodeName(),
         pod.getStatus().getPodIP(),
         condition(pod, "Ready").filter(c -> c.getStatus().equals("True")).isPresent(),
         pod.isMarkedForDeletion(),
-        annotations == null ? "" : annotations.getOrDefault(Names.REVISION, ""),
+        annotations == null ? "" : annotations.getOrDefault(ResourceNames.REVISION, ""),
         condition(pod, "PodScheduled")
             .filter(c -> c.getStatus().equals("False"))
             .map(c -> Instant.parse(c.getLastTransitionTime()))
@@ -55,7 +55,7 @@ final class PodReader {
 
   private static @Nullable String stuck(Pod pod) {
     return pod.getStatus().getContainerStatuses().stream()
-        .filter(container -> container.getName().equals(Names.CONTAINER))
+        .filter(container -> container.getName().equals(ResourceNames.CONTAINER))
         .map(ContainerStatus::getState)
         .filter(state -> state != null && state.getWaiting() != null)
         .map(state -> state.getWaiting().getReason())

@@ -9,10 +9,10 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.TlsChannelCredentials;
-import io.ringhold.operator.admin.Credentials;
+import io.ringhold.operator.admin.AdminCredentials;
 import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;
 import java.io.ByteArrayInputStream;
@@ -27,20 +27,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at what a cluster with `spec.tls` has for it.
+/// Reads a cluster's TLS state from Kubernetes, and builds the operator's client credentials.
 public final class TlsReader {
   private TlsReader() {}
 
   /// @param ours the cluster's objects
-  static Kube.Tls read(
-      Reads reads, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods, Duration spread) {
+  static KubeView.Tls read(
+      KubeReader reads,
+      KvCluster cluster,
+      List<HasMetadata> ours,
+      List<Pod> pods,
+      Duration spread) {
     if (cluster.getSpec().tls == null) {
-      return Kube.Tls.NONE;
+      return KubeView.Tls.NONE;
     }
     List<String> problems = new ArrayList<>();
     String issuers = TlsObjects.issuers(ours);
     try {
-      issuers = TokenIssuer.read(reads, cluster);
+      issuers = TokenKeysReader.read(reads, cluster);
     } catch (IOException e) {
       problems.add(
           "the keys of service account tokens cannot be read (%s). The members keep the keys that they have, and refuse tokens that are signed with others. Bind the ClusterRole system:service-account-issuer-discovery to the operator"
@@ -50,7 +54,7 @@ public final class TlsReader {
     if (certificate != null && secure(certificate).isEmpty()) {
       problems.add(
           "the Secret %s cannot be used, so the operator cannot log in and no member can start. Give it ca.crt, tls.crt and tls.key as PEM, the key as PKCS #8"
-              .formatted(Names.certificate(cluster)));
+              .formatted(ResourceNames.certificate(cluster)));
     }
     Stream<PodSpec> template =
         ours.stream()
@@ -61,7 +65,7 @@ public final class TlsReader {
             .map(TlsStage::of)
             .min(Comparator.naturalOrder())
             .orElse(TlsStage.REFUSE);
-    return new Kube.Tls(
+    return new KubeView.Tls(
         certificate,
         issuers,
         lowest,
@@ -72,21 +76,22 @@ public final class TlsReader {
 
   /// The Secret that the nodes use; null when there is none.
   public static @Nullable Secret certificate(KubernetesClient client, KvCluster cluster) {
-    return certificate(new FreshReads(client), cluster);
+    return certificate(new LiveKubeReader(client), cluster);
   }
 
-  private static @Nullable Secret certificate(Reads reads, KvCluster cluster) {
+  private static @Nullable Secret certificate(KubeReader reads, KvCluster cluster) {
     return cluster.getSpec().tls == null
         ? null
-        : reads.get(Secret.class, cluster.getMetadata().getNamespace(), Names.certificate(cluster));
+        : reads.get(
+            Secret.class, cluster.getMetadata().getNamespace(), ResourceNames.certificate(cluster));
   }
 
   /// The operator shows what the nodes show to each other: whoever has that may do everything.
-  public static Credentials credentials(KvCluster cluster, @Nullable Secret certificate) {
+  public static AdminCredentials credentials(KvCluster cluster, @Nullable Secret certificate) {
     return Optional.ofNullable(certificate)
         .flatMap(TlsReader::secure)
-        .map(channel -> new Credentials(channel, Names.host(cluster)))
-        .orElse(Credentials.PLAIN);
+        .map(channel -> new AdminCredentials(channel, ResourceNames.host(cluster)))
+        .orElse(AdminCredentials.PLAIN);
   }
 
   /// Empty when the Secret cannot be used. Why not is left out: it could quote the key.

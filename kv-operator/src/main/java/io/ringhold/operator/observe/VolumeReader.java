@@ -7,33 +7,33 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.ArgoCd;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What matters of the volumes.
+/// Reduces a cluster's PersistentVolumeClaims to the fields that the planner needs.
 final class VolumeReader {
   private static final String HOSTNAME = "kubernetes.io/hostname";
 
-  private final Reads reads;
-  private final List<Kube.Pod> pods;
+  private final KubeReader reads;
+  private final List<KubeView.Pod> pods;
   private List<PersistentVolumeClaim> claims = List.of();
 
-  VolumeReader(Reads reads, List<Kube.Pod> pods) {
+  VolumeReader(KubeReader reads, List<KubeView.Pod> pods) {
     this.reads = reads;
     this.pods = pods;
   }
 
-  List<Kube.Volume> read(KvCluster cluster) {
+  List<KubeView.Volume> read(KvCluster cluster) {
     claims = reads.claims(cluster);
     return claims.stream().map(this::read).toList();
   }
 
-  private Kube.Volume read(PersistentVolumeClaim claim) {
-    int ordinal = Names.ordinal(claim.getMetadata().getName());
-    return new Kube.Volume(
+  private KubeView.Volume read(PersistentVolumeClaim claim) {
+    int ordinal = ResourceNames.ordinal(claim.getMetadata().getName());
+    return new KubeView.Volume(
         ordinal,
         claim.getMetadata().getName(),
         claim.getMetadata().getUid(),
@@ -42,7 +42,7 @@ final class VolumeReader {
         boundTo(claim, ordinal),
         claim.getMetadata().getAnnotations() == null
             ? null
-            : claim.getMetadata().getAnnotations().get(Names.STORE),
+            : claim.getMetadata().getAnnotations().get(ResourceNames.STORE),
         bytes(claim.getSpec().getResources().getRequests()),
         bytes(claim.getStatus().getCapacity()),
         ArgoCd.mayDelete(claim));

@@ -3,8 +3,8 @@ package io.ringhold.operator.plan;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 
-/// One step, small enough to be done or not done. Each names what it was decided on: an object's
-/// uid or the cluster's epoch, so that it fails when that is no longer so.
+/// One small change that the operator makes to Kubernetes or to a cluster. Each carries the object
+/// uid or cluster epoch that it was planned on, and fails if that has changed.
 public sealed interface Action {
   /// Whether it takes something away that cannot be had back. It is done only when two looks, one
   /// after the other, lead to it.

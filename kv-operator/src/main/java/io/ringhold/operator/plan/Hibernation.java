@@ -1,17 +1,17 @@
 package io.ringhold.operator.plan;
 
-import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.util.Optional;
 
 /// Stops all pods of a cluster and keeps its volumes, and starts the pods again.
 final class Hibernation {
   private Hibernation() {}
 
-  static Optional<Plan> next(Observed seen) {
-    Kube kube = seen.kube();
+  static Optional<Plan> next(ObservedState seen) {
+    KubeView kube = seen.kube();
     if (kube.set().isEmpty()) {
       return Optional.empty();
     }
@@ -19,7 +19,7 @@ final class Hibernation {
       return kube.size() == 0
           ? Optional.of(
               Plan.act(
-                  new Action.Apply(Upkeep.sized(seen, Upkeep.firstSize(seen))),
+                  new Action.Apply(ObjectSync.sized(seen, ObjectSync.firstSize(seen))),
                   Operation.Type.Hibernated,
                   "",
                   "Waking",
@@ -40,7 +40,7 @@ final class Hibernation {
     return isCalm(seen)
         ? Optional.of(
             Plan.act(
-                new Action.Shrink(Upkeep.sized(seen, 0)),
+                new Action.Shrink(ObjectSync.sized(seen, 0)),
                 Operation.Type.Hibernated,
                 "",
                 "Stopping",
@@ -49,11 +49,11 @@ final class Hibernation {
   }
 
   /// Whether all pods can stop; until then the steps below do what is left to do.
-  private static boolean isCalm(Observed seen) {
+  private static boolean isCalm(ObservedState seen) {
     return seen.kv() instanceof KvView.Known known
         && known.level() == Level.WHOLE
         && known.moves() == 0
         // What is on a volume whose claim was deleted stays only while its pod does.
-        && seen.kube().volumes().stream().noneMatch(Kube.Volume::terminating);
+        && seen.kube().volumes().stream().noneMatch(KubeView.Volume::terminating);
   }
 }

@@ -1,18 +1,18 @@
 package io.ringhold.operator.plan;
 
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.State;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.util.List;
 import java.util.Optional;
 
-/// Members that a person works on lead nothing and are not ready. Nothing else is begun meanwhile:
-/// the cluster has one member less to rely on.
+/// Moves members into and out of maintenance (`spec.maintenance`), where they lead no shard and are
+/// not ready. Only repairs begin meanwhile, because the cluster has one member less to rely on.
 final class Maintenance {
   private Maintenance() {}
 
-  static Optional<Plan> next(Observed seen) {
+  static Optional<Plan> next(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     for (KvView.Member member : kv.belonging()) {
       boolean asked = seen.spec().maintenance.contains(member.name());
@@ -63,9 +63,10 @@ final class Maintenance {
   }
 
   /// Shards with N = 1 would move back to a disk that is gone.
-  private static boolean awaitsItsDisk(Observed seen, KvView.Member member) {
-    int ordinal = Names.ordinal(member.name());
+  private static boolean awaitsItsDisk(ObservedState seen, KvView.Member member) {
+    int ordinal = ResourceNames.ordinal(member.name());
     return Planner.known(seen).available().stream().anyMatch(shard -> shard.n() == 1)
-        && (Loss.isLost(seen, ordinal) || (!member.answers() && seen.kube().isDeleted(ordinal)));
+        && (MemberLoss.isLost(seen, ordinal)
+            || (!member.answers() && seen.kube().isDeleted(ordinal)));
   }
 }

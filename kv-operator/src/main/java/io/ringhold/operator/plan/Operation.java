@@ -1,6 +1,6 @@
 package io.ringhold.operator.plan;
 
-/// What the operator is about.
+/// The operator's current operation on a cluster, such as a rollout, as shown in status and events.
 ///
 /// @param target the member that it is about, or empty
 /// @param message what is done or waited for, in words for people

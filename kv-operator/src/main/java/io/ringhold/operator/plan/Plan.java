@@ -2,7 +2,7 @@ package io.ringhold.operator.plan;
 
 import java.time.Duration;
 
-/// What to do now, what it belongs to, and when to look again.
+/// The planner's result: the next action, the operation that it is part of, and the requeue delay.
 ///
 /// @param operation what goes on, for people
 public record Plan(Action action, Operation operation, Duration lookAgain) {

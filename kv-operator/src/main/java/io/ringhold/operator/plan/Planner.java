@@ -2,38 +2,38 @@ package io.ringhold.operator.plan;
 
 import io.ringhold.operator.objects.Services;
 import io.ringhold.operator.observe.KvView;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// What to do next. The first step that has something to do, or waits for something, wins; the
-/// steps behind it are not looked at, so two operations never run at the same time.
+/// Chooses the operator's next action from an ordered list of steps. The first step that acts or
+/// waits wins and the rest are skipped, so two operations never run at the same time.
 public final class Planner {
-  private static final Map<String, Step> STEPS = new LinkedHashMap<>();
+  private static final Map<String, PlannerStep> STEPS = new LinkedHashMap<>();
 
   static {
     STEPS.put("leave alone what is paused or being deleted", Preconditions::notPaused);
-    STEPS.put("protect volumes from Argo CD", Upkeep::protectVolumes);
+    STEPS.put("protect volumes from Argo CD", ObjectSync::protectVolumes);
     STEPS.put("hibernate and wake", Hibernation::next);
-    STEPS.put("make the objects what they should be", Upkeep::objects);
-    STEPS.put("make new volumes as large as they should be", Growth::template);
-    STEPS.put("end pods that an old template keeps from running", Upkeep::stuckPods);
+    STEPS.put("make the objects what they should be", ObjectSync::objects);
+    STEPS.put("make new volumes as large as they should be", VolumeExpansion::template);
+    STEPS.put("end pods that an old template keeps from running", ObjectSync::stuckPods);
     STEPS.put("stop here if the state of the cluster is unknown", Preconditions::stateKnown);
-    STEPS.put("note which disk is on which volume", RemovedVolumes::note);
-    STEPS.put("replace lost disks", Replacement::next);
-    STEPS.put("delete the volumes of removed members", RemovedVolumes::remove);
+    STEPS.put("note which disk is on which volume", VolumeCleanup::note);
+    STEPS.put("replace lost disks", DiskReplacement::next);
+    STEPS.put("delete the volumes of removed members", VolumeCleanup::remove);
     STEPS.put("finish or take back a drain", ScaleIn::underWay);
     STEPS.put("let a person work on members", Maintenance::next);
     STEPS.put("restart members on the newest template", Rollout::next);
-    STEPS.put("let volumes grow", Growth::next);
+    STEPS.put("let volumes grow", VolumeExpansion::next);
     STEPS.put("take members away", ScaleIn::begin);
     STEPS.put("add members", ScaleOut::next);
-    STEPS.put("set the limits of moves", Balance::limits);
-    STEPS.put("even out the load", Balance::shards);
-    STEPS.put("tell which deleted volumes are still needed", Replacement::kept);
-    STEPS.put("tell what volumes still lack", Growth::unfinished);
+    STEPS.put("set the limits of moves", Rebalancing::limits);
+    STEPS.put("even out the load", Rebalancing::shards);
+    STEPS.put("tell which deleted volumes are still needed", DiskReplacement::kept);
+    STEPS.put("tell what volumes still lack", VolumeExpansion::unfinished);
     STEPS.put("tell who was drained by hand", ScaleIn::byHand);
   }
 
@@ -43,7 +43,7 @@ public final class Planner {
     return STEPS.keySet();
   }
 
-  public static Plan next(Observed seen) {
+  public static Plan next(ObservedState seen) {
     Duration idle = Services.areClosed(seen.kube()) ? Plan.WHILE_RESTORING : Plan.LATER;
     return STEPS.values().stream()
         .map(step -> step.next(seen))
@@ -53,7 +53,7 @@ public final class Planner {
   }
 
   /// What is proven; steps behind [Preconditions#stateKnown] have it.
-  static KvView.Known known(Observed seen) {
+  static KvView.Known known(ObservedState seen) {
     return switch (seen.kv()) {
       case KvView.Known known -> known;
       case KvView.Unknown(var why) -> throw new IllegalStateException("planned blindly: " + why);

@@ -2,15 +2,15 @@ package io.ringhold.operator.plan;
 
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.KvView;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.util.Optional;
 
-/// When the operator must leave a cluster as it is, because somebody said so, or because it does
-/// not know enough.
+/// Planner steps that leave a cluster untouched when it is paused or being deleted, when its state
+/// is unknown, or when its data does not match the KvCluster.
 final class Preconditions {
   private Preconditions() {}
 
-  static Optional<Plan> notPaused(Observed seen) {
+  static Optional<Plan> notPaused(ObservedState seen) {
     if (seen.cluster().isMarkedForDeletion()) {
       return Optional.of(Plan.await(Operation.Type.None, "", "Deleting", "is being deleted"));
     }
@@ -28,7 +28,7 @@ final class Preconditions {
   }
 
   /// The steps behind this one may delete something, so they need the state of the cluster.
-  static Optional<Plan> stateKnown(Observed seen) {
+  static Optional<Plan> stateKnown(ObservedState seen) {
     return switch (seen.kv()) {
       case KvView.Known known when isForeign(seen, known) ->
           Optional.of(
@@ -48,11 +48,11 @@ final class Preconditions {
                       .formatted(known.replication())));
       case KvView.Known _ -> Optional.empty();
       case KvView.Unknown(var why) ->
-          Upkeep.restore(seen).or(() -> Optional.of(awaitAnswer(seen, why)));
+          ObjectSync.restore(seen).or(() -> Optional.of(awaitAnswer(seen, why)));
     };
   }
 
-  private static Plan awaitAnswer(Observed seen, String why) {
+  private static Plan awaitAnswer(ObservedState seen, String why) {
     return seen.status().clusterId == null
         ? Plan.await(Operation.Type.Create, "", "AwaitFounded", "waits for the members: " + why)
         : Plan.await(
@@ -62,7 +62,7 @@ final class Preconditions {
             "the cluster cannot be judged, so nothing is changed: " + why);
   }
 
-  private static boolean isForeign(Observed seen, KvView.Known known) {
+  private static boolean isForeign(ObservedState seen, KvView.Known known) {
     String ours = seen.status().clusterId;
     return ours != null && !ours.equals(known.clusterId());
   }

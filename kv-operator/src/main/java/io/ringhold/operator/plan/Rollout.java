@@ -1,34 +1,34 @@
 package io.ringhold.operator.plan;
 
 import io.ringhold.operator.api.DeprecatedFields;
-import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Restarts members on the newest template, one by one, each only when all shards are whole again.
-/// Members that do not serve anyway come first, the leader of the meta group last.
+/// Plans a rolling restart onto the newest pod template, one member at a time and only while all
+/// shards are fully replicated. Unready members go first, the leader of the meta group last.
 final class Rollout {
   private static final Duration START = Duration.ofMinutes(1);
 
   private Rollout() {}
 
-  static Optional<Plan> next(Observed seen) {
-    List<Kube.Pod> old =
+  static Optional<Plan> next(ObservedState seen) {
+    List<KubeView.Pod> old =
         seen.kube().pods().stream()
-            .filter(pod -> Upkeep.isOld(seen, pod))
+            .filter(pod -> ObjectSync.isOld(seen, pod))
             // With its pod a deleted volume goes too: that is decided in Replacement alone.
             .filter(pod -> !seen.kube().isDeleted(pod.ordinal()))
             .toList();
     return old.isEmpty() ? Optional.empty() : Optional.of(next(seen, old));
   }
 
-  private static Plan next(Observed seen, List<Kube.Pod> old) {
+  private static Plan next(ObservedState seen, List<KubeView.Pod> old) {
     KvView.Known kv = Planner.known(seen);
     int all = seen.kube().size();
     String progress =
@@ -49,10 +49,10 @@ final class Rollout {
           isOverdue(seen) ? "Stuck" : "AwaitWhole",
           "%s; waits: %s".formatted(progress, hindrance.get()));
     }
-    Kube.Pod pod =
+    KubeView.Pod pod =
         old.stream()
             .min(
-                Comparator.<Kube.Pod>comparingInt(p -> p.name().equals(kv.metaLeader()) ? 1 : 0)
+                Comparator.<KubeView.Pod>comparingInt(p -> p.name().equals(kv.metaLeader()) ? 1 : 0)
                     .thenComparingInt(p -> leaders(kv, p))
                     .thenComparingInt(p -> -p.ordinal()))
             .orElseThrow();
@@ -66,14 +66,14 @@ final class Rollout {
 
   /// One that has only just begun is given time. One that answers may have the vote that a shard
   /// needs, ready or not; the restart of one that is silent costs nothing that is not lost already.
-  private static Plan unready(Observed seen, Kube.Pod pod, String progress) {
+  private static Plan unready(ObservedState seen, KubeView.Pod pod, String progress) {
     if (pod.terminating() || pod.createdAt().plus(START).isAfter(seen.now())) {
       return awaitReady(pod, "%s; waits for %s".formatted(progress, pod.name()));
     }
     return Planner.known(seen)
         .member(pod.name())
         .filter(KvView.Member::answers)
-        .flatMap(member -> Loss.danger(seen, member.name()))
+        .flatMap(member -> MemberLoss.danger(seen, member.name()))
         .map(danger ->
             awaitReady(
                 pod,
@@ -88,19 +88,19 @@ final class Rollout {
                 "%s; restarts %s, which is not ready".formatted(progress, pod.name())));
   }
 
-  private static Plan awaitReady(Kube.Pod pod, String message) {
+  private static Plan awaitReady(KubeView.Pod pod, String message) {
     return Plan.await(Operation.Type.Rollout, pod.name(), "AwaitReady", message);
   }
 
-  private static Optional<String> hindrance(Observed seen, KvView.Known kv) {
+  private static Optional<String> hindrance(ObservedState seen, KvView.Known kv) {
     for (int i = 0; i < seen.kube().size(); i++) {
       String name = seen.member(i);
-      Optional<Kube.Pod> pod = seen.kube().pod(i);
+      Optional<KubeView.Pod> pod = seen.kube().pod(i);
       if (pod.filter(p -> p.ready() && !p.terminating()).isEmpty()) {
         return Optional.of(
             name
                 + " is not ready"
-                + pod.map(Kube.Pod::stuck).map(why -> " (" + why + ")").orElse(""));
+                + pod.map(KubeView.Pod::stuck).map(why -> " (" + why + ")").orElse(""));
       }
     }
     if (kv.level() != Level.WHOLE) {
@@ -115,14 +115,14 @@ final class Rollout {
         : Optional.empty();
   }
 
-  private static String target(Observed seen) {
+  private static String target(ObservedState seen) {
     var operation = seen.status().operation;
     return operation != null && operation.type.equals(Operation.Type.Rollout.name())
         ? operation.target
         : "";
   }
 
-  private static boolean isOverdue(Observed seen) {
+  private static boolean isOverdue(ObservedState seen) {
     var operation = seen.status().operation;
     return operation != null
         && operation.type.equals(Operation.Type.Rollout.name())
@@ -131,7 +131,7 @@ final class Rollout {
             .isBefore(seen.now());
   }
 
-  private static int leaders(KvView.Known kv, Kube.Pod pod) {
+  private static int leaders(KvView.Known kv, KubeView.Pod pod) {
     return kv.member(pod.name()).map(KvView.Member::leaders).orElse(0);
   }
 }

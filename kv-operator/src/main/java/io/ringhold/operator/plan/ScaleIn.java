@@ -1,59 +1,59 @@
 package io.ringhold.operator.plan;
 
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
 import io.ringhold.operator.observe.KvView.State;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Takes members away: one that is lost anyway, else the last one, for a stateful set has no other
-/// way. The cluster drains and removes the disk, and gives proof of it, before the pod goes, and
-/// the pod is gone before its volume goes.
+/// Plans the removal of members: lost ones first, otherwise the highest ordinal, as a StatefulSet
+/// requires. The cluster drains the disk and confirms its removal before the pod is deleted, and
+/// the pod is gone before its volume is deleted.
 final class ScaleIn {
   private ScaleIn() {}
 
   /// What has begun is finished, unless the wish has changed while it can still be taken back.
-  static Optional<Plan> underWay(Observed seen) {
+  static Optional<Plan> underWay(ObservedState seen) {
     return strayMember(seen)
         .or(() -> takeBack(seen))
         .or(() -> next(seen).filter(ordinal -> hasBegun(seen, ordinal)).map(i -> take(seen, i)));
   }
 
-  static Optional<Plan> begin(Observed seen) {
+  static Optional<Plan> begin(ObservedState seen) {
     return next(seen).map(ordinal -> take(seen, ordinal));
   }
 
   /// Whose turn it is to go.
-  private static Optional<Integer> next(Observed seen) {
+  private static Optional<Integer> next(ObservedState seen) {
     int size = seen.kube().size();
     return size <= seen.spec().replicas
         ? Optional.empty()
         : IntStream.range(0, size)
             .boxed()
-            .filter(ordinal -> Loss.isLost(seen, ordinal))
+            .filter(ordinal -> MemberLoss.isLost(seen, ordinal))
             .findFirst()
             .or(() -> Optional.of(size - 1));
   }
 
   /// A member that has no pod, because the resource was made anew with fewer replicas or somebody
   /// has scaled the set by hand, gets one: it must be drained first.
-  private static Optional<Plan> strayMember(Observed seen) {
+  private static Optional<Plan> strayMember(ObservedState seen) {
     int highest =
         Planner.known(seen).belonging().stream()
-            .filter(member -> Names.isMember(seen.cluster(), member.name()))
+            .filter(member -> ResourceNames.isMember(seen.cluster(), member.name()))
             // One that answers without a pod of ours is somebody's own.
             .filter(member -> !member.answers())
-            .mapToInt(member -> Names.ordinal(member.name()))
+            .mapToInt(member -> ResourceNames.ordinal(member.name()))
             .max()
             .orElse(-1);
     return highest >= seen.kube().size()
         ? Optional.of(
             Plan.act(
-                new Action.Apply(Upkeep.sized(seen, highest + 1)),
+                new Action.Apply(ObjectSync.sized(seen, highest + 1)),
                 Operation.Type.Repair,
                 seen.member(highest),
                 "RestorePods",
@@ -62,7 +62,7 @@ final class ScaleIn {
         : Optional.empty();
   }
 
-  private static Optional<Plan> takeBack(Observed seen) {
+  private static Optional<Plan> takeBack(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     return kv.members().stream()
         .filter(member -> isDrainedByUs(seen, member) && !hasToGo(seen, member))
@@ -76,19 +76,19 @@ final class ScaleIn {
                 "%s stays after all".formatted(member.name())));
   }
 
-  private static boolean hasToGo(Observed seen, KvView.Member member) {
-    int ordinal = Names.ordinal(member.name());
+  private static boolean hasToGo(ObservedState seen, KvView.Member member) {
+    int ordinal = ResourceNames.ordinal(member.name());
     return ordinal >= seen.spec().replicas
-        || (seen.kube().size() > seen.spec().replicas && Loss.isLost(seen, ordinal));
+        || (seen.kube().size() > seen.spec().replicas && MemberLoss.isLost(seen, ordinal));
   }
 
   /// A person may drain a member for reasons of their own.
-  private static boolean isDrainedByUs(Observed seen, KvView.Member member) {
+  private static boolean isDrainedByUs(ObservedState seen, KvView.Member member) {
     return member.state() == State.DRAINING && seen.status().draining.contains(member.storeId());
   }
 
   /// A member that a person drains or has drained stays so until that person ends it.
-  static Optional<Plan> byHand(Observed seen) {
+  static Optional<Plan> byHand(ObservedState seen) {
     return Planner.known(seen).members().stream()
         .filter(member -> member.state() == State.DRAINING)
         .findFirst()
@@ -104,7 +104,7 @@ final class ScaleIn {
                 Plan.LATER));
   }
 
-  private static boolean hasBegun(Observed seen, int ordinal) {
+  private static boolean hasBegun(ObservedState seen, int ordinal) {
     KvView.Known kv = Planner.known(seen);
     String name = seen.member(ordinal);
     return kv.member(name)
@@ -112,7 +112,7 @@ final class ScaleIn {
         .orElseGet(() -> kv.wasRemoved(name));
   }
 
-  private static Plan take(Observed seen, int ordinal) {
+  private static Plan take(ObservedState seen, int ordinal) {
     KvView.Known kv = Planner.known(seen);
     String name = seen.member(ordinal);
     KvView.Member member = kv.member(name).orElse(null);
@@ -125,7 +125,7 @@ final class ScaleIn {
           : await(name, "AwaitJoined", "waits until %s has joined the cluster".formatted(name));
     }
     if (member.state() == State.ACTIVE) {
-      return drain(seen, member, Loss.isLost(seen, ordinal));
+      return drain(seen, member, MemberLoss.isLost(seen, ordinal));
     }
     if (member.replicas() > 0 || kv.moves() > 0) {
       return await(
@@ -134,15 +134,16 @@ final class ScaleIn {
           "drains %s: replicas left: %d, moves to go: %d"
               .formatted(name, member.replicas(), kv.moves()));
     }
-    boolean lost = Loss.isLost(seen, ordinal);
-    long available = LastReplicas.shardsOn(kv, name).count();
+    boolean lost = MemberLoss.isLost(seen, ordinal);
+    long available = LastReplicaGuard.shardsOn(kv, name).count();
     if (available > 0 && !lost) {
       return await(
           name, "Draining", "drains %s: AVAILABLE replicas left: %d".formatted(name, available));
     }
-    Optional<String> danger = LastReplicas.danger(kv, name);
+    Optional<String> danger = LastReplicaGuard.danger(kv, name);
     if (danger.isPresent()) {
-      return Replacement.blocked(name, "%s is lost, and stays: %s".formatted(name, danger.get()));
+      return DiskReplacement.blocked(
+          name, "%s is lost, and stays: %s".formatted(name, danger.get()));
     }
     return Plan.act(
         lost
@@ -154,7 +155,7 @@ final class ScaleIn {
         "removes %s from the cluster: it is drained".formatted(name));
   }
 
-  private static Plan drain(Observed seen, KvView.Member member, boolean lost) {
+  private static Plan drain(ObservedState seen, KvView.Member member, boolean lost) {
     KvView.Known kv = Planner.known(seen);
     String name = member.name();
     int left = others(kv, name).size();
@@ -196,13 +197,13 @@ final class ScaleIn {
   }
 
   /// Its pod never became a member, such as one that cannot be scheduled.
-  private static boolean neverJoined(Observed seen, int ordinal) {
-    return seen.kube().pod(ordinal).filter(Kube.Pod::ready).isEmpty();
+  private static boolean neverJoined(ObservedState seen, int ordinal) {
+    return seen.kube().pod(ordinal).filter(KubeView.Pod::ready).isEmpty();
   }
 
-  private static Plan shrink(Observed seen, int to) {
+  private static Plan shrink(ObservedState seen, int to) {
     return Plan.act(
-        new Action.Shrink(Upkeep.sized(seen, to)),
+        new Action.Shrink(ObjectSync.sized(seen, to)),
         Operation.Type.ScaleIn,
         seen.member(to),
         "DeletePod",

@@ -2,16 +2,16 @@ package io.ringhold.operator.plan;
 
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Adds members. They join by themselves and hold nothing until the load is evened out.
+/// Plans the addition of members. They join by themselves and hold no replicas until a rebalance.
 final class ScaleOut {
   private ScaleOut() {}
 
-  static Optional<Plan> next(Observed seen) {
+  static Optional<Plan> next(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     int now = seen.kube().size();
     int wanted = seen.spec().replicas;
@@ -21,7 +21,7 @@ final class ScaleOut {
           kv.health().stream()
                   .allMatch(shard -> shard.level() == Level.WHOLE || shard.level() == Level.AT_RISK)
               ? Plan.act(
-                  new Action.Apply(Upkeep.sized(seen, wanted)),
+                  new Action.Apply(ObjectSync.sized(seen, wanted)),
                   Operation.Type.ScaleOut,
                   seen.member(now),
                   "AddPods",
@@ -52,7 +52,7 @@ final class ScaleOut {
                     .formatted(String.join(", ", missing), reason(seen, missing.getFirst()))));
   }
 
-  private static String reason(Observed seen, String member) {
+  private static String reason(ObservedState seen, String member) {
     return seen.kube().pods().stream()
         .filter(pod -> pod.name().equals(member))
         .findFirst()

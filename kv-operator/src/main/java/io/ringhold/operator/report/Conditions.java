@@ -2,28 +2,28 @@ package io.ringhold.operator.report;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
-import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
+import io.ringhold.operator.plan.ObjectSync;
 import io.ringhold.operator.plan.Operation;
-import io.ringhold.operator.plan.Upkeep;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The conditions of a cluster: what tools wait for.
+/// Computes the `status.conditions` of a KvCluster, such as Available, Ready and Degraded.
 final class Conditions {
   static final String TLS_DEGRADED = "TlsDegraded";
 
-  private final Observed seen;
+  private final ObservedState seen;
 
-  private Conditions(Observed seen) {
+  private Conditions(ObservedState seen) {
     this.seen = seen;
   }
 
-  static List<Condition> of(Observed seen, Operation operation, @Nullable String error) {
+  static List<Condition> of(ObservedState seen, Operation operation, @Nullable String error) {
     Conditions all = new Conditions(seen);
     return List.of(
         all.available(operation),
@@ -69,7 +69,8 @@ final class Conditions {
   private Condition ready(Operation operation) {
     boolean all =
         seen.kube().size() == seen.spec().replicas
-            && seen.kube().pods().stream().filter(Kube.Pod::ready).count() == seen.spec().replicas;
+            && seen.kube().pods().stream().filter(KubeView.Pod::ready).count()
+                == seen.spec().replicas;
     boolean whole = seen.kv() instanceof KvView.Known known && known.level() == Level.WHOLE;
     return all && whole && operation.type() == Operation.Type.None
         ? condition("Ready", "True", "Converged", "the cluster is what it should be")
@@ -120,7 +121,7 @@ final class Conditions {
   }
 
   private Condition updatePending() {
-    return Upkeep.isDeferred(seen)
+    return ObjectSync.isDeferred(seen)
         ? condition(
             "UpdatePending",
             "True",
@@ -154,7 +155,7 @@ final class Conditions {
   }
 
   static Condition condition(
-      Observed seen, String type, String status, String reason, String message) {
+      ObservedState seen, String type, String status, String reason, String message) {
     Condition was =
         seen.status().conditions.stream()
             .filter(condition -> condition.getType().equals(type))

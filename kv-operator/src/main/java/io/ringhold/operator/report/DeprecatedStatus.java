@@ -5,19 +5,19 @@ import static java.util.stream.Collectors.joining;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.KvClusterStatus.Replacing;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The deprecated fields of a status, and the answer to the deprecated `spec.replace`.
+/// Fills in a KvCluster's deprecated status fields, and the condition for `spec.replace`.
 final class DeprecatedStatus {
   private static final String REPLACE_IGNORED = "ReplaceIgnored";
 
   private DeprecatedStatus() {}
 
-  static void addTo(KvClusterStatus status, Observed seen, Operation operation) {
+  static void addTo(KvClusterStatus status, ObservedState seen, Operation operation) {
     status.phase = phase(operation);
     status.members.forEach(member -> member.machine = member.nodeName);
     if (status.operation != null) {
@@ -43,7 +43,7 @@ final class DeprecatedStatus {
   }
 
   /// Remembered, so that nobody is told to throw away the new disk of a member that is still named.
-  private static Optional<Replacing> disk(String name, KvClusterStatus status, Observed seen) {
+  private static Optional<Replacing> disk(String name, KvClusterStatus status, ObservedState seen) {
     var remembered = seen.status().replacing.stream().filter(disk -> disk.name.equals(name));
     var present =
         status.members.stream()
@@ -58,7 +58,7 @@ final class DeprecatedStatus {
   }
 
   private static Condition replaceIgnored(
-      List<String> named, KvClusterStatus status, Observed seen) {
+      List<String> named, KvClusterStatus status, ObservedState seen) {
     List<String> asked = seen.spec().replaceDisks;
     List<String> missing =
         status.replacing.stream()

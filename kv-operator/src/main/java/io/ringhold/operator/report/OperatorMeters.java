@@ -8,7 +8,7 @@ import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.Action;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What the operator does, for Prometheus.
+/// Publishes Prometheus metrics for the operator's actions and errors, and each cluster's health.
 public final class OperatorMeters {
   private final MeterRegistry registry;
   private final InstantSource clock;
@@ -44,7 +44,7 @@ public final class OperatorMeters {
   }
 
   /// The state of one cluster, in place of what was said of it before.
-  public void cluster(Observed seen, KvClusterStatus status) {
+  public void cluster(ObservedState seen, KvClusterStatus status) {
     KvCluster cluster = seen.cluster();
     forget(key(cluster));
     Tags tags =

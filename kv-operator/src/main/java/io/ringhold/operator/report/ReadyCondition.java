@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/// The condition Ready of any resource.
+/// Builds the Ready status condition for any of the operator's custom resources.
 public final class ReadyCondition {
   private ReadyCondition() {}
 

@@ -5,14 +5,14 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.ringhold.operator.api.DeprecatedFields;
 import io.ringhold.operator.api.KvClusterSpec.Mode;
 import io.ringhold.operator.api.KvClusterStatus;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
-import io.ringhold.operator.observe.Observed;
-import io.ringhold.operator.plan.Loss;
+import io.ringhold.operator.observe.ObservedState;
+import io.ringhold.operator.plan.MemberLoss;
+import io.ringhold.operator.plan.ObjectSync;
 import io.ringhold.operator.plan.Operation;
-import io.ringhold.operator.plan.Upkeep;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
@@ -22,18 +22,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The status that follows from what was seen and what is being done. Pure; the same again when
-/// nothing has changed, so that an idle cluster is not written.
+/// Computes a KvCluster's status from the observed state and the current operation. The result
+/// stays the same while nothing changes, so an idle cluster causes no writes.
 public final class StatusReport {
   /// Each 1,024 times the one before.
   private static final List<String> UNITS = List.of("", "Ki", "Mi", "Gi", "Ti", "Pi");
 
-  private final Observed seen;
+  private final ObservedState seen;
   private final Operation operation;
   private final @Nullable String error;
   private final KvClusterStatus before;
 
-  private StatusReport(Observed seen, Operation operation, @Nullable String error) {
+  private StatusReport(ObservedState seen, Operation operation, @Nullable String error) {
     this.seen = seen;
     this.operation = operation;
     this.error = error;
@@ -41,7 +41,8 @@ public final class StatusReport {
   }
 
   /// @param error why the last step failed, or null
-  public static KvClusterStatus of(Observed seen, Operation operation, @Nullable String error) {
+  public static KvClusterStatus of(
+      ObservedState seen, Operation operation, @Nullable String error) {
     return new StatusReport(seen, operation, error).status();
   }
 
@@ -50,9 +51,9 @@ public final class StatusReport {
     status.observedGeneration = seen.cluster().getMetadata().getGeneration();
     status.clusterId = before.clusterId;
     status.replicas = seen.kube().size();
-    status.readyReplicas = (int) seen.kube().pods().stream().filter(Kube.Pod::ready).count();
+    status.readyReplicas = (int) seen.kube().pods().stream().filter(KubeView.Pod::ready).count();
     status.labelSelector =
-        Names.selector(seen.cluster()).entrySet().stream()
+        ResourceNames.selector(seen.cluster()).entrySet().stream()
             .map(Object::toString)
             .collect(Collectors.joining(","));
     status.targetVersion = seen.spec().version;
@@ -62,7 +63,7 @@ public final class StatusReport {
     status.shards = before.shards;
     status.members = before.members;
     status.lostMembers = lostMembers();
-    status.founders = seen.kube().set().map(_ -> Upkeep.founders(seen)).orElse(before.founders);
+    status.founders = seen.kube().set().map(_ -> ObjectSync.founders(seen)).orElse(before.founders);
     status.draining = draining();
     status.operation = operation();
     if (seen.kv() instanceof KvView.Known known && !isForeign()) {
@@ -117,8 +118,8 @@ public final class StatusReport {
   }
 
   private List<KvClusterStatus.Member> members(KvView.Known known) {
-    Map<String, Kube.Pod> pods =
-        seen.kube().pods().stream().collect(Collectors.toMap(Kube.Pod::name, pod -> pod));
+    Map<String, KubeView.Pod> pods =
+        seen.kube().pods().stream().collect(Collectors.toMap(KubeView.Pod::name, pod -> pod));
     return known.members().stream()
         .filter(member -> member.state() != KvView.State.REMOVED)
         .sorted(Comparator.comparing(KvView.Member::name).thenComparing(KvView.Member::storeId))
@@ -128,7 +129,7 @@ public final class StatusReport {
           reported.storeId = member.storeId();
           reported.zone = member.zone();
           reported.nodeName =
-              Optional.ofNullable(pods.get(member.name())).map(Kube.Pod::machine).orElse(null);
+              Optional.ofNullable(pods.get(member.name())).map(KubeView.Pod::machine).orElse(null);
           reported.state = member.answers() ? state(member.state()) : "Silent";
           reported.ready = member.ready();
           reported.replicas = member.replicas();
@@ -179,7 +180,7 @@ public final class StatusReport {
     return IntStream.range(0, seen.kube().size())
         .boxed()
         .flatMap(ordinal ->
-            Loss.goneMachine(seen, ordinal)
+            MemberLoss.goneMachine(seen, ordinal)
                 .map(machine -> lostMember(seen.member(ordinal), machine))
                 .stream())
         .toList();
@@ -248,7 +249,7 @@ public final class StatusReport {
             member.lostTime,
             seen.spec().failover.mode == Mode.Manual
                 ? "It gets no new disk by itself, because failover.mode is Manual"
-                : "It gets a new disk at " + Loss.waitedForUntil(seen, member),
+                : "It gets a new disk at " + MemberLoss.waitedForUntil(seen, member),
             store);
   }
 

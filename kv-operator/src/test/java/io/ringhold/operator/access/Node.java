@@ -26,7 +26,7 @@ import io.ringhold.api.admin.v1.SetUserRequest;
 import io.ringhold.api.admin.v1.User;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
-import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.ApiServer;
 import io.ringhold.operator.observe.TlsReader;
@@ -55,8 +55,15 @@ final class Node extends AdminGrpc.AdminImplBase implements AutoCloseable {
     cluster.getSpec().tls = new KvClusterSpec.Tls();
     kubernetes.put("kvclusters", cluster);
     var nothing =
-        new Kube(
-            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), true, Kube.Tls.NONE);
+        new KubeView(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            true,
+            KubeView.Tls.NONE);
     for (HasMetadata object : TlsObjects.of(cluster, nothing, Instant.now())) {
       kubernetes.put(object.getPlural(), object);
     }

@@ -18,9 +18,9 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.KvClusterSpec.Spread;
-import io.ringhold.operator.objects.Difference;
-import io.ringhold.operator.objects.Objects;
+import io.ringhold.operator.objects.ObjectDiff;
 import io.ringhold.operator.objects.StatefulSets;
+import io.ringhold.operator.objects.SupportObjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +140,7 @@ final class AnswersE2E {
     KvCluster kept = client.resource(cluster("some", how)).dryRun().create();
     for (HasMetadata sent : objects(kept)) {
       HasMetadata answer = client.resource(sent).patch(applying(List.of("All")));
-      assertThat(Difference.isNone(sent, answer))
+      assertThat(ObjectDiff.isNone(sent, answer))
           .as("%s: %s was sent, %s came back", what, sent, answer)
           .isTrue();
     }
@@ -167,7 +167,8 @@ final class AnswersE2E {
   }
 
   private static List<HasMetadata> objects(KvCluster cluster) {
-    List<HasMetadata> objects = new ArrayList<>(Objects.around(cluster, List.of(), "some id"));
+    List<HasMetadata> objects =
+        new ArrayList<>(SupportObjects.around(cluster, List.of(), "some id"));
     objects.add(StatefulSets.of(cluster, 0, 3));
     return objects;
   }

@@ -16,12 +16,12 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Objects;
+import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.StatefulSets;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.objects.SupportObjects;
+import io.ringhold.operator.observe.NoOpApplyCache;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.observe.Observer;
-import io.ringhold.operator.observe.UnchangedObjects;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Plan;
 import io.ringhold.operator.plan.Planner;
@@ -50,8 +50,8 @@ final class OwnershipE2E {
   static void begin() {
     client = new KubernetesClientBuilder().build();
     new TestCluster(client, NAMESPACE);
-    UnchangedObjects unchanged = new UnchangedObjects();
-    observer = new Observer(client, InstantSource.system(), unchanged, Kube.Tls.SPREAD);
+    NoOpApplyCache unchanged = new NoOpApplyCache();
+    observer = new Observer(client, InstantSource.system(), unchanged, KubeView.Tls.SPREAD);
     actuator = new Actuator(client, unchanged);
   }
 
@@ -71,12 +71,12 @@ final class OwnershipE2E {
     return cluster;
   }
 
-  private static Observed look(String name) {
+  private static ObservedState look(String name) {
     return observer.observe(NAMESPACE, name).orElseThrow();
   }
 
   private static Plan step(String name) throws Exception {
-    Observed seen = look(name);
+    ObservedState seen = look(name);
     Plan plan = Planner.next(seen);
     actuator.act(seen, plan.action());
     return plan;
@@ -95,7 +95,7 @@ final class OwnershipE2E {
   }
 
   private static List<HasMetadata> objects(KvCluster cluster) {
-    List<HasMetadata> objects = new ArrayList<>(Objects.around(cluster, List.of(), null));
+    List<HasMetadata> objects = new ArrayList<>(SupportObjects.around(cluster, List.of(), null));
     objects.add(StatefulSets.of(cluster, 0, 3));
     return objects;
   }
@@ -145,9 +145,9 @@ final class OwnershipE2E {
   void whatAnotherMakesBehindTheOperatorsBackIsRefused() throws Exception {
     // Paused, so that an operator that is installed makes nothing.
     client.resource(cluster("late", spec -> spec.paused = true)).create();
-    Observed none = look("late");
+    ObservedState none = look("late");
     Service wanted =
-        Objects.around(none.cluster(), List.of(), null).stream()
+        SupportObjects.around(none.cluster(), List.of(), null).stream()
             .filter(object -> object.getMetadata().getName().equals("late"))
             .filter(Service.class::isInstance)
             .map(Service.class::cast)
@@ -158,14 +158,14 @@ final class OwnershipE2E {
 
     client.resource(foreign).delete();
     actuator.act(none, new Action.Apply(wanted));
-    Observed ours = look("late");
+    ObservedState ours = look("late");
     assertThat(ours.kube().objects()).hasSize(1);
     client.resource(wanted).delete();
     client.resource((Service) ofTheShop(wanted)).create();
     refused(ours, wanted);
   }
 
-  private static void refused(Observed seen, Service wanted) {
+  private static void refused(ObservedState seen, Service wanted) {
     assertThatThrownBy(() -> actuator.act(seen, new Action.Apply(wanted)))
         .isInstanceOf(KubernetesClientException.class);
     Service after = client.resource(wanted).get();
@@ -208,7 +208,7 @@ final class OwnershipE2E {
         client
             .resource(
                 (Service)
-                    Objects.around(old, List.of(), null).stream()
+                    SupportObjects.around(old, List.of(), null).stream()
                         .filter(Service.class::isInstance)
                         .findFirst()
                         .orElseThrow())

@@ -16,7 +16,7 @@ import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.objects.ArgoCd;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.ResourceNames;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -36,7 +36,7 @@ final class Written {
     assertThat(names(cluster, Service.class)).contains(NAME, NAME + "-peers", NAME + "-ready");
     assertThat(all(cluster, PersistentVolumeClaim.class))
         .isNotEmpty()
-        .allMatch(claim -> claim.getMetadata().getAnnotations().containsKey(Names.STORE))
+        .allMatch(claim -> claim.getMetadata().getAnnotations().containsKey(ResourceNames.STORE))
         .noneMatch(ArgoCd::mayDelete);
     assertThat(Operators.lease(cluster.client).getSpec().getRenewTime()).isNotNull();
     requireThoseOfOtherResources(cluster);

@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
-import io.ringhold.operator.tls.Identity;
+import io.ringhold.operator.tls.TlsKeyPair;
 import java.security.SignatureException;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateFactory;
@@ -30,7 +30,7 @@ final class TlsObjectsTest {
 
   private final KvCluster cluster = new KvCluster();
   private final Instant now = Instant.now();
-  private Duration spread = Kube.Tls.SPREAD;
+  private Duration spread = KubeView.Tls.SPREAD;
 
   @BeforeEach
   void orders() {
@@ -40,19 +40,19 @@ final class TlsObjectsTest {
     cluster.getSpec().tls = new KvClusterSpec.Tls();
   }
 
-  private static Kube kube(List<HasMetadata> objects, Kube.Tls tls) {
-    return new Kube(objects, List.of(), List.of(), List.of(), List.of(), List.of(), true, tls);
+  private static KubeView kube(List<HasMetadata> objects, KubeView.Tls tls) {
+    return new KubeView(objects, List.of(), List.of(), List.of(), List.of(), List.of(), true, tls);
   }
 
   private List<HasMetadata> next(List<HasMetadata> there, Instant at) {
     return TlsObjects.of(
         cluster,
-        kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE, spread, List.of(), List.of())),
+        kube(there, new KubeView.Tls(null, "{}", TlsStage.REFUSE, spread, List.of(), List.of())),
         at);
   }
 
-  private static Identity identity(HasMetadata secret) throws Exception {
-    return Identity.read(
+  private static TlsKeyPair identity(HasMetadata secret) throws Exception {
+    return TlsKeyPair.read(
         TlsObjects.text((Secret) secret, TlsObjects.CERTIFICATE),
         TlsObjects.text((Secret) secret, TlsObjects.KEY));
   }
@@ -117,7 +117,7 @@ final class TlsObjectsTest {
     X509Certificate present = identity(after.get(0)).certificate();
     assertThat(present).isNotEqualTo(old);
     assertThat(identity(after.get(1)).certificate()).isEqualTo(identity(made.get(1)).certificate());
-    assertThat(Identity.certificates(TlsObjects.text((Secret) after.get(1), "ca.crt")))
+    assertThat(TlsKeyPair.certificates(TlsObjects.text((Secret) after.get(1), "ca.crt")))
         .containsExactly(present, old);
 
     List<HasMetadata> renewed = next(after, now.plus(DAY.multipliedBy(61)));
@@ -161,7 +161,7 @@ final class TlsObjectsTest {
                 cluster,
                 kube(
                     List.of(),
-                    new Kube.Tls(theirs, null, TlsStage.REFUSE, spread, List.of(), List.of())),
+                    new KubeView.Tls(theirs, null, TlsStage.REFUSE, spread, List.of(), List.of())),
                 now))
         .singleElement()
         .isInstanceOfSatisfying(
@@ -209,7 +209,7 @@ final class TlsObjectsTest {
 
   private static boolean trusts(List<HasMetadata> objects, HasMetadata shown) throws Exception {
     for (var authority :
-        Identity.certificates(TlsObjects.text((Secret) objects.get(1), "ca.crt"))) {
+        TlsKeyPair.certificates(TlsObjects.text((Secret) objects.get(1), "ca.crt"))) {
       try {
         identity(shown).certificate().verify(authority.getPublicKey());
         return true;

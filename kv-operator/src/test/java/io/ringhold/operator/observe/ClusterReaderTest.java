@@ -16,7 +16,7 @@ import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.operator.admin.AdminClient;
-import io.ringhold.operator.admin.Credentials;
+import io.ringhold.operator.admin.AdminCredentials;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -94,7 +94,7 @@ final class ClusterReaderTest {
 
   private AdminClient client() {
     return new AdminClient(
-        Credentials.PLAIN,
+        AdminCredentials.PLAIN,
         List.of(new AdminClient.Endpoint("orders-0", "127.0.0.1:" + server.getPort())));
   }
 
@@ -203,7 +203,7 @@ final class ClusterReaderTest {
 
   @Test
   void nobodyIsUnknown() {
-    assertThat(ClusterReader.read(new AdminClient(Credentials.PLAIN, List.of())))
+    assertThat(ClusterReader.read(new AdminClient(AdminCredentials.PLAIN, List.of())))
         .isEqualTo(new KvView.Unknown("no member runs"));
   }
 }

@@ -18,8 +18,8 @@ import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.ArgoCd;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
@@ -39,7 +39,7 @@ final class ObserverTest {
   private static final String OURS = "the uid of orders";
 
   private final KvCluster cluster = new KvCluster();
-  private final UnchangedObjects unchanged = new UnchangedObjects();
+  private final NoOpApplyCache unchanged = new NoOpApplyCache();
   private final ApiServer kubernetes;
 
   ObserverTest() throws IOException {
@@ -60,15 +60,15 @@ final class ObserverTest {
     kubernetes.close();
   }
 
-  private Observed look() {
-    return new Observer(kubernetes.client(), InstantSource.system(), unchanged, Kube.Tls.SPREAD)
+  private ObservedState look() {
+    return new Observer(kubernetes.client(), InstantSource.system(), unchanged, KubeView.Tls.SPREAD)
         .observe("shop", "orders")
         .orElseThrow();
   }
 
   /// One look and one step.
   private Plan step() throws Exception {
-    Observed seen = look();
+    ObservedState seen = look();
     Plan plan = Planner.next(seen);
     new Actuator(kubernetes.client(), unchanged).act(seen, plan.action());
     return plan;
@@ -107,7 +107,7 @@ final class ObserverTest {
             .withNewMetadata()
             .withName("orders-0")
             .withNamespace("shop")
-            .withLabels(Names.selector(cluster))
+            .withLabels(ResourceNames.selector(cluster))
             .withCreationTimestamp("2026-12-17T07:00:00Z")
             .endMetadata()
             .withNewSpec()
@@ -116,8 +116,8 @@ final class ObserverTest {
             .withPodIP("::1")
             .endStatus()
             .build();
-    Kube kube =
-        new Kube(
+    KubeView kube =
+        new KubeView(
             List.of(),
             List.of(),
             List.of(),
@@ -125,7 +125,7 @@ final class ObserverTest {
             List.of(),
             List.of(),
             true,
-            Kube.Tls.NONE);
+            KubeView.Tls.NONE);
 
     String asked = Observer.admin(cluster, kube).call(stub -> stub.getChannel().authority());
 
@@ -137,7 +137,7 @@ final class ObserverTest {
     kubernetes.put("pods", pod("orders-0", null));
     kubernetes.put("statefulsets", set());
     kubernetes.put("persistentvolumeclaims", claim("data-orders-0", "fast"));
-    Observed seen = look();
+    ObservedState seen = look();
     String volume = seen.kube().volumes().getFirst().uid();
     for (Action action :
         List.of(
@@ -185,7 +185,7 @@ final class ObserverTest {
             .withName("orders-cluster-info")
             .withNamespace("shop")
             // All our labels, too: who controls it counts.
-            .withLabels(Names.selector(cluster))
+            .withLabels(ResourceNames.selector(cluster))
             .withOwnerReferences(controller("Shop", "orders", "another uid"))
             .endMetadata()
             .build());
@@ -222,7 +222,7 @@ final class ObserverTest {
     left.getMetadata().setOwnerReferences(List.of());
     kubernetes.put("statefulsets", left);
     kubernetes.put("pods", pod("orders-1", "the uid of the set"));
-    Kube kube = look().kube();
+    KubeView kube = look().kube();
     assertThat(kube.others()).isEmpty();
     assertThat(kube.set()).isPresent();
     assertThat(kube.pods()).hasSize(1);
@@ -238,7 +238,7 @@ final class ObserverTest {
     kubernetes.put("pods", pod("orders-02", null));
     kubernetes.put("pods", pod("orders-x", "the uid of the set"));
     assertThat(look().kube().pods())
-        .extracting(Kube.Pod::name)
+        .extracting(KubeView.Pod::name)
         .containsExactly("orders-0", "orders-1");
   }
 
@@ -247,7 +247,7 @@ final class ObserverTest {
         .withNewMetadata()
         .withName(name)
         .withNamespace("shop")
-        .withLabels(Names.selector(cluster))
+        .withLabels(ResourceNames.selector(cluster))
         .withCreationTimestamp("2026-11-21T00:00:00Z")
         .withOwnerReferences(
             controller == null
@@ -281,7 +281,7 @@ final class ObserverTest {
     broughtBack.getMetadata().setLabels(Map.of());
     kubernetes.put("persistentvolumeclaims", broughtBack);
     assertThat(look().kube().volumes())
-        .extracting(Kube.Volume::name)
+        .extracting(KubeView.Volume::name)
         .containsExactly("data-orders-0", "data-orders-1", "data-orders-2");
   }
 
@@ -290,7 +290,7 @@ final class ObserverTest {
         .withNewMetadata()
         .withName(name)
         .withNamespace("shop")
-        .withLabels(Names.selector(cluster))
+        .withLabels(ResourceNames.selector(cluster))
         .endMetadata()
         .withNewSpec()
         .withStorageClassName(storageClass)
@@ -315,7 +315,7 @@ final class ObserverTest {
     step();
     assertThat(kubernetes.applied).hasSize(1).noneMatch(ApiServer.Applied::force);
     kubernetes.applied.clear();
-    Observed seen = look();
+    ObservedState seen = look();
     HasMetadata account = seen.kube().objects().getFirst();
     new Actuator(kubernetes.client(), unchanged).act(seen, new Action.Apply(account));
     assertThat(kubernetes.applied.getFirst().force()).isTrue();

@@ -13,8 +13,8 @@ import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.KvUser;
 import io.ringhold.operator.api.KvUserSpec;
 import io.ringhold.operator.deploy.Rights;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
@@ -52,15 +52,18 @@ final class TlsReaderTest {
     }
   }
 
-  private Observed look() {
+  private ObservedState look() {
     return new Observer(
-            kubernetes.client(), InstantSource.fixed(now), new UnchangedObjects(), Kube.Tls.SPREAD)
+            kubernetes.client(),
+            InstantSource.fixed(now),
+            new NoOpApplyCache(),
+            KubeView.Tls.SPREAD)
         .observe("shop", "orders")
         .orElseThrow();
   }
 
   private List<String> problems() {
-    Observed seen = look();
+    ObservedState seen = look();
     return StatusReport.of(seen, Planner.next(seen).operation(), null).conditions.stream()
         .filter(c -> c.getType().equals("TlsDegraded") && c.getStatus().equals("True"))
         .map(Condition::getMessage)
@@ -125,7 +128,7 @@ final class TlsReaderTest {
   void aRotationDoesNotWaitForADeletedNamespace() throws IOException {
     String old = beginRotationWithAnApplication();
     kubernetes.refuse("/namespaces/web/", 403, "forbidden");
-    assertThat(certificateAfter(Kube.Tls.SPREAD)).isNotEqualTo(old);
+    assertThat(certificateAfter(KubeView.Tls.SPREAD)).isNotEqualTo(old);
   }
 
   @Test
@@ -152,8 +155,8 @@ final class TlsReaderTest {
             .withNewMetadata()
             .withNamespace("web")
             .withName("orders-ca")
-            .addToAnnotations(Names.OWNER, "shop.orders")
-            .addToAnnotations(Names.CHANGE_TIME, now.toString())
+            .addToAnnotations(ResourceNames.OWNER, "shop.orders")
+            .addToAnnotations(ResourceNames.CHANGE_TIME, now.toString())
             .endMetadata()
             .addToData("ca.crt", ofNodes("ca.crt"))
             .build());

@@ -43,7 +43,8 @@ final class DeprecatedFieldsTest {
     spec.failover = Serialization.unmarshal("---\n" + failover, KvClusterSpec.Failover.class);
     var member = new KvClusterStatus.LostMember();
     member.lostTime = Instant.EPOCH.toString();
-    assertThat(Loss.waitedForUntil(run.world.seen(), member)).isEqualTo(Instant.EPOCH.plus(wait));
+    assertThat(MemberLoss.waitedForUntil(run.world.seen(), member))
+        .isEqualTo(Instant.EPOCH.plus(wait));
   }
 
   @Test

@@ -55,7 +55,7 @@ final class PeopleTest {
     run.looks(Run.DISTURBED);
     assertThat(run.world.pods.values())
         .hasSize(3)
-        .allMatch(pod -> pod.revision.equals(Upkeep.revision(run.world.set())));
+        .allMatch(pod -> pod.revision.equals(ObjectSync.revision(run.world.set())));
   }
 
   /// Drained for longer than `failover.afterSeconds`, deleted, and joined again.

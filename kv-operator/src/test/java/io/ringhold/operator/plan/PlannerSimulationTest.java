@@ -2,7 +2,7 @@ package io.ringhold.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -77,7 +77,7 @@ final class PlannerSimulationTest {
     final Random random;
     final List<String> story = new ArrayList<>();
     Action intended = new Action.Nothing();
-    Observed earlier = world.seen();
+    ObservedState earlier = world.seen();
 
     Run(long seed) {
       random = new Random(seed);
@@ -161,8 +161,8 @@ final class PlannerSimulationTest {
     /// One look and one step of the operator, and a moment of all others.
     void operate(boolean onOldSight) {
       world.now = world.now.plusSeconds(10);
-      Observed fresh = world.seen();
-      Observed seen = onOldSight ? earlier : fresh;
+      ObservedState fresh = world.seen();
+      ObservedState seen = onOldSight ? earlier : fresh;
       Plan plan = Planner.next(seen);
       boolean dares = !plan.action().isFinal() || plan.action().equals(intended);
       intended = plan.action();

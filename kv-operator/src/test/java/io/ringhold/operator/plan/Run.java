@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.ringhold.operator.observe.KvView;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -91,9 +91,11 @@ final class Run {
   /// @param instead what it sees of the cluster, if that is not what is there
   boolean look(@Nullable KvView instead, boolean reports) {
     world.now = world.now.plusSeconds(10);
-    Observed there = world.seen();
-    Observed seen =
-        instead == null ? there : new Observed(there.now(), there.cluster(), there.kube(), instead);
+    ObservedState there = world.seen();
+    ObservedState seen =
+        instead == null
+            ? there
+            : new ObservedState(there.now(), there.cluster(), there.kube(), instead);
     Plan plan = Planner.next(seen);
     if (!plan.action().isFinal() || plan.action().equals(intended)) {
       world.apply(plan.action());
@@ -116,7 +118,7 @@ final class Run {
         };
   }
 
-  private static boolean takesAway(Observed seen, Action action) {
+  private static boolean takesAway(ObservedState seen, Action action) {
     return switch (action) {
       case Action.DeletePod(var name, _) ->
           seen.kube().pods().stream()

@@ -6,12 +6,12 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
-import io.ringhold.operator.objects.Kube;
-import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
 import io.ringhold.operator.observe.KvView.State;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.report.StatusReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -145,28 +145,28 @@ final class World {
       case Action.Apply(StatefulSet set) -> put(set);
       case Action.Apply(var object) -> put(object);
       case Action.Shrink(var set) -> put(set);
-      case Action.DeletePod(var name, var uid) -> deletePod(Names.ordinal(name), uid);
+      case Action.DeletePod(var name, var uid) -> deletePod(ResourceNames.ordinal(name), uid);
       case Action.EvictPod(var name, var uid) -> {
-        return evict(Names.ordinal(name), uid);
+        return evict(ResourceNames.ordinal(name), uid);
       }
       case Action.FreeVolume(var name, var uid) -> {
-        return evict(Names.ordinal(name), uid);
+        return evict(ResourceNames.ordinal(name), uid);
       }
-      case Action.DeleteVolume(var name, var uid) -> deleteVolume(Names.ordinal(name), uid);
+      case Action.DeleteVolume(var name, var uid) -> deleteVolume(ResourceNames.ordinal(name), uid);
       case Action.NoteDisk(var name, var uid, var storeId) -> {
-        Disk disk = disks.get(Names.ordinal(name));
+        Disk disk = disks.get(ResourceNames.ordinal(name));
         if (disk != null && disk.uid.equals(uid)) {
           disk.noted = storeId;
         }
       }
       case Action.ProtectVolume(var name, var uid) -> {
-        Disk disk = disks.get(Names.ordinal(name));
+        Disk disk = disks.get(ResourceNames.ordinal(name));
         if (disk != null && disk.uid.equals(uid)) {
           disk.unprotected = false;
         }
       }
       case Action.GrowVolume(var name, var uid, var size) -> {
-        Disk disk = disks.get(Names.ordinal(name));
+        Disk disk = disks.get(ResourceNames.ordinal(name));
         if (disk != null && disk.uid.equals(uid)) {
           disk.bytes = bytes(new Quantity(size));
         }
@@ -382,7 +382,7 @@ final class World {
       if (pods.containsKey(i) || (disk != null && disk.terminating)) {
         continue;
       }
-      Running pod = new Running(uid(), Upkeep.revision(set), now);
+      Running pod = new Running(uid(), ObjectSync.revision(set), now);
       pod.stuck =
           set.getSpec()
                   .getTemplate()
@@ -536,12 +536,12 @@ final class World {
 
   // What can be seen.
 
-  Observed seen() {
+  ObservedState seen() {
     Instant at = now;
-    List<Kube.Pod> podsSeen =
+    List<KubeView.Pod> podsSeen =
         pods.entrySet().stream()
             .map(e ->
-                new Kube.Pod(
+                new KubeView.Pod(
                     e.getKey(),
                     "orders-" + e.getKey(),
                     e.getValue().uid,
@@ -554,10 +554,10 @@ final class World {
                     e.getValue().stuck,
                     e.getValue().createdAt))
             .toList();
-    List<Kube.Volume> volumes =
+    List<KubeView.Volume> volumes =
         disks.entrySet().stream()
             .map(e ->
-                new Kube.Volume(
+                new KubeView.Volume(
                     e.getKey(),
                     "data-orders-" + e.getKey(),
                     e.getValue().uid,
@@ -569,12 +569,12 @@ final class World {
                     e.getValue().bytes,
                     e.getValue().unprotected))
             .toList();
-    List<Kube.Machine> machinesSeen =
-        machines.stream().map(m -> new Kube.Machine(m, m, "zone-" + m, true, false)).toList();
-    return new Observed(
+    List<KubeView.Machine> machinesSeen =
+        machines.stream().map(m -> new KubeView.Machine(m, m, "zone-" + m, true, false)).toList();
+    return new ObservedState(
         at,
         cluster,
-        new Kube(
+        new KubeView(
             List.copyOf(objects.values()),
             others,
             List.of(),
@@ -582,7 +582,7 @@ final class World {
             volumes,
             machinesSeen,
             growable,
-            Kube.Tls.NONE),
+            KubeView.Tls.NONE),
         view());
   }
 
@@ -591,7 +591,7 @@ final class World {
     return pod != null && pod.unschedulableSince != null;
   }
 
-  void report(Observed seen, Plan plan) {
+  void report(ObservedState seen, Plan plan) {
     cluster.setStatus(StatusReport.of(seen, plan.operation(), null));
   }
 

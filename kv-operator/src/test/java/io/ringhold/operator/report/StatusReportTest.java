@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
-import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.observe.KvView;
-import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.Operation;
 import java.time.Instant;
 import java.util.List;
@@ -20,9 +20,9 @@ final class StatusReportTest {
 
   private final KvCluster cluster = new KvCluster();
 
-  private KvClusterStatus report(Kube.Volume... volumes) {
+  private KvClusterStatus report(KubeView.Volume... volumes) {
     var kube =
-        new Kube(
+        new KubeView(
             List.of(),
             List.of(),
             List.of(),
@@ -30,14 +30,15 @@ final class StatusReportTest {
             List.of(volumes),
             List.of(),
             true,
-            Kube.Tls.NONE);
-    var seen = new Observed(Instant.EPOCH, cluster, kube, new KvView.Unknown("nobody was asked"));
+            KubeView.Tls.NONE);
+    var seen =
+        new ObservedState(Instant.EPOCH, cluster, kube, new KvView.Unknown("nobody was asked"));
     var operation = new Operation(Operation.Type.Unknown, "", "AwaitAnswer", "waits");
     return StatusReport.of(seen, operation, null);
   }
 
-  private static Kube.Volume volume(long requestedBytes, long capacityBytes) {
-    return new Kube.Volume(
+  private static KubeView.Volume volume(long requestedBytes, long capacityBytes) {
+    return new KubeView.Volume(
         0, "data", "uid", false, false, null, null, requestedBytes, capacityBytes, false);
   }
 

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Who has changed the cluster, who was refused, and who used audited keys: one JSON object on each
-/// line of the log `audit`. It never has a value or a password.
+/// Logs cluster changes, denied requests and accesses to audited keys, as one JSON object per line
+/// of the log category `audit`. It never logs a value or a password.
 public final class AuditLog {
   private static final Logger LOG = System.getLogger("audit");
   private static final int REQUEST_CHARS_MAX = 16 * 1024;

@@ -1,6 +1,6 @@
 package io.ringhold.server.access;
 
-/// Who makes a call.
+/// The principal that makes a call: a user, an administrator or another node.
 ///
 /// @param name of a user, or what the certificate says: `node`, `admin`
 /// @param isTrusted may do everything, whatever the roles say

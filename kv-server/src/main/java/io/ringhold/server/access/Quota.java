@@ -1,6 +1,6 @@
 package io.ringhold.server.access;
 
-/// How much a user may ask of each node. 0 means no limit.
+/// A user's rate limits, which each node enforces separately. 0 means no limit.
 ///
 /// @param operationsPerSecond gets, puts and deletes, also those in batches, and the pages of scans
 /// @param bytesPerSecond of the keys and values that are written and read

@@ -11,7 +11,7 @@ import io.ringhold.available.ReplicaSet;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.cluster.Available;
+import io.ringhold.server.cluster.AvailableLayout;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.failure.Errors;
@@ -31,21 +31,21 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Reads and writes AVAILABLE keyspaces, with this node as the coordinator. Its methods block, and
-/// are for any thread. They fail with `OVERLOADED` if too many are under way. They check no
-/// permissions: the request layer does.
+/// Reads and writes AVAILABLE (leaderless) keyspaces, with this node as the quorum coordinator. Its
+/// methods block, are thread-safe, and fail with `OVERLOADED` if too many are in flight. They check
+/// no permissions: the request layer does.
 public final class AvailableNode implements AutoCloseable {
 
   private final String name;
-  private final Room room = new Room();
-  private final Loop loop;
+  private final CoordinatorMemoryBudget room = new CoordinatorMemoryBudget();
+  private final AvailableEventLoop loop;
 
   /// @param root the node's data directory
   public AvailableNode(
-      Member self, Path root, ClusterView view, DiskGuard guard, Transport transport)
+      Member self, Path root, ClusterView view, DiskGuard guard, AvailableTransport transport)
       throws IOException {
     name = self.name();
-    loop = new Loop(self, root, view, guard, transport, room);
+    loop = new AvailableEventLoop(self, root, view, guard, transport, room);
   }
 
   public void start() {
@@ -58,7 +58,7 @@ public final class AvailableNode implements AutoCloseable {
   }
 
   /// What a client asks of one shard.
-  public record Call(ShardId id, Available available, Quorums quorums, Deadline deadline) {}
+  public record Call(ShardId id, AvailableLayout available, Quorums quorums, Deadline deadline) {}
 
   public Outcome write(Call call, Bytes key, Change change, long nowMs)
       throws InterruptedException {
@@ -92,7 +92,7 @@ public final class AvailableNode implements AutoCloseable {
     return this.<Optional<Reply.Page>>coordinate(
         call,
         call.quorums().r(),
-        Room.PAGE_BYTES + room.sizesIn(call.id()).largest(),
+        CoordinatorMemoryBudget.PAGE_BYTES + room.sizesIn(call.id()).largest(),
         (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
         _ -> Optional.empty(),
         Optional.empty());
@@ -152,7 +152,8 @@ public final class AvailableNode implements AutoCloseable {
   }
 
   /// Answers the first of another node's asks; empty if it cannot in time.
-  public Optional<List<Reply>> serve(List<Ask> asks, List<Gossip.Message> gossip, Deadline deadline)
+  public Optional<List<Reply>> serve(
+      List<AvailableShardRequest> asks, List<Gossip.Message> gossip, Deadline deadline)
       throws InterruptedException {
     if (!loop.hasStarted()) {
       return Optional.empty();
@@ -172,7 +173,7 @@ public final class AvailableNode implements AutoCloseable {
     }
   }
 
-  public Report report() {
+  public AvailableNodeReport report() {
     return loop.report();
   }
 

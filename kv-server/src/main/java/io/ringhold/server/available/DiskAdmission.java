@@ -7,7 +7,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.disk.DiskUse;
 import java.util.function.Predicate;
 
-/// What an AVAILABLE replica takes while its disk is full: deletes, but no new values.
+/// Admission control for an AVAILABLE replica: on a full disk it takes deletes, but no new values.
 ///
 /// @param hasRoom whether the disk has room for a use
 record DiskAdmission(Predicate<DiskUse> hasRoom) {

@@ -1,7 +1,7 @@
 package io.ringhold.server.boot;
 
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.membership.Groups;
+import io.ringhold.server.membership.RaftIds;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Names the shard of a log line as `kv` does. The code knows the meta group as shard -1, and Ratis
-/// knows a shard only by the end of its group id.
+/// Rewrites log messages so that they name shards as the `kv` command does. The code knows the meta
+/// group as shard -1, and Ratis knows a shard only by the end of its group id.
 final class LogShardNames {
   private static final Pattern GROUP = Pattern.compile("@group-([0-9A-F]{12})");
 
@@ -27,7 +27,7 @@ final class LogShardNames {
     Supplier<ClusterState> known = cluster;
     String named =
         known == null ? message : withShard(message, known.get().clusterId(), known.get().shards());
-    return Groups.namingMeta(named);
+    return RaftIds.namingMeta(named);
   }
 
   static String withShard(String message, String clusterId, int shards) {
@@ -38,7 +38,7 @@ final class LogShardNames {
     String end = group.group(1).toLowerCase(Locale.ROOT);
     // The new shard of a split runs before the cluster document counts it.
     return IntStream.rangeClosed(ClusterState.META, shards)
-        .filter(shard -> Groups.idOf(clusterId, shard).toString().endsWith(end))
+        .filter(shard -> RaftIds.idOf(clusterId, shard).toString().endsWith(end))
         .mapToObj(shard -> "shard=" + shard + " " + message)
         .findFirst()
         .orElse(message);

@@ -2,33 +2,33 @@ package io.ringhold.server.boot;
 
 import io.micrometer.core.instrument.Metrics;
 import io.ringhold.server.available.AvailableNode;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Decision;
-import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Member;
+import io.ringhold.server.cluster.NodeRegistration;
 import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.DiskGuard;
-import io.ringhold.server.disk.DiskWatch;
-import io.ringhold.server.disk.SetBackNote;
+import io.ringhold.server.disk.DiskRollbackMarker;
+import io.ringhold.server.disk.DiskSpaceMonitor;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.edge.peer.AvailableReplicaCalls;
 import io.ringhold.server.edge.peer.GrpcDocumentSearch;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
-import io.ringhold.server.edge.peer.Introductions;
-import io.ringhold.server.edge.peer.PeerQuestions;
-import io.ringhold.server.edge.peer.ReplicaCalls;
+import io.ringhold.server.edge.peer.HelloCalls;
+import io.ringhold.server.edge.peer.RaftPortCalls;
 import io.ringhold.server.failure.Causes;
-import io.ringhold.server.membership.Admission;
+import io.ringhold.server.membership.ClusterBootstrap;
+import io.ringhold.server.membership.ClusterController;
+import io.ringhold.server.membership.ClusterJoin;
+import io.ringhold.server.membership.ClusterStateDiscovery;
+import io.ringhold.server.membership.ClusterStateFetcher;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.ConfiguredMember;
-import io.ringhold.server.membership.DocumentSearch;
-import io.ringhold.server.membership.Founding;
-import io.ringhold.server.membership.Groups;
+import io.ringhold.server.membership.InitialCluster;
 import io.ringhold.server.membership.MetaGroup;
-import io.ringhold.server.membership.Mover;
-import io.ringhold.server.membership.NewestState;
 import io.ringhold.server.membership.NodeReconciler;
+import io.ringhold.server.membership.RaftIds;
 import io.ringhold.server.membership.ReplicaManifest;
-import io.ringhold.server.membership.Roster;
 import io.ringhold.server.metrics.AvailableMeters;
 import io.ringhold.server.metrics.EngineMeters;
 import io.ringhold.server.metrics.NodeMeters;
@@ -40,25 +40,25 @@ import io.ringhold.server.raft.SpaceRecovery;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
-import io.ringhold.server.request.AvailableKeys;
-import io.ringhold.server.request.Gate;
-import io.ringhold.server.request.Histories;
-import io.ringhold.server.request.Keyspaces;
+import io.ringhold.server.request.AvailableBackend;
+import io.ringhold.server.request.ChangeHistoryReader;
+import io.ringhold.server.request.KeyspaceResolver;
+import io.ringhold.server.request.RequestAuthorizer;
 import io.ringhold.server.request.Requests;
-import io.ringhold.server.request.StrongKeys;
+import io.ringhold.server.request.StrongBackend;
 import io.ringhold.server.routing.GrpcForwarding;
-import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.RemoteCheckpoints;
 import io.ringhold.server.routing.Router;
-import io.ringhold.server.routing.ShardCalls;
-import io.ringhold.server.shard.History;
-import io.ringhold.server.sql.Statements;
-import io.ringhold.server.time.Periodic;
+import io.ringhold.server.routing.ShardDispatcher;
+import io.ringhold.server.shard.ChangeHistory;
+import io.ringhold.server.sql.SqlRunner;
+import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
-import io.ringhold.server.transaction.Pins;
+import io.ringhold.server.transaction.SnapshotPins;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
@@ -74,7 +74,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The order in which a node comes up, and the reverse in which it goes down.
+/// Creates and starts the components of a node in order, and stops them in reverse.
 final class NodeBoot {
   private static final Logger LOG = System.getLogger(NodeBoot.class.getName());
 
@@ -103,7 +103,7 @@ final class NodeBoot {
   }
 
   void run() throws IOException, StartRefused, InterruptedException {
-    NodePlan configured = NodePlan.of(config);
+    NodeSettings configured = NodeSettings.of(config);
     DataDirectory data =
         started(
             DataDirectory.open(configured.dataDirectory(), configured.cluster(), config.node()));
@@ -114,23 +114,23 @@ final class NodeBoot {
 
   /// Returns false if the disk was found set back, or has been recovered from that. The start then
   /// begins again with what is on the disk.
-  private boolean startOn(DataDirectory data, NodePlan configured)
+  private boolean startOn(DataDirectory data, NodeSettings configured)
       throws IOException, StartRefused, InterruptedException {
     Path root = configured.dataDirectory();
     ClusterView view = ClusterView.under(root);
-    NodePlan plan = configured.inZone(zone(configured, view, data.storeId()));
+    NodeSettings plan = configured.inZone(zone(configured, view, data.storeId()));
     ReplicaManifest manifest = ReplicaManifest.under(root);
-    PeerClients peers = started(new PeerClients(new ViewAddresses(view), certificates));
+    PeerClients peers = started(new PeerClients(new ClusterAddressBook(view), certificates));
     GrpcPeerCalls peerCalls = new GrpcPeerCalls(plan.cluster(), peers);
     Member self = plan.self(data.storeId());
     SetBackCheck setBack = started(new SetBackCheck(plan, data, view, holder));
-    if (setBack.earlierFinding().orElse(null) instanceof SetBackNote note) {
+    if (setBack.earlierFinding().orElse(null) instanceof DiskRollbackMarker note) {
       holder.introduce(introduction(plan.self(note.nextStoreId()), plan, view, Optional.empty()));
       setBack.awaitRecovery(note, peerCalls);
       return false;
     }
     setBack.answerPeers();
-    Optional<Roster> roster = enter(plan, self, data, view, manifest, peerCalls, peers);
+    Optional<InitialCluster> roster = enter(plan, self, data, view, manifest, peerCalls, peers);
     LogShardNames.takeFrom(view::state);
     if (!setBack.passes(peers, timing, refused)) {
       return false;
@@ -152,7 +152,7 @@ final class NodeBoot {
 
   /// As configured, else from [ClusterInfo]. When that says nothing in time, the node stays where
   /// the cluster knows it to be: without its zone it would take part in no spread over zones.
-  private String zone(NodePlan plan, ClusterView view, String storeId)
+  private String zone(NodeSettings plan, ClusterView view, String storeId)
       throws IOException, InterruptedException {
     if (!plan.zone().isEmpty() || config.machine().isEmpty()) {
       return plan.zone();
@@ -181,8 +181,8 @@ final class NodeBoot {
       DiskGuard disk) {}
 
   /// Blocks until the node belongs to the cluster: because it has before, founds it, or is let in.
-  private Optional<Roster> enter(
-      NodePlan plan,
+  private Optional<InitialCluster> enter(
+      NodeSettings plan,
       Member self,
       DataDirectory data,
       ClusterView view,
@@ -190,25 +190,26 @@ final class NodeBoot {
       GrpcPeerCalls peerCalls,
       PeerClients peers)
       throws IOException, StartRefused, InterruptedException {
-    Optional<Roster> written = Roster.read(data.root());
+    Optional<InitialCluster> written = InitialCluster.read(data.root());
     holder.introduce(introduction(self, plan, view, written));
-    Optional<Roster> roster = Optional.empty();
+    Optional<InitialCluster> roster = Optional.empty();
     if (plan.founds() && (!view.isKnown() || written.isPresent())) {
-      var others = new Introductions(peers, plan.cluster(), plan.node());
-      roster = new Founding(plan.founding(), data, others, plan.clusterInfo()).awaitRoster();
+      var others = new HelloCalls(peers, plan.cluster(), plan.node());
+      roster =
+          new ClusterBootstrap(plan.founding(), data, others, plan.clusterInfo()).awaitRoster();
       holder.introduce(introduction(self, plan, view, roster));
     }
     if (roster.isPresent()) {
       if (!manifest.isWritten()) {
         manifest.found(roster.get().groupsOf(plan.node()).stream().map(ShardGroup::shard).toList());
       }
-      view.offer(roster.get().firstState(Keyspaces.DEFAULT));
+      view.offer(roster.get().firstState(KeyspaceResolver.DEFAULT));
     }
     if (view.isKnown()) {
       requireWelcome(view.state(), self, manifest);
     } else {
       holder.waiting("the node waits to be let into the cluster");
-      view.offer(new Admission(self, plan.seeds(), peerCalls).await());
+      view.offer(new ClusterJoin(self, plan.seeds(), peerCalls).await());
     }
     return roster;
   }
@@ -220,17 +221,18 @@ final class NodeBoot {
       throws StartRefused {
     if (state.has(self.storeId(), Member.State.REMOVED)) {
       if (manifest.held().isEmpty()) {
-        throw new StartRefused(Admission.removed(state, self));
+        throw new StartRefused(ClusterJoin.removed(state, self));
       }
       return;
     }
-    if (Joining.introduce(state, self) instanceof Decision.Refused(var reason, var message)) {
+    if (NodeRegistration.introduce(state, self)
+        instanceof ClusterDecision.Refused(var reason, var message)) {
       throw new StartRefused(reason + ": " + message);
     }
   }
 
   private RaftNode raft(
-      NodePlan plan, DataDirectory data, ClusterView view, PeerClients peers, DiskGuard disk)
+      NodeSettings plan, DataDirectory data, ClusterView view, PeerClients peers, DiskGuard disk)
       throws IOException {
     Path root = data.root();
     RaftEvents events = new RaftEvents();
@@ -255,7 +257,7 @@ final class NodeBoot {
                     LogDirectories.under(root),
                     certificates,
                     timing,
-                    new PeerQuestions(holder)),
+                    new RaftPortCalls(holder)),
                 engine,
                 peers,
                 new ReplicaTransfers.Options(
@@ -267,12 +269,15 @@ final class NodeBoot {
     // Before the first entry: one of an older format would end leases by the clock.
     raft.use(view.state().featureLevel());
     started(new NodeMeters(Metrics.globalRegistry, raft, engine, disk));
-    started(new DiskWatch(disk, raft::giveLeadershipsAway)).start();
+    started(new DiskSpaceMonitor(disk, raft::giveLeadershipsAway)).start();
     return raft;
   }
 
   private void open(
-      RaftNode raft, ClusterState state, ReplicaManifest manifest, Optional<Roster> roster) {
+      RaftNode raft,
+      ClusterState state,
+      ReplicaManifest manifest,
+      Optional<InitialCluster> roster) {
     manifest
         .held()
         .forEach((shard, origin) -> {
@@ -286,28 +291,29 @@ final class NodeBoot {
                         .filter(group -> group.shard() == shard)
                         .findFirst();
               };
-          raft.addShard(founded.orElseGet(() -> Groups.joined(state.clusterId(), shard)));
+          raft.addShard(founded.orElseGet(() -> RaftIds.joined(state.clusterId(), shard)));
         });
   }
 
-  private void serve(NodePlan plan, Member self, Optional<Roster> roster, Parts parts)
+  private void serve(NodeSettings plan, Member self, Optional<InitialCluster> roster, Parts parts)
       throws IOException, StartRefused {
     ClusterView view = parts.view();
     MetaGroup meta = new MetaGroup(parts.raft(), view);
-    Mover mover =
+    ClusterController mover =
         started(
-            new Mover(
+            new ClusterController(
                 meta,
                 view.state(),
                 parts.peerCalls(),
                 InstantSource.system(),
                 timing,
-                Mover.Seam.NONE));
+                ClusterController.Seam.NONE));
     NodeReconciler reconciler =
         started(
             new NodeReconciler(
                 self, view, meta, parts.raft(), parts.manifest(), parts.peerCalls(), refused));
-    var replicaCalls = new ReplicaCalls(self.storeId(), view, parts.peers(), parts.peerCalls());
+    var replicaCalls =
+        new AvailableReplicaCalls(self.storeId(), view, parts.peers(), parts.peerCalls());
     AvailableNode available =
         started(new AvailableNode(self, plan.dataDirectory(), view, parts.disk(), replicaCalls));
     available.start();
@@ -320,7 +326,7 @@ final class NodeBoot {
             view,
             parts.raft(),
             requests,
-            new Statements(requests),
+            new SqlRunner(requests),
             parts.peers(),
             parts.disk(),
             meta,
@@ -330,8 +336,10 @@ final class NodeBoot {
             available));
     reconciler.start();
     mover.start();
-    var search = new DocumentSearch(view, plan.seeds(), new GrpcDocumentSearch(parts.peers()));
-    Periodic searching = started(new Periodic(Thread.ofVirtual().name("document-search")));
+    var search =
+        new ClusterStateDiscovery(view, plan.seeds(), new GrpcDocumentSearch(parts.peers()));
+    PeriodicRunner searching =
+        started(new PeriodicRunner(Thread.ofVirtual().name("document-search")));
     searching.every(
         parts.raft().timing().replicaPeriod(), () -> search.askUnknown(parts.raft().voters()));
     searching.every(parts.raft().timing().mendPeriod(), search::askNextSeed);
@@ -343,13 +351,16 @@ final class NodeBoot {
     LongSupplier nowMs = () -> System.currentTimeMillis() - parts.raft().clockAhead().toMillis();
     var router = new Router(self.name(), view, parts.raft());
     var shards =
-        new ShardCalls(self.name(), router, new GrpcForwarding(parts.peers()), parts.disk(), time);
-    var leaders = new LeaderCalls(shards, time);
+        new ShardDispatcher(
+            self.name(), router, new GrpcForwarding(parts.peers()), parts.disk(), time);
+    var leaders = new LeaderDispatcher(shards, time);
     RaftNode raft = parts.raft();
     var pins =
-        started(new Pins(self.name(), raft::replica, time, Runtime.getRuntime().maxMemory() / 4));
-    var strong = new StrongKeys(shards, leaders, pins);
-    started(new Periodic(Thread.ofVirtual().name("overdue")))
+        started(
+            new SnapshotPins(
+                self.name(), raft::replica, time, Runtime.getRuntime().maxMemory() / 4));
+    var strong = new StrongBackend(shards, leaders, pins);
+    started(new PeriodicRunner(Thread.ofVirtual().name("overdue")))
         .every(
             timing.clusterPeriod(),
             () -> {
@@ -360,30 +371,30 @@ final class NodeBoot {
     started(new TransactionMeters(Metrics.globalRegistry, raft, pins::count));
     // Through the holder, so that open watches end when the node stops.
     var keyspaces =
-        new Keyspaces(
+        new KeyspaceResolver(
             self.name(),
             () -> holder.serving().view().state(),
-            new NewestState(meta, view, parts.peerCalls())::fetch);
+            new ClusterStateFetcher(meta, view, parts.peerCalls())::fetch);
     var bounds =
-        new History.Bounds(
+        new ChangeHistory.Bounds(
             Duration.ofMinutes(Math.max(1, config.historyMinutes())).toMillis(),
             Math.max(1L, config.historyMib()) << 20);
-    started(new Periodic(Thread.ofVirtual().name("space-recovery")))
+    started(new PeriodicRunner(Thread.ofVirtual().name("space-recovery")))
         .every(
             timing.reclaimPeriod(), new SpaceRecovery(raft, parts.disk()::admits, bounds)::round);
     return new Requests(
         keyspaces,
-        new Gate(view::state, holder.audit(), time),
+        new RequestAuthorizer(view::state, holder.audit(), time),
         strong,
-        new AvailableKeys(available, self.storeId(), shards::noRoom),
-        new Histories(keyspaces, leaders, bounds, time, nowMs, Metrics.globalRegistry),
+        new AvailableBackend(available, self.storeId(), shards::noRoom),
+        new ChangeHistoryReader(keyspaces, leaders, bounds, time, nowMs, Metrics.globalRegistry),
         time,
         nowMs);
   }
 
-  private static Founding.Introduction introduction(
-      Member self, NodePlan plan, ClusterView view, Optional<Roster> roster) {
-    return new Founding.Introduction(
+  private static ClusterBootstrap.Introduction introduction(
+      Member self, NodeSettings plan, ClusterView view, Optional<InitialCluster> roster) {
+    return new ClusterBootstrap.Introduction(
         plan.cluster(),
         plan.node(),
         self.storeId(),

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jboss.logmanager.ExtLogRecord;
 import org.jboss.logmanager.formatters.PatternFormatter;
 
-/// Makes one line of what Ratis logs with a stack trace, and none of its "not ready yet": that is
-/// how each group of a cluster begins, when some nodes are quicker than others.
+/// Log filter that folds Ratis' stack traces into one line and drops routine warnings, such as "not
+/// ready yet", which every Raft group logs at first when some nodes start faster than others.
 ///
 /// gRPC logs a stack trace for each bad message or connection. Any client can cause that, so these
 /// become one line too, and at most one a second.

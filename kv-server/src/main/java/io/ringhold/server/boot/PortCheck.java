@@ -39,7 +39,7 @@ public class PortCheck {
       System.err.printf(
           "ringhold: cannot listen on %s:%d (%s): %s. Stop the program that does, or set another port%n",
           config.host(), port, setting, e.getMessage());
-      System.exit(Startup.EXIT_REFUSED);
+      System.exit(NodeLifecycle.EXIT_REFUSED);
     }
   }
 }

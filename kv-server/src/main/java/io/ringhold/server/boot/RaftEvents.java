@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Tells Raft of each flush, so that it cuts its log there, and of each failure. The engine is
-/// opened first, so the node is connected later.
+/// Storage engine listener that reports flushes to Raft, so that it can purge its log, and also
+/// storage failures. The engine opens first, so the [RaftNode] is connected later.
 final class RaftEvents implements EngineListener {
   private static final Logger LOG = System.getLogger(RaftEvents.class.getName());
 

@@ -45,7 +45,7 @@ public interface ServerConfig {
   Optional<String> machine();
 
   /// Parts that the keys are spread over; fixed when the cluster is founded. May be left out, also
-  /// later: see [io.ringhold.server.membership.Founding.Plan].
+  /// later: see [io.ringhold.server.membership.ClusterBootstrap.Plan].
   OptionalInt shards();
 
   @WithDefault("3")
@@ -75,7 +75,7 @@ public interface ServerConfig {
   /// See [io.ringhold.server.tls.Certificates].
   Optional<String> tlsDir();
 
-  /// See [io.ringhold.server.tls.Plaintext].
+  /// See [io.ringhold.server.tls.PlaintextPolicy].
   @WithDefault("refuse")
   String plaintext();
 

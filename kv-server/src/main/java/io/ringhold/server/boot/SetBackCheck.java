@@ -2,13 +2,13 @@ package io.ringhold.server.boot;
 
 import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.DiskMarks;
-import io.ringhold.server.disk.SetBackNote;
+import io.ringhold.server.disk.DiskRollbackMarker;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.server.edge.peer.MarkCalls;
+import io.ringhold.server.edge.peer.DiskMarkCalls;
 import io.ringhold.server.membership.ClusterView;
-import io.ringhold.server.membership.MarkExchange;
-import io.ringhold.server.membership.PeerCalls;
-import io.ringhold.server.membership.SetBackDetector;
+import io.ringhold.server.membership.ControlPlaneClient;
+import io.ringhold.server.membership.DiskMarkExchange;
+import io.ringhold.server.membership.DiskRollbackDetector;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.time.Timing;
@@ -21,34 +21,34 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The steps of a node's start that keep an older copy of its disk from voting, in their order.
+/// Startup check that keeps a node from voting if its disk was rolled back to an older copy.
 final class SetBackCheck implements AutoCloseable {
   private static final Logger LOG = System.getLogger(SetBackCheck.class.getName());
 
-  private final NodePlan plan;
+  private final NodeSettings plan;
   private final DataDirectory data;
   private final ClusterView view;
   private final NodeHolder holder;
   private final DiskMarks marks;
-  private final SetBackDetector detector;
-  private volatile @Nullable MarkExchange exchange;
+  private final DiskRollbackDetector detector;
+  private volatile @Nullable DiskMarkExchange exchange;
 
-  SetBackCheck(NodePlan plan, DataDirectory data, ClusterView view, NodeHolder holder)
+  SetBackCheck(NodeSettings plan, DataDirectory data, ClusterView view, NodeHolder holder)
       throws IOException, StartRefused {
     this.plan = plan;
     this.data = data;
     this.view = view;
     this.holder = holder;
     this.marks = DiskMarks.under(data.root(), InstantSource.system(), new Random());
-    this.detector = new SetBackDetector(data.storeId(), marks);
+    this.detector = new DiskRollbackDetector(data.storeId(), marks);
   }
 
-  Optional<SetBackNote> earlierFinding() throws IOException, StartRefused {
-    return SetBackNote.read(data.root());
+  Optional<DiskRollbackMarker> earlierFinding() throws IOException, StartRefused {
+    return DiskRollbackMarker.read(data.root());
   }
 
   /// See [SetBackRecovery#await].
-  void awaitRecovery(SetBackNote note, PeerCalls peerCalls)
+  void awaitRecovery(DiskRollbackMarker note, ControlPlaneClient peerCalls)
       throws IOException, StartRefused, InterruptedException {
     holder.waiting(note.explain(plan.node()));
     new SetBackRecovery(plan, data, marks, peerCalls).await(note, view.state());
@@ -65,8 +65,8 @@ final class SetBackCheck implements AutoCloseable {
   /// @param stop is told why the node must stop if a later answer shows it
   boolean passes(PeerClients peers, Timing timing, Consumer<String> stop) throws IOException {
     holder.starting("the node asks the others what they remember of its disk");
-    var calls = new MarkCalls(peers, plan.cluster(), plan.node());
-    exchange = new MarkExchange(data.storeId(), marks, detector, view::state, calls);
+    var calls = new DiskMarkCalls(peers, plan.cluster(), plan.node());
+    exchange = new DiskMarkExchange(data.storeId(), marks, detector, view::state, calls);
     exchange.start(timing);
     if (detector.finding().isDone()) {
       detector.finding().join().write(data.root());
@@ -76,7 +76,7 @@ final class SetBackCheck implements AutoCloseable {
     return true;
   }
 
-  private void storeAndStop(SetBackNote note, Consumer<String> stop) {
+  private void storeAndStop(DiskRollbackMarker note, Consumer<String> stop) {
     try {
       note.write(data.root());
     } catch (IOException e) {
@@ -89,7 +89,7 @@ final class SetBackCheck implements AutoCloseable {
 
   @Override
   public void close() {
-    if (exchange instanceof MarkExchange started) {
+    if (exchange instanceof DiskMarkExchange started) {
       started.close();
     }
   }

@@ -4,11 +4,11 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.DiskMarks;
-import io.ringhold.server.disk.SetBackNote;
+import io.ringhold.server.disk.DiskRollbackMarker;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.server.membership.Admission;
+import io.ringhold.server.membership.ClusterJoin;
 import io.ringhold.server.membership.ClusterView;
-import io.ringhold.server.membership.PeerCalls;
+import io.ringhold.server.membership.ControlPlaneClient;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -17,14 +17,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a node does instead of serving when its disk was set back: it asks for its own place under
-/// a new identity, as an empty disk does. The files stay until the cluster has given it that place,
-/// because they may be all that is left.
-record SetBackRecovery(NodePlan plan, DataDirectory data, DiskMarks marks, PeerCalls peerCalls) {
+/// Recovers a node whose disk was rolled back to an older copy. Instead of serving, it asks to
+/// rejoin under a new store id, as an empty disk does. The old files stay until the cluster has
+/// admitted it, because they may be the only copy left.
+record SetBackRecovery(
+    NodeSettings plan, DataDirectory data, DiskMarks marks, ControlPlaneClient peerCalls) {
   private static final Logger LOG = System.getLogger(SetBackRecovery.class.getName());
 
   /// Blocks until the disk was replaced and erased, or an administrator has accepted it as it is.
-  void await(SetBackNote note, ClusterState known)
+  void await(DiskRollbackMarker note, ClusterState known)
       throws IOException, StartRefused, InterruptedException {
     Path root = data.root();
     requirePlace(known);
@@ -34,15 +35,15 @@ record SetBackRecovery(NodePlan plan, DataDirectory data, DiskMarks marks, PeerC
             .distinct()
             .toList();
     Optional<ClusterState> admitted =
-        new Admission(plan.self(note.nextStoreId()), seeds, peerCalls)
-            .awaitUnless(known.clusterId(), () -> SetBackNote.isAccepted(root));
+        new ClusterJoin(plan.self(note.nextStoreId()), seeds, peerCalls)
+            .awaitUnless(known.clusterId(), () -> DiskRollbackMarker.isAccepted(root));
     if (admitted.isPresent()) {
       data.eraseAs(note);
       ClusterView.under(root).offer(admitted.get());
       LOG.log(Level.INFO, "store={0} replaces the older copy, which is erased", data.storeId());
     } else {
       marks.forgetUpTo(note.lostRun());
-      SetBackNote.delete(root);
+      DiskRollbackMarker.delete(root);
       LOG.log(
           Level.WARNING,
           "the disk that was set back is accepted and votes again. Writes after its copy may be lost; compare the replicas with kv digest");
@@ -57,7 +58,7 @@ record SetBackRecovery(NodePlan plan, DataDirectory data, DiskMarks marks, PeerC
       newest = peerCalls.newerState(member, newest.epoch()).orElse(newest);
     }
     if (newest.node(plan.node()).isEmpty()) {
-      throw new StartRefused(Admission.removed(newest, plan.self(data.storeId())));
+      throw new StartRefused(ClusterJoin.removed(newest, plan.self(data.storeId())));
     }
   }
 }

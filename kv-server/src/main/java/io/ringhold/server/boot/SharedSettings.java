@@ -3,7 +3,7 @@ package io.ringhold.server.boot;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
-import io.ringhold.server.tls.Plaintext;
+import io.ringhold.server.tls.PlaintextPolicy;
 import io.ringhold.server.tokens.TokenIssuers;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What all parts of the node share: the same [Timing], its certificates if it shall have some, and
-/// whose tokens it believes. They are read before anybody can connect.
+/// Produces the beans that the whole node shares: [Timing], the optional TLS certificates and the
+/// trusted token issuers. They are loaded before anybody can connect.
 @ApplicationScoped
 public class SharedSettings {
 
@@ -42,7 +42,10 @@ public class SharedSettings {
         .map(directory -> {
           try {
             return new Certificates(
-                Path.of(directory), config.cluster(), Plaintext.of(config.plaintext()), timing);
+                Path.of(directory),
+                config.cluster(),
+                PlaintextPolicy.of(config.plaintext()),
+                timing);
           } catch (StartRefused e) {
             throw exit(e.why(), e);
           }
@@ -51,7 +54,7 @@ public class SharedSettings {
 
   private static RuntimeException exit(@Nullable String why, Exception cause) {
     System.err.println("ringhold: " + why);
-    System.exit(Startup.EXIT_REFUSED);
+    System.exit(NodeLifecycle.EXIT_REFUSED);
     return new IllegalStateException(cause);
   }
 }

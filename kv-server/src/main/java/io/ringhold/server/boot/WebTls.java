@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
-/// With `ringhold.tls-dir` the HTTP and management ports speak TLS, too; both belong to Quarkus,
-/// which has settings of its own for that.
+/// Generates the Quarkus settings that enable TLS on the HTTP and management ports when
+/// `ringhold.tls-dir` is set. Quarkus owns both ports.
 public final class WebTls implements ConfigSourceFactory {
   private static final int ABOVE_APPLICATION_PROPERTIES = 251;
 
@@ -22,16 +22,18 @@ public final class WebTls implements ConfigSourceFactory {
     }
     try {
       // Quarkus, which reads them first, would say it with a stack trace.
-      Certificates.requireUsable(AsTyped.path("ringhold.tls-dir", directory));
+      Certificates.requireUsable(LiteralConfigValues.path("ringhold.tls-dir", directory));
     } catch (StartRefused e) {
       System.err.println("ringhold: " + e.why());
       System.err.flush();
-      Runtime.getRuntime().halt(Startup.EXIT_REFUSED);
+      Runtime.getRuntime().halt(NodeLifecycle.EXIT_REFUSED);
     }
     Map<String, String> settings =
         Map.of(
-            "quarkus.tls.node.key-store.pem.0.cert", AsTyped.escaped(directory) + "/tls.crt",
-            "quarkus.tls.node.key-store.pem.0.key", AsTyped.escaped(directory) + "/tls.key",
+            "quarkus.tls.node.key-store.pem.0.cert",
+                LiteralConfigValues.escaped(directory) + "/tls.crt",
+            "quarkus.tls.node.key-store.pem.0.key",
+                LiteralConfigValues.escaped(directory) + "/tls.key",
             "quarkus.tls.node.protocols", "TLSv1.3",
             "quarkus.management.tls-configuration-name", "node",
             "quarkus.http.tls-configuration-name", "node",

@@ -2,14 +2,14 @@ package io.ringhold.server.cluster;
 
 import io.ringhold.available.Actor;
 import io.ringhold.available.ReplicaSet;
-import io.ringhold.server.cluster.Health.Level;
+import io.ringhold.server.cluster.RaftHealth.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Judges the shards of AVAILABLE keyspaces by the replicas that the nodes have open.
+/// The health of the shards of AVAILABLE keyspaces, computed from the replicas that are open.
 ///
 /// @param advice most urgent first
 public record AvailableHealth(List<Shard> shards, List<String> advice) {
@@ -25,7 +25,7 @@ public record AvailableHealth(List<Shard> shards, List<String> advice) {
     List<Shard> all = new ArrayList<>();
     List<String> advice = new ArrayList<>();
     for (Keyspace keyspace : state.keyspaces()) {
-      if (keyspace.available() instanceof Available(_, var quorums, _, var sets)) {
+      if (keyspace.available() instanceof AvailableLayout(_, var quorums, _, var sets)) {
         int n = Math.min(quorums.n(), state.active().size());
         List<Shard> shards =
             IntStream.range(0, sets.size())

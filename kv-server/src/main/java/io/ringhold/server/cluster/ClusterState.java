@@ -1,7 +1,7 @@
 package io.ringhold.server.cluster;
 
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All that the cluster knows of itself: the one document of the meta group.
+/// The cluster document: members, shard placement, keyspaces, users and moves, in the meta group.
 ///
 /// @param epoch counts every change of the document, from 1
 /// @param featureLevel what every member's build understands; features above it stay off
@@ -32,8 +32,8 @@ public record ClusterState(
     Sharding sharding,
     List<String> metaVoters,
     List<Keyspace> keyspaces,
-    Access access,
-    Moves moves,
+    AccessPolicy access,
+    MoveQueue moves,
     @Nullable Split split,
     long nextId) {
   /// Stands for the meta group where a shard is meant.
@@ -134,7 +134,7 @@ public record ClusterState(
             .toList());
   }
 
-  ClusterState withMoves(Moves next) {
+  ClusterState withMoves(MoveQueue next) {
     return next(draft -> draft.moves = next);
   }
 
@@ -190,7 +190,7 @@ public record ClusterState(
     });
   }
 
-  ClusterState withAccess(Access next) {
+  ClusterState withAccess(AccessPolicy next) {
     return next(draft -> draft.access = next);
   }
 
@@ -200,11 +200,11 @@ public record ClusterState(
     boolean becomesAutomatic =
         featureLevel == Feature.CLUSTER_DOCUMENT.level()
             && next >= Feature.AUTOMATIC_MOVE_LIMIT.level()
-            && moves.atOnce() == Moves.NONE.atOnce();
+            && moves.atOnce() == MoveQueue.NONE.atOnce();
     return next(draft -> {
       draft.featureLevel = next;
       if (becomesAutomatic) {
-        draft.moves = moves.limited(Moves.AUTOMATIC, moves.bytesPerSecond());
+        draft.moves = moves.limited(MoveQueue.AUTOMATIC, moves.bytesPerSecond());
       }
     });
   }
@@ -243,8 +243,8 @@ public record ClusterState(
     private Sharding sharding = ClusterState.this.sharding;
     private List<String> metaVoters = ClusterState.this.metaVoters;
     private List<Keyspace> keyspaces = ClusterState.this.keyspaces;
-    private Access access = ClusterState.this.access;
-    private Moves moves = ClusterState.this.moves;
+    private AccessPolicy access = ClusterState.this.access;
+    private MoveQueue moves = ClusterState.this.moves;
     private @Nullable Split split = ClusterState.this.split;
     private long nextId = ClusterState.this.nextId;
   }

@@ -7,7 +7,7 @@ import io.ringhold.available.ReplicaSet;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.access.Quota;
@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The document as text: one line a fact, fields divided by tabs. Disks are named by their place
-/// among the members, which keeps ten thousand shards below the largest value.
+/// Encodes the cluster document as lines of tab-separated fields, and decodes it. Disks are written
+/// as indexes into the members, which keeps ten thousand shards below the value size limit.
 public final class ClusterStateCodec {
   private static final String HEADER = "ringhold cluster 1";
   private static final String NOBODY = "-";
@@ -78,7 +78,7 @@ public final class ClusterStateCodec {
                   ? line("", keyspace.quota().bytes(), keyspace.quota().keys(), keyspace.full())
                   : ""));
       if (keyspace.available()
-          instanceof Available(var policy, var quorums, var secret, var sets)) {
+          instanceof AvailableLayout(var policy, var quorums, var secret, var sets)) {
         lines.add(
             line(
                 "available", keyspace.id(), policy, quorums.n(), quorums.r(), quorums.w(), secret));
@@ -93,7 +93,7 @@ public final class ClusterStateCodec {
       }
     }
     lines.addAll(access(state.access()));
-    Moves moves = state.moves();
+    MoveQueue moves = state.moves();
     lines.add(
         moves.isAutomatic()
             ? line(
@@ -111,7 +111,7 @@ public final class ClusterStateCodec {
   }
 
   /// Sorted, so that equal documents are equal as text.
-  private static List<String> access(Access access) {
+  private static List<String> access(AccessPolicy access) {
     List<String> lines = new ArrayList<>();
     new TreeMap<>(access.roles())
         .forEach((role, grants) -> {
@@ -210,11 +210,11 @@ public final class ClusterStateCodec {
         stores(all(lines, "meta").getFirst()[1], members),
         keyspaces(lines, members),
         access(lines),
-        new Moves(
+        new MoveQueue(
             moves.stream().filter(Move::isOpen).toList(),
             moves.stream().filter(move -> !move.isOpen()).toList(),
             Boolean.parseBoolean(limits[1]),
-            limits.length > 4 ? Moves.AUTOMATIC : Integer.parseInt(limits[2]),
+            limits.length > 4 ? MoveQueue.AUTOMATIC : Integer.parseInt(limits[2]),
             Long.parseLong(limits[3])),
         all(lines, "split").stream()
             .findFirst()
@@ -257,7 +257,7 @@ public final class ClusterStateCodec {
   }
 
   private static List<Keyspace> keyspaces(List<String[]> lines, List<Member> members) {
-    Map<String, Available> available = new TreeMap<>();
+    Map<String, AvailableLayout> available = new TreeMap<>();
     for (String[] fields : all(lines, "available")) {
       var quorums =
           new Quorums(
@@ -271,7 +271,8 @@ public final class ClusterStateCodec {
                   new ReplicaSet(
                       Long.parseLong(set[2]), actors(members, set[3]), actors(members, set[4])))
               .toList();
-      available.put(fields[1], new Available(Policy.valueOf(fields[2]), quorums, fields[6], sets));
+      available.put(
+          fields[1], new AvailableLayout(Policy.valueOf(fields[2]), quorums, fields[6], sets));
     }
     return all(lines, "keyspace").stream()
         .map(fields -> keyspace(fields, available.get(fields[2])))
@@ -285,7 +286,7 @@ public final class ClusterStateCodec {
         .toList();
   }
 
-  private static Keyspace keyspace(String[] fields, @Nullable Available available) {
+  private static Keyspace keyspace(String[] fields, @Nullable AvailableLayout available) {
     boolean hasQuota = fields.length > 6;
     return new Keyspace(
         fields[1],
@@ -300,21 +301,21 @@ public final class ClusterStateCodec {
         available);
   }
 
-  private static Access access(List<String[]> lines) {
+  private static AccessPolicy access(List<String[]> lines) {
     Map<String, List<Grant>> roles = new TreeMap<>();
     all(lines, "role").forEach(fields -> roles.put(fields[1], new ArrayList<>()));
     for (String[] fields : all(lines, "grant")) {
       roles.computeIfAbsent(fields[1], _ -> new ArrayList<>()).add(grant(fields));
     }
-    Map<String, Access.User> users = new TreeMap<>();
+    Map<String, AccessPolicy.User> users = new TreeMap<>();
     for (String[] fields : all(lines, "user")) {
       Quota quota =
           fields.length < 6
               ? Quota.NONE
               : new Quota(Long.parseLong(fields[4]), Long.parseLong(fields[5]));
-      users.put(fields[1], new Access.User(names(fields[2]), names(fields[3]), quota));
+      users.put(fields[1], new AccessPolicy.User(names(fields[2]), names(fields[3]), quota));
     }
-    return new Access(roles, users);
+    return new AccessPolicy(roles, users);
   }
 
   private static Grant grant(String[] fields) {

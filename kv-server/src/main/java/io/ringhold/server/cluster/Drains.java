@@ -3,7 +3,7 @@ package io.ringhold.server.cluster;
 import java.util.List;
 import java.util.Optional;
 
-/// What is left to do for nodes that drain, apart from their open moves.
+/// Plans new moves for a node drain that has none left, and explains what a drain is waiting for.
 public final class Drains {
   private Drains() {}
 
@@ -12,7 +12,7 @@ public final class Drains {
   public static Optional<ClusterState> resumed(ClusterState state, long nowMs) {
     return Optional.of(state)
         .filter(now -> now.moves().open().isEmpty())
-        .map(now -> Plans.onward(now, nowMs))
+        .map(now -> RebalancePlanner.onward(now, nowMs))
         .filter(next -> !next.moves().open().isEmpty());
   }
 
@@ -21,7 +21,7 @@ public final class Drains {
       return "its shards have not all moved: kv moves";
     }
     List<String> available =
-        AvailablePlans.where(state, keyspace -> keyspace.isOn(draining.storeId()));
+        AvailablePlacement.where(state, keyspace -> keyspace.isOn(draining.storeId()));
     return available.isEmpty()
         ? "nothing is placed on it; remove it: kv node remove " + draining.name()
         : "it holds replicas of keyspaces %s, which move while all their nodes run"

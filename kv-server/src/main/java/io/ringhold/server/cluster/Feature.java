@@ -1,6 +1,6 @@
 package io.ringhold.server.cluster;
 
-/// What each feature level allows. A cluster uses a feature once all its nodes understand it.
+/// The feature gates for rolling upgrades. A feature is used once all nodes support its level.
 ///
 /// Nodes store the numbers and tell them to each other, so a number never changes. A new feature
 /// takes the next one, and raises the level in `ringhold-build.properties`. The features of one

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A space of keys of its own. A storage key is the keyspace's id, in 4 bytes, and the user's key;
-/// ids are never given out again.
+/// A named namespace of keys with its own limits, quota and mode. A storage key is the keyspace's
+/// 4-byte id followed by the user's key; ids are never reused.
 ///
 /// @param dropped its name is free, its keys are still being deleted
 /// @param full it had reached its quota when it was last counted, and takes no puts
@@ -23,7 +23,7 @@ public record Keyspace(
     boolean dropped,
     KeyspaceSize quota,
     boolean full,
-    @Nullable Available available) {
+    @Nullable AvailableLayout available) {
   public static final String DEFAULT = "default";
 
   /// A STRONG one without a quota.
@@ -51,7 +51,7 @@ public record Keyspace(
     return available == null ? gone : gone.with(available.withShards(List.of()));
   }
 
-  Keyspace with(Available next) {
+  Keyspace with(AvailableLayout next) {
     return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, quota, full, next);
   }
 

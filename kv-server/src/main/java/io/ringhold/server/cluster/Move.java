@@ -2,7 +2,7 @@ package io.ringhold.server.cluster;
 
 import org.jspecify.annotations.Nullable;
 
-/// A replica on its way from one disk to another.
+/// A planned, running or finished move of one replica of a shard from one disk to another.
 ///
 /// @param from the disk that gives it up; null when a replica is only added
 /// @param to the disk that takes it; null when a replica is only taken away
@@ -18,7 +18,7 @@ public record Move(
     String reason,
     long plannedAtMs,
     long endedAtMs) {
-  /// What each phase waits for is in [NextStep].
+  /// What each phase waits for is in [NextMoveStep].
   public enum Phase {
     PLANNED,
     COPYING,

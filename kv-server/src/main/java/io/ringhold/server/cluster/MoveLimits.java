@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How many moves may run at the same time. A number that somebody has set is the only limit.
-/// Otherwise the number grows with the cluster, and each node has a limit of its own.
+/// Limits the number of concurrent replica moves. A number that an administrator has set is the
+/// only limit. Otherwise it grows with the cluster, and each node has a limit of its own.
 public final class MoveLimits {
   static final int PER_NODE = 2;
   static final int MAX = 64;

@@ -3,7 +3,7 @@ package io.ringhold.server.cluster;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Which disk should lead a shard.
+/// Chooses the replicas that should lead a shard now, given maintenance and open moves.
 public final class PreferredLeaders {
   private PreferredLeaders() {}
 

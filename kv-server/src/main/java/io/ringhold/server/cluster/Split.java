@@ -3,7 +3,7 @@ package io.ringhold.server.cluster;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.Node;
 import io.ringhold.ring.Zones;
-import io.ringhold.server.cluster.NextStep.Group;
+import io.ringhold.server.cluster.NextMoveStep.Group;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A shard that is being split. A new one takes the end of its arc; its replicas begin on the same
-/// disks. One shard is split at a time, and it is not moved meanwhile.
+/// A shard split in progress. The new shard takes the end of the hash range, and its replicas start
+/// on the same disks. One shard is split at a time, and it is not moved meanwhile.
 ///
 /// @param border the first hash of the new shard
 /// @param spreads whether others follow until none is [#missing], and then all replicas are spread
@@ -108,11 +108,12 @@ public record Split(int shard, long border, boolean spreads) {
     placement.add(state.storesOf(shard));
     ClusterState done = state.withShards(placement, state.sharding().split(shard, border));
     if (!spreads) {
-      return BusyLeaders.withOwnLeader(done, child(state))
-          .orElseGet(() -> Leaders.spread(done))
+      return BusyLeaderSplitPolicy.withOwnLeader(done, child(state))
+          .orElseGet(() -> LeaderPlacement.spread(done))
           .asOneChangeOf(state);
     }
-    ClusterState more = missing(done) > 0 ? next(done) : Plans.planned(done, "rebalance", nowMs);
+    ClusterState more =
+        missing(done) > 0 ? next(done) : RebalancePlanner.planned(done, "rebalance", nowMs);
     return more.asOneChangeOf(state);
   }
 }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/// A file that takes room only to give it up when nothing else is left.
+/// A file that reserves disk space, and is deleted to free that space when the disk is nearly full.
 final class Ballast {
   static final long BYTES = 32L << 20;
 

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/// A small text file that is written whole, once, and survives a power cut: lines, then `crc32c=`
-/// and the checksum of all before it. A thread that was interrupted writes it, too.
+/// Reads and writes small text files that end with `crc32c=` and the checksum of all lines before.
+/// A write is atomic, survives a power cut, and also completes on an interrupted thread.
 public final class ChecksummedFile {
   private static final String CHECKSUM = "crc32c=";
   private static final FileSystem DISK = new DiskFileSystem();

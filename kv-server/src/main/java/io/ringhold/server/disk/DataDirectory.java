@@ -122,7 +122,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static void requireEmpty(Path root) throws IOException, StartRefused {
     String foreign =
-        Trees.children(root).stream()
+        DirectoryTrees.children(root).stream()
             .map(child -> child.getFileName().toString())
             .filter(name -> !HARMLESS.contains(name))
             .sorted()
@@ -160,7 +160,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// Takes the new identity that the note names, and deletes all data of the old one.
-  public void eraseAs(SetBackNote note) throws IOException, StartRefused {
+  public void eraseAs(DiskRollbackMarker note) throws IOException, StartRefused {
     List<String> identity = new ArrayList<>(ChecksummedFile.read(root.resolve(IDENTITY)));
     identity.set(identity.size() - 1, "store=" + note.nextStoreId());
     ChecksummedFile.write(root.resolve(IDENTITY), identity);
@@ -170,18 +170,22 @@ public final class DataDirectory implements AutoCloseable {
 
   /// The note goes last, so that the next start continues after a crash.
   private void finishErasing() throws IOException, StartRefused {
-    if (SetBackNote.read(root).filter(note -> note.nextStoreId().equals(storeId)).isEmpty()) {
+    if (DiskRollbackMarker.read(root)
+        .filter(note -> note.nextStoreId().equals(storeId))
+        .isEmpty()) {
       return;
     }
-    Trees.force(root);
-    for (Path child : Trees.children(root)) {
+    DirectoryTrees.force(root);
+    for (Path child : DirectoryTrees.children(root)) {
       String name = child.getFileName().toString();
-      if (!HARMLESS.contains(name) && !name.equals(IDENTITY) && !name.equals(SetBackNote.FILE)) {
-        Trees.delete(child);
+      if (!HARMLESS.contains(name)
+          && !name.equals(IDENTITY)
+          && !name.equals(DiskRollbackMarker.FILE)) {
+        DirectoryTrees.delete(child);
       }
     }
-    Trees.force(root);
-    SetBackNote.delete(root);
+    DirectoryTrees.force(root);
+    DiskRollbackMarker.delete(root);
   }
 
   public Path root() {

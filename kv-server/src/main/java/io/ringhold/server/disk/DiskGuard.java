@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses writes while the disk is nearly full: long before the Raft log or a flush would meet the
-/// end of it.
+/// Refuses writes while the disk is nearly full, long before the Raft log or a flush would run out
+/// of space.
 ///
 /// Two marks: below the low one people should act, below the critical one no data is added. A
 /// [Ballast] file is given up at the critical mark, so that compaction has room to shrink what is
@@ -86,7 +86,7 @@ public final class DiskGuard {
     };
   }
 
-  /// Whether the last look found room. [DiskWatch] takes the next, as a disk may hang.
+  /// Whether the last look found room. [DiskSpaceMonitor] takes the next, as a disk may hang.
   public boolean hadRoom() {
     return freeBytes >= criticalBytes();
   }

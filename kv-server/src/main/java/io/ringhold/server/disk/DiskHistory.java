@@ -3,9 +3,9 @@ package io.ringhold.server.disk;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The marks that a disk has reached. A copy of the disk lacks all marks that came after it was
-/// made, however long it runs afterwards: each start of a node begins a run with a new number. A
-/// single counter would not do, because a copy could count past it before it meets another node.
+/// The progress marks that a disk has written, which reveal a rollback to an older copy. A copy
+/// lacks all later marks however long it runs, because each node start begins a run with a new
+/// number. With a single counter, a copy could count past it before it meets another node.
 ///
 /// @param horizon runs up to this number are forgotten, and all their marks count as reached
 /// @param runs the last mark of each later run, oldest first

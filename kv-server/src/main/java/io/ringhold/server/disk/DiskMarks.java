@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.random.RandomGenerator;
 
-/// The file `marks`, which holds the history of this disk and the last mark that each other disk
-/// has reported. A mark is synced before anybody can learn of it, so no crash or power cut leaves
+/// The file `marks` for detecting disk rollbacks: this disk's [DiskHistory], and the last mark that
+/// each peer has reported. A mark is synced before it is published, so no crash or power cut leaves
 /// the disk behind a mark that another node remembers.
 public final class DiskMarks {
   private static final String HEADER = "ringhold marks 1";
@@ -44,7 +44,7 @@ public final class DiskMarks {
     Map<String, Mark> peers = new ConcurrentSkipListMap<>();
     if (Files.exists(file)) {
       // The last process may have been killed between renaming the file and syncing its name.
-      Trees.force(root);
+      DirectoryTrees.force(root);
       List<String> lines = ChecksummedFile.read(file, HEADER, 2);
       List<Mark> runs = new ArrayList<>();
       for (String line : lines.subList(2, lines.size())) {

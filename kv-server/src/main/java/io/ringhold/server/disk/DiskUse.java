@@ -3,9 +3,9 @@ package io.ringhold.server.disk;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.txn.Txn;
-import io.ringhold.txn.Write;
+import io.ringhold.txn.TxnWrite;
 
-/// What a request does to the disk. That decides how much of the reserve it may use.
+/// Classifies a request by its effect on disk space, which sets how much of the reserve it may use.
 public enum DiskUse {
   /// It may store more than it frees, so it gets nothing of the reserve.
   GROWS,
@@ -27,6 +27,6 @@ public enum DiskUse {
     if (txn.writes().isEmpty()) {
       return TEMPORARY;
     }
-    return txn.writes().stream().allMatch(Write.Delete.class::isInstance) ? FREES : GROWS;
+    return txn.writes().stream().allMatch(TxnWrite.Delete.class::isInstance) ? FREES : GROWS;
   }
 }

@@ -1,7 +1,7 @@
 package io.ringhold.server.disk;
 
-/// The node must not start like this. The message is one line for a person: what is wrong, and what
-/// to do.
+/// Thrown when the node must not start with this configuration or data directory. The message is
+/// one line for the administrator: what is wrong, and what to do.
 public final class StartRefused extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -11,7 +11,7 @@ import java.nio.file.NotDirectoryException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// Says in words why something failed, for messages that people read.
+/// Turns an exception and its causes into a readable message without Java class names.
 public final class Causes {
   /// Libraries put the names of their classes into messages. Ratis appends them to a group's id.
   private static final Pattern CLASS_NAME =

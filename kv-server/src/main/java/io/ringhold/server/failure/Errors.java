@@ -1,9 +1,9 @@
 package io.ringhold.server.failure;
 
 import io.ringhold.server.failure.Failure.Kind;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Leases;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import java.lang.System.Logger;
@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Every failure that a node can report, and the outcomes that count as one.
+/// Creates every [Failure] that a node can report, also from the failed outcomes of shards.
 public final class Errors {
   public static final String CONDITION_FAILED = "CONDITION_FAILED";
   public static final String FENCED = "FENCED";
@@ -415,8 +415,8 @@ public final class Errors {
   }
 
   /// @throws Failure when it is a refusal
-  public static <A extends Answer> A answered(Answer answer, Class<A> expected) {
-    if (answer instanceof Answer.Refused(var refusal)) {
+  public static <A extends QueryResult> A answered(QueryResult answer, Class<A> expected) {
+    if (answer instanceof QueryResult.Refused(var refusal)) {
       throw refused(refusal);
     }
     return expected.cast(answer);

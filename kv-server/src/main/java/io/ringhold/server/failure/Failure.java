@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Why a request has no result, and what that means for the data. Each protocol says it in its own
-/// way.
+/// The protocol-independent error of a request: why it failed, and whether it may have been
+/// applied. The gRPC and HTTP adapters each convert it to their own form.
 public final class Failure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -16,12 +16,12 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 import org.jspecify.annotations.Nullable;
 
-/// Ready when the node serves, and each of its replicas has found a leader and nearly caught up
-/// with it. A shard that loses its leader later takes that from none of its nodes: all of them
-/// would go out of service together, and with them the shards that are well. Only a node that has
-/// lost all its leaders is cut off. A quarantined shard is no reason either, the node passes its
-/// requests on, unless it has nothing but quarantined ones. That the node is about to stop is known
-/// to Quarkus, which has a check of its own for it.
+/// The readiness probe. It passes when the node serves, and each of its replicas has found a leader
+/// and nearly caught up. A shard that loses its leader later does not fail it: all its nodes would
+/// leave service together, and take their healthy shards with them. Only a node that has lost all
+/// its leaders counts as cut off. A quarantined shard does not fail it either, because its requests
+/// are forwarded, unless all shards here are quarantined. Quarkus has its own check for a node that
+/// is shutting down.
 @Readiness
 @ApplicationScoped
 public class ServingReadiness implements HealthCheck {

@@ -9,8 +9,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Startup;
 
-/// Up while the start makes progress, and after it. Waiting for other nodes is no fault of this one
-/// and lasts as long as it lasts.
+/// The startup probe. It fails only if one step of the start takes too long. Waiting for other
+/// nodes has no time limit, because it is not this node's fault.
 @Startup
 @ApplicationScoped
 public class StartProgress implements HealthCheck {

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What a node is told about its cluster by the files of a directory, such as a mounted ConfigMap.
-/// They may appear and change while the node runs, so they are read when they are needed.
+/// Reads the zones and the cluster id from the files of a directory, such as a mounted ConfigMap.
+/// The files may appear and change while the node runs, so they are read on each use.
 ///
 /// - `zones`: lines `machine=zone`; nothing behind the `=` means that the machine is in no zone,
 ///   and an empty file that none is

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The newest document of the cluster that this node has heard of; on disk as well, so that the
-/// node finds the others again after a restart.
+/// Caches the newest cluster document that this node has seen. It is also stored on disk, so that
+/// the node finds its peers again after a restart.
 ///
 /// It may be old. What is decided on it must be safe then, or be confirmed first.
 public final class ClusterView {

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// A node that the configuration names among the founders: `name=grpcHost:port/raftHost:port`.
+/// One initial cluster member from `ringhold.members`: `name=grpcHost:port/raftHost:port`.
 public record ConfiguredMember(String name, String grpcAddress, String raftAddress) {
   private static final Pattern FORM =
       Pattern.compile("([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)=([^\\s/=,]+:\\d+)/([^\\s/=,]+:\\d+)");

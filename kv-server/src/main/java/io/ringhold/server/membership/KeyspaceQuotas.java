@@ -5,10 +5,10 @@ import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.cluster.KeyspaceAdminCommands;
 import io.ringhold.server.cluster.KeyspaceSize;
-import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.NextMoveStep;
 import io.ringhold.server.raft.replica.KeyspaceCounter;
 import io.ringhold.server.raft.replica.RangeCount;
 import io.ringhold.server.raft.replica.Replica;
@@ -28,9 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/// Counts the keyspaces that have a quota, and notes in the cluster's document which are full. The
-/// leader of the meta group asks, and the leader of each shard counts. Writes only look at the
-/// note.
+/// Measures the keyspaces that have a quota, and flags the full ones in the cluster document. The
+/// leader of the meta group adds up the counts of the shard leaders. Writes check only the flag.
 public final class KeyspaceQuotas {
   private static final Logger LOG = System.getLogger(KeyspaceQuotas.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -42,7 +41,7 @@ public final class KeyspaceQuotas {
   private static final int PAUSE_FACTOR = 20;
 
   private final MetaGroup meta;
-  private final PeerCalls peerCalls;
+  private final ControlPlaneClient peerCalls;
   private final Time time;
   private final Map<Integer, Count> counts = new ConcurrentHashMap<>();
   private Deadline pause;
@@ -50,7 +49,7 @@ public final class KeyspaceQuotas {
   /// @param sinceNanos since when this node has asked under this quota without a long gap
   private record Count(KeyspaceSize quota, KeyspaceSize size, long sinceNanos, long atNanos) {}
 
-  KeyspaceQuotas(MetaGroup meta, PeerCalls peerCalls, Time time) {
+  KeyspaceQuotas(MetaGroup meta, ControlPlaneClient peerCalls, Time time) {
     this.meta = meta;
     this.peerCalls = peerCalls;
     this.time = time;
@@ -85,8 +84,10 @@ public final class KeyspaceQuotas {
     }
     List<Integer> ids = limited.stream().map(Keyspace::id).toList();
     long beganNanos = time.nanos();
-    List<PeerCalls.Count> parts = hasOldNodes ? askEachShard(state, ids) : askEachNode(state, ids);
-    var byKeyspace = parts.stream().collect(Collectors.groupingBy(PeerCalls.Count::keyspaceId));
+    List<ControlPlaneClient.Count> parts =
+        hasOldNodes ? askEachShard(state, ids) : askEachNode(state, ids);
+    var byKeyspace =
+        parts.stream().collect(Collectors.groupingBy(ControlPlaneClient.Count::keyspaceId));
     for (Keyspace keyspace : limited) {
       long sinceNanos =
           lastCount(keyspace)
@@ -108,7 +109,7 @@ public final class KeyspaceQuotas {
     /// Leaves out counts from before a split, and takes one of two that both claim a shard.
     ///
     /// @param ageMax an older count may be left from long before the quota was set
-    static Sum of(ClusterState state, List<PeerCalls.Count> parts, Duration ageMax) {
+    static Sum of(ClusterState state, List<ControlPlaneClient.Count> parts, Duration ageMax) {
       var usable =
           parts.stream()
               .filter(part ->
@@ -117,36 +118,38 @@ public final class KeyspaceQuotas {
               .filter(part -> part.age().compareTo(ageMax) <= 0)
               .collect(
                   Collectors.toMap(
-                      PeerCalls.Count::shard,
+                      ControlPlaneClient.Count::shard,
                       part -> part,
                       (one, other) -> one.whole() ? one : other))
               .values();
       return new Sum(
-          usable.stream().map(PeerCalls.Count::size).reduce(KeyspaceSize.NONE, KeyspaceSize::plus),
-          usable.stream().filter(PeerCalls.Count::whole).count() == state.shards());
+          usable.stream()
+              .map(ControlPlaneClient.Count::size)
+              .reduce(KeyspaceSize.NONE, KeyspaceSize::plus),
+          usable.stream().filter(ControlPlaneClient.Count::whole).count() == state.shards());
     }
   }
 
-  private List<PeerCalls.Count> askEachNode(ClusterState state, List<Integer> ids)
+  private List<ControlPlaneClient.Count> askEachNode(ClusterState state, List<Integer> ids)
       throws InterruptedException {
-    return Parallel.ask(state.belonging().toList(), at -> peerCalls.counts(at, ids))
+    return ParallelCalls.ask(state.belonging().toList(), at -> peerCalls.counts(at, ids))
         .values()
         .stream()
         .flatMap(List::stream)
         .toList();
   }
 
-  private List<PeerCalls.Count> askEachShard(ClusterState state, List<Integer> ids) {
-    List<PeerCalls.Count> parts = new ArrayList<>();
+  private List<ControlPlaneClient.Count> askEachShard(ClusterState state, List<Integer> ids) {
+    List<ControlPlaneClient.Count> parts = new ArrayList<>();
     long nanos = 0;
     for (int shard = 0; shard < state.shards(); shard++) {
-      if (ShardLeader.of(state, shard, peerCalls) instanceof NextStep.Group.Led led) {
+      if (ShardLeaderLookup.of(state, shard, peerCalls) instanceof NextMoveStep.Group.Led led) {
         Member leader = state.store(led.leader()).orElseThrow();
         Arc arc = state.sharding().arcOf(shard);
         for (int id : ids) {
           long began = time.nanos();
           if (peerCalls.count(leader, shard, arc, id).orElse(null) instanceof KeyspaceSize size) {
-            parts.add(new PeerCalls.Count(id, shard, arc, size, true, Duration.ZERO));
+            parts.add(new ControlPlaneClient.Count(id, shard, arc, size, true, Duration.ZERO));
             nanos += time.nanos() - began;
           }
         }
@@ -163,7 +166,7 @@ public final class KeyspaceQuotas {
     if (full != keyspace.full()
         && meta.change(
                 Optional.empty(),
-                now -> KeyspaceVerbs.counted(now, keyspace, full),
+                now -> KeyspaceAdminCommands.counted(now, keyspace, full),
                 Deadline.in(TIMEOUT))
             instanceof MetaGroup.Result.Done) {
       LOG.log(
@@ -187,7 +190,8 @@ public final class KeyspaceQuotas {
     KeyspaceSize size = KeyspaceSize.NONE;
     try {
       while (!deadline.isOver()
-          && replica.reader().awaitFresh(new ReadLevel.Linearizable(), Deadline.in(TIMEOUT)) == null) {
+          && replica.reader().awaitFresh(new ReadLevel.Linearizable(), Deadline.in(TIMEOUT))
+              == null) {
         KeyspaceCounter counter = replica.counts().of(keyspaceId, arc);
         RangeCount page = counter.page(from, nowMs.getAsLong());
         size = size.plus(page.size());

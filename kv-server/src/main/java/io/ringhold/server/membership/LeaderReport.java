@@ -1,8 +1,8 @@
 package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Demand;
 import io.ringhold.server.cluster.NodeLoad;
+import io.ringhold.server.cluster.RequestRates;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.replica.Replica;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// What one node says of all groups that it leads.
+/// One node's report of its load and of all Raft groups that it leads.
 public sealed interface LeaderReport {
   record Answered(Map<Integer, GroupReport> groups, NodeLoad load) implements LeaderReport {}
 
@@ -28,8 +28,9 @@ public sealed interface LeaderReport {
     List<Replica> led = raft.replicas().stream().filter(Replica::leads).toList();
     Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     return new Answered(
-        Parallel.ask(
-            led.stream().map(Replica::shard).toList(), shard -> raft.admin().group(shard, deadline)),
+        ParallelCalls.ask(
+            led.stream().map(Replica::shard).toList(),
+            shard -> raft.admin().group(shard, deadline)),
         new NodeLoad(
             used.toNanos() / Runtime.getRuntime().availableProcessors(),
             led.stream()
@@ -38,7 +39,7 @@ public sealed interface LeaderReport {
   }
 
   private static NodeLoad.Shard load(Replica replica) {
-    Demand demand = replica.stats().demand();
+    RequestRates demand = replica.stats().demand();
     long reads = demand.minutes().isEmpty() ? 0 : demand.minutes().getFirst().reads();
     return new NodeLoad.Shard(
         replica.appliedIndex(), replica.lastVersion(), reads, demand.border());

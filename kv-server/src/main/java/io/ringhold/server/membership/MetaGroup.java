@@ -1,20 +1,20 @@
 package io.ringhold.server.membership;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.cluster.AvailablePlans;
+import io.ringhold.server.cluster.AvailablePlacement;
+import io.ringhold.server.cluster.ClusterChangeSummary;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
-import io.ringhold.server.cluster.Decision;
-import io.ringhold.server.cluster.News;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Versioned;
@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's document, kept in a Raft group of its own under one key, and changed by compare
-/// and set.
+/// Reads and updates the cluster document, which is one key in a dedicated Raft group, the meta
+/// group. Updates use compare-and-set.
 ///
 /// All decisions are made before the log, by whoever leads the group; the log carries their
 /// results. So nodes of different builds apply them alike.
@@ -128,7 +128,7 @@ public final class MetaGroup {
   /// @param decidedOn the epoch that the caller has seen; with any other one nothing is done. Empty
   ///   when the decision holds on every epoch
   public Result change(
-      Optional<Long> decidedOn, Function<ClusterState, Decision> decide, Deadline deadline)
+      Optional<Long> decidedOn, Function<ClusterState, ClusterDecision> decide, Deadline deadline)
       throws InterruptedException {
     for (int attempt = 0; attempt < TRIES; attempt++) {
       Replica replica = replica();
@@ -143,16 +143,16 @@ public final class MetaGroup {
                 .formatted(decidedOn.get(), state.epoch()));
       }
       switch (decide.apply(state)) {
-        case Decision.Refused(var reason, var message) -> {
+        case ClusterDecision.Refused(var reason, var message) -> {
           return new Result.Refused(reason, message);
         }
-        case Decision.Accepted(var next) -> {
+        case ClusterDecision.Accepted(var next) -> {
           if (next.epoch() == state.epoch()) {
             return new Result.Done(state);
           }
-          Result swapped = swapped(replica, version, AvailablePlans.follow(next), deadline);
+          Result swapped = swapped(replica, version, AvailablePlacement.follow(next), deadline);
           if (swapped instanceof Result.Done) {
-            News.between(state, next).forEach(line -> LOG.log(Level.INFO, line));
+            ClusterChangeSummary.between(state, next).forEach(line -> LOG.log(Level.INFO, line));
           }
           if (swapped != null) {
             return swapped;
@@ -191,7 +191,7 @@ public final class MetaGroup {
   private Read read(Replica replica, ReadLevel level, Deadline deadline)
       throws InterruptedException {
     return switch (replica.read(new Query.Get(KEY), level, deadline)) {
-      case Answer.Value(var _, Versioned(var value, var version, var _), var _) -> {
+      case QueryResult.Value(var _, Versioned(var value, var version, var _), var _) -> {
         Read.Found before = newest;
         if (before != null && before.version() == version) {
           yield before;
@@ -203,16 +203,17 @@ public final class MetaGroup {
         newest = found;
         yield found;
       }
-      case Answer.Value _ -> new Read.Nothing();
-      case Answer.Refused(var refusal) -> new Read.Refused(refusal.message());
-      case Answer.Page _, Answer.Locked _ -> throw new IllegalStateException("not a value");
+      case QueryResult.Value _ -> new Read.Nothing();
+      case QueryResult.Refused(var refusal) -> new Read.Refused(refusal.message());
+      case QueryResult.Page _, QueryResult.Locked _ ->
+          throw new IllegalStateException("not a value");
     };
   }
 
   /// Writes the next document unless `state` is out of date, and returns whether it did.
   boolean replace(ClusterState state, ClusterState next) throws InterruptedException {
     Deadline deadline = Deadline.in(Duration.ofSeconds(5));
-    return change(Optional.of(state.epoch()), _ -> new Decision.Accepted(next), deadline)
+    return change(Optional.of(state.epoch()), _ -> new ClusterDecision.Accepted(next), deadline)
         instanceof Result.Done;
   }
 }

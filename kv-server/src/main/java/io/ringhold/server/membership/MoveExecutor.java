@@ -2,8 +2,8 @@ package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Move;
-import io.ringhold.server.cluster.NextStep;
-import io.ringhold.server.cluster.Rebuilding;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.RebuildPlanner;
 import io.ringhold.server.time.Deadline;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,32 +15,42 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Takes the next step of each open replica move, and records its progress in the cluster document.
-record MoveExecutor(MetaGroup meta, PeerCalls peerCalls, VoterReconciler voters, Silences silences, Laggards laggards, Duration patience, Waits waits, InstantSource clock, Mover.Seam seam) {
-  private static final Logger LOG = System.getLogger(Mover.class.getName());
+record MoveExecutor(
+    MetaGroup meta,
+    ControlPlaneClient peerCalls,
+    VoterReconciler voters,
+    ReplicaStatusProber silences,
+    CatchUpTimeouts laggards,
+    Duration patience,
+    WaitReasonLog waits,
+    InstantSource clock,
+    ClusterController.Seam seam) {
+  private static final Logger LOG = System.getLogger(ClusterController.class.getName());
 
   void advance(ClusterState state) throws InterruptedException {
     Set<String> silent = silentTakers(state);
-    List<Move> due = NextStep.dueMoves(state, silent);
+    List<Move> due = NextMoveStep.dueMoves(state, silent);
     for (Move move : state.moves().open()) {
       if (!due.contains(move)
-          && NextStep.of(state, move, observe(state, move), silent, clock.millis())
-              instanceof NextStep.Wait(var note)) {
+          && NextMoveStep.of(state, move, observe(state, move), silent, clock.millis())
+              instanceof NextMoveStep.Wait(var note)) {
         waits.note(nameOf(move), note);
       }
     }
     for (Move move : due) {
       // One free slot makes all planned moves due. Once it is taken, the others need no call.
       if (!move.isRunning()
-          && NextStep.of(meta.own().orElse(state), move, observe(state, move), silent, 0)
-              instanceof NextStep.Wait(var note)) {
+          && NextMoveStep.of(meta.own().orElse(state), move, observe(state, move), silent, 0)
+              instanceof NextMoveStep.Wait(var note)) {
         waits.note(nameOf(move), note);
         continue;
       }
-      if (meta.confirmed(Deadline.in(Mover.TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
+      if (meta.confirmed(Deadline.in(ClusterController.TIMEOUT))
+          instanceof MetaGroup.Result.Done(var now)) {
         now.moves().open().stream()
             .filter(m -> m.id() == move.id())
             // Skip a move that has just become a rebuild: `silent` was not worked out for one.
-            .filter(m -> Rebuilding.goesElsewhere(m) == Rebuilding.goesElsewhere(move))
+            .filter(m -> RebuildPlanner.goesElsewhere(m) == RebuildPlanner.goesElsewhere(move))
             .findFirst()
             .ifPresent(m -> step(now, m, silent));
       }
@@ -54,7 +64,7 @@ record MoveExecutor(MetaGroup meta, PeerCalls peerCalls, VoterReconciler voters,
     for (Move move : state.moves().open()) {
       Stream.concat(
               Stream.ofNullable(move.brings() ? move.to() : null),
-              Stream.ofNullable(Rebuilding.goesElsewhere(move) ? move.from() : null))
+              Stream.ofNullable(RebuildPlanner.goesElsewhere(move) ? move.from() : null))
           .forEach(store -> {
             takers.add(store);
             state.member(store).ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
@@ -64,7 +74,7 @@ record MoveExecutor(MetaGroup meta, PeerCalls peerCalls, VoterReconciler voters,
     // A rebuild gives up a silent disk for good, so one missed answer or a restart must not count.
     for (Move move : state.moves().open()) {
       if (move.to() instanceof String to
-          && Rebuilding.goesElsewhere(move)
+          && RebuildPlanner.goesElsewhere(move)
           && !silences.hasLasted(to, patience)) {
         silent.remove(to);
       }
@@ -73,22 +83,22 @@ record MoveExecutor(MetaGroup meta, PeerCalls peerCalls, VoterReconciler voters,
   }
 
   private void step(ClusterState state, Move move, Set<String> silent) {
-    NextStep.Observed observed = observe(state, move);
+    NextMoveStep.Observed observed = observe(state, move);
     // An order to a leader that has been replaced is not waited for: it may never be answered.
-    if (observed.group() instanceof NextStep.Group.Led led
+    if (observed.group() instanceof NextMoveStep.Group.Led led
         && voters.isChanging(move.shard(), led.leader())) {
       return;
     }
-    NextStep next = NextStep.of(state, move, observed, silent, clock.millis());
+    NextMoveStep next = NextMoveStep.of(state, move, observed, silent, clock.millis());
     seam.before(next);
     switch (next) {
-      case NextStep.Wait(var note) -> waits.note(nameOf(move), note);
-      case NextStep.Write(var changed) -> record(state, move, changed);
-      case NextStep.PassLeadership pass -> {
+      case NextMoveStep.Wait(var note) -> waits.note(nameOf(move), note);
+      case NextMoveStep.Write(var changed) -> record(state, move, changed);
+      case NextMoveStep.PassLeadership pass -> {
         waits.note(nameOf(move), "the replica that goes leads the shard; another one takes over");
         voters.passLeadership(state, pass);
       }
-      case NextStep.Swap swap -> {
+      case NextMoveStep.Swap swap -> {
         waits.note(nameOf(move), "the new replica catches up and takes the old one's vote");
         voters.swapAside(state, swap, problem -> waits.note(nameOf(move), problem));
       }
@@ -123,26 +133,29 @@ record MoveExecutor(MetaGroup meta, PeerCalls peerCalls, VoterReconciler voters,
   }
 
   /// Looks at no more than what the move's phase waits for.
-  private NextStep.Observed observe(ClusterState state, Move move) {
-    NextStep.Replica absent = new NextStep.Replica.Absent();
-    NextStep.Group unseen = new NextStep.Group.Unknown("not looked at");
+  private NextMoveStep.Observed observe(ClusterState state, Move move) {
+    NextMoveStep.Replica absent = new NextMoveStep.Replica.Absent();
+    NextMoveStep.Group unseen = new NextMoveStep.Group.Unknown("not looked at");
     return switch (move.phase()) {
-      case PLANNED, DONE, CANCELLED -> new NextStep.Observed(unseen, absent, absent);
+      case PLANNED, DONE, CANCELLED -> new NextMoveStep.Observed(unseen, absent, absent);
       case COPYING ->
-          new NextStep.Observed(unseen, absent, silences.replica(state, move.to(), move.shard()));
+          new NextMoveStep.Observed(
+              unseen, absent, silences.replica(state, move.to(), move.shard()));
       case SWAPPING -> {
-        NextStep.Group group = group(state, move);
-        yield new NextStep.Observed(group, absent, laggards.judge(move, group, System.nanoTime()));
+        NextMoveStep.Group group = group(state, move);
+        yield new NextMoveStep.Observed(
+            group, absent, laggards.judge(move, group, System.nanoTime()));
       }
       case CLEANING ->
-          new NextStep.Observed(unseen, silences.replica(state, move.from(), move.shard()), absent);
+          new NextMoveStep.Observed(
+              unseen, silences.replica(state, move.from(), move.shard()), absent);
     };
   }
 
-  private NextStep.Group group(ClusterState state, Move move) {
+  private NextMoveStep.Group group(ClusterState state, Move move) {
     List<String> stores =
         Stream.concat(state.storesOf(move.shard()).stream(), Stream.ofNullable(move.to())).toList();
-    return ShardLeader.among(stores, state, move.shard(), peerCalls);
+    return ShardLeaderLookup.among(stores, state, move.shard(), peerCalls);
   }
 
   /// With the phase: what it waited for in the one before is over.

@@ -1,12 +1,12 @@
 package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
-import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.NodeRegistration;
 import io.ringhold.server.cluster.PreferredLeaders;
-import io.ringhold.server.cluster.Rebuilding;
+import io.ringhold.server.cluster.RebuildPlanner;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Makes this node hold what the cluster's document says that it should: copies a replica that is
-/// to come here, deletes one that has gone elsewhere, or that was damaged before it had a vote.
+/// Reconciles this node's replicas with the cluster document. It copies those that move here, and
+/// deletes those that have moved away or were damaged before they became voters.
 ///
 /// Deleting needs proof: the shard's leader, confirmed by a majority, says that this disk votes no
 /// more. A document alone, which may be old or ahead of the group, is never enough.
@@ -40,13 +40,13 @@ public final class NodeReconciler implements AutoCloseable {
   private final MetaGroup meta;
   private final RaftNode raft;
   private final ReplicaManifest manifest;
-  private final PeerCalls peerCalls;
+  private final ControlPlaneClient peerCalls;
   private final Consumer<String> refused;
   private final Thread thread;
-  private final DroppedKeyspaces droppedKeyspaces;
+  private final DroppedKeyspaceSweeper droppedKeyspaces;
   private final Semaphore look = new Semaphore(0);
   private final Map<Integer, Long> missingSince = new HashMap<>();
-  private final ShardChecks checks = new ShardChecks();
+  private final ShardCheckSchedule checks = new ShardCheckSchedule();
   private volatile boolean closed;
   private long leadersEpoch;
   private boolean isRefused;
@@ -60,7 +60,7 @@ public final class NodeReconciler implements AutoCloseable {
       MetaGroup meta,
       RaftNode raft,
       ReplicaManifest manifest,
-      PeerCalls peerCalls,
+      ControlPlaneClient peerCalls,
       Consumer<String> refused) {
     this.self = self;
     this.view = view;
@@ -69,7 +69,7 @@ public final class NodeReconciler implements AutoCloseable {
     this.manifest = manifest;
     this.peerCalls = peerCalls;
     this.refused = refused;
-    this.droppedKeyspaces = new DroppedKeyspaces(raft);
+    this.droppedKeyspaces = new DroppedKeyspaceSweeper(raft);
     this.thread = Thread.ofVirtual().name("node-reconciler").unstarted(this::run);
   }
 
@@ -154,19 +154,19 @@ public final class NodeReconciler implements AutoCloseable {
   /// before this one said may have arrived late.
   private void introduce(ClusterState state) {
     boolean isCurrent = state.store(self.storeId()).filter(me -> me.runsLike(self)).isPresent();
-    if (isRefused || (isCurrent && Joining.displacedBy(state, self).isEmpty())) {
+    if (isRefused || (isCurrent && NodeRegistration.displacedBy(state, self).isEmpty())) {
       return;
     }
     switch (peerCalls.introduce(self.grpcAddress(), self, state.clusterId())) {
-      case PeerCalls.Welcome.Heard(var next) -> view.offer(next);
-      case PeerCalls.Welcome.Refused(var why) -> {
+      case ControlPlaneClient.Welcome.Heard(var next) -> view.offer(next);
+      case ControlPlaneClient.Welcome.Refused(var why) -> {
         isRefused = true;
         // A removed disk may still be needed, while it votes.
         if (!isRemoved()) {
           refused.accept(why);
         }
       }
-      case PeerCalls.Welcome.Silent _ -> {
+      case ControlPlaneClient.Welcome.Silent _ -> {
         // Asked again in a moment.
       }
     }
@@ -178,7 +178,7 @@ public final class NodeReconciler implements AutoCloseable {
       preferred.put(
           shard,
           PreferredLeaders.of(state, shard).stream()
-              .map(store -> Groups.peerId(state, store))
+              .map(store -> RaftIds.peerId(state, store))
               .toList());
     }
     return preferred;
@@ -210,11 +210,11 @@ public final class NodeReconciler implements AutoCloseable {
     for (int shard : shards) {
       if (manifest.held().containsKey(shard) || comes(state, shard)) {
         missingSince.remove(shard);
-      } else if (isAdopted(Groups.joined(state.clusterId(), shard))) {
+      } else if (isAdopted(RaftIds.joined(state.clusterId(), shard))) {
         LOG.log(Level.INFO, "shard={0} is here since a split or a cancelled move", shard);
       } else if (shard == ClusterState.META || !state.isPlaced(shard, self.storeId())) {
         missingSince.remove(shard);
-      } else if (isToBeAskedFor(state, shard) && !Rebuilding.isUnderWay(state, shard)) {
+      } else if (isToBeAskedFor(state, shard) && !RebuildPlanner.isUnderWay(state, shard)) {
         peerCalls.reportDamage(self, shard);
       }
     }
@@ -236,7 +236,7 @@ public final class NodeReconciler implements AutoCloseable {
       Replica replica = raft.replica(older);
       boolean may =
           raft.state(older) instanceof ReplicaState.Absent
-              ? isOnDisk(Groups.joined(state.clusterId(), older))
+              ? isOnDisk(RaftIds.joined(state.clusterId(), older))
               : replica == null || replica.arc().contains(hash);
       if (may) {
         return true;
@@ -297,7 +297,7 @@ public final class NodeReconciler implements AutoCloseable {
     try {
       // Else it was copied by a try that could not write it down.
       if (raft.state(shard) instanceof ReplicaState.Absent) {
-        raft.copyShard(Groups.joined(state.clusterId(), shard), () -> leaderOf(state, shard));
+        raft.copyShard(RaftIds.joined(state.clusterId(), shard), () -> leaderOf(state, shard));
       }
       if (isHere(raft.state(shard))) {
         manifest.join(shard);
@@ -315,14 +315,14 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   private @Nullable String leaderOf(ClusterState state, int shard) {
-    return ShardLeader.of(state, shard, peerCalls) instanceof NextStep.Group.Led led
+    return ShardLeaderLookup.of(state, shard, peerCalls) instanceof NextMoveStep.Group.Led led
         ? state.nameOf(led.leader())
         : null;
   }
 
   private void dropWhatWent(ClusterState state) {
     for (int shard : manifest.held().keySet()) {
-      ShardGroup group = Groups.joined(state.clusterId(), shard);
+      ShardGroup group = RaftIds.joined(state.clusterId(), shard);
       if (isToGo(state, shard) && isProvenVoteless(state, shard) && isGivenUp(group)) {
         try {
           raft.local(group).drop();
@@ -348,7 +348,7 @@ public final class NodeReconciler implements AutoCloseable {
     for (int shard : shards) {
       try {
         if (!coming.contains(shard) && !manifest.held().containsKey(shard)) {
-          raft.local(Groups.joined(state.clusterId(), shard)).dropPartialCopy();
+          raft.local(RaftIds.joined(state.clusterId(), shard)).dropPartialCopy();
         }
       } catch (IOException e) {
         LOG.log(
@@ -377,7 +377,7 @@ public final class NodeReconciler implements AutoCloseable {
     }
     for (int shard : raft.locals().damaged()) {
       boolean mine = state.isPlaced(shard, self.storeId());
-      if (mine && !Rebuilding.isUnderWay(state, shard)) {
+      if (mine && !RebuildPlanner.isUnderWay(state, shard)) {
         peerCalls.reportDamage(self, shard);
       }
     }
@@ -402,7 +402,7 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   private boolean isProvenVoteless(ClusterState state, int shard) {
-    return ShardLeader.of(state, shard, peerCalls) instanceof NextStep.Group.Led led
+    return ShardLeaderLookup.of(state, shard, peerCalls) instanceof NextMoveStep.Group.Led led
         && !led.changing()
         && !led.voters().contains(self.storeId());
   }
@@ -411,32 +411,32 @@ public final class NodeReconciler implements AutoCloseable {
   /// document that is newer than the asker's sends it away.
   ///
   /// @param epoch of the asker's document
-  public synchronized NextStep.Replica replica(int shard, long epoch) {
+  public synchronized NextMoveStep.Replica replica(int shard, long epoch) {
     ReplicaState here = raft.state(shard);
     if (here instanceof ReplicaState.Copying(_, var done, var total)) {
-      return new NextStep.Replica.Copying(done, total);
+      return new NextMoveStep.Replica.Copying(done, total);
     }
     if (!manifest.held().containsKey(shard)) {
-      return new NextStep.Replica.Absent();
+      return new NextMoveStep.Replica.Absent();
     }
     if (here instanceof ReplicaState.Dropping || !belongsHere(view.state(), shard)) {
-      return new NextStep.Replica.Failed("an old replica is to be deleted");
+      return new NextMoveStep.Replica.Failed("an old replica is to be deleted");
     }
     if (view.state().epoch() < epoch) {
       // What is held may be left from before the shard went away, and go when this node hears that.
-      return new NextStep.Replica.Failed("the node has not heard of epoch " + epoch);
+      return new NextMoveStep.Replica.Failed("the node has not heard of epoch " + epoch);
     }
     if (view.keptEpoch() < epoch) {
       // After a restart it would not have heard of it either.
-      return new NextStep.Replica.Failed("the node's disk has not kept epoch " + epoch);
+      return new NextMoveStep.Replica.Failed("the node's disk has not kept epoch " + epoch);
     }
     String quarantine = here.quarantine();
     if (quarantine != null) {
-      return new NextStep.Replica.Failed(quarantine);
+      return new NextMoveStep.Replica.Failed(quarantine);
     }
     return raft.replica(shard) == null
-        ? new NextStep.Replica.Failed("held, but not open")
-        : new NextStep.Replica.Open();
+        ? new NextMoveStep.Replica.Failed("held, but not open")
+        : new NextMoveStep.Replica.Open();
   }
 
   /// The shards that this node holds, open or not.

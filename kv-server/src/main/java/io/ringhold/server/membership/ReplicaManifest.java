@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The shards that this node holds and how each began, written before a shard is opened for the
-/// first time and after it was deleted: at start exactly these are opened, whatever else lies on
-/// the disk.
+/// The file `replicas`, which lists the shards that this node holds and whether it founded or
+/// joined each group. At startup exactly these are opened, whatever else is on the disk. A shard is
+/// listed before its replica counts as held, and removed after the replica is deleted.
 ///
 /// How a replica began matters until its log has a configuration of its own: one that founded its
 /// group knows the first voters, one that joined must wait to be told.

@@ -1,10 +1,10 @@
 package io.ringhold.server.membership;
 
-import io.ringhold.server.cluster.BusyLeaders;
+import io.ringhold.server.cluster.BusyLeaderSplitPolicy;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextStep;
-import io.ringhold.server.cluster.Sizes;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.SizeSplitPolicy;
 import io.ringhold.server.cluster.Split;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,15 +15,21 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /// Begins the split of a shard that is too large or too busy, and drives each split to its end.
-record ShardSplitter(MetaGroup meta, PeerCalls peerCalls, BusyLeaders busyLeaders, Waits waits, InstantSource clock, Mover.Seam seam) {
-  private static final Logger LOG = System.getLogger(Mover.class.getName());
+record ShardSplitter(
+    MetaGroup meta,
+    ControlPlaneClient peerCalls,
+    BusyLeaderSplitPolicy busyLeaders,
+    WaitReasonLog waits,
+    InstantSource clock,
+    ClusterController.Seam seam) {
+  private static final Logger LOG = System.getLogger(ClusterController.class.getName());
 
-  void splitLargeOrBusy(ClusterState state, List<NextStep.Group> groups)
+  void splitLargeOrBusy(ClusterState state, List<NextMoveStep.Group> groups)
       throws InterruptedException {
-    Sizes sizes = Sizes.of(groups, seam.shardBytesMax());
+    SizeSplitPolicy sizes = SizeSplitPolicy.of(groups, seam.shardBytesMax());
     IntPredicate isFit =
         at ->
-            groups.get(at) instanceof NextStep.Group.Led led
+            groups.get(at) instanceof NextMoveStep.Group.Led led
                 && led.isWhole()
                 && led.voters().stream().allMatch(store -> hasRoom(state, store, sizes, at));
     Optional<ClusterState> large = sizes.split(state, isFit);
@@ -50,11 +56,11 @@ record ShardSplitter(MetaGroup meta, PeerCalls peerCalls, BusyLeaders busyLeader
       return;
     }
     int shard = split.shard();
-    NextStep.Group group = ShardLeader.of(state, shard, peerCalls);
+    NextMoveStep.Group group = ShardLeaderLookup.of(state, shard, peerCalls);
     String problem = split.obstacle(state, group).orElse(null);
-    if (problem == null && group instanceof NextStep.Group.Led led) {
+    if (problem == null && group instanceof NextMoveStep.Group.Led led) {
       Member leader = state.store(led.leader()).orElseThrow();
-      problem = peerCalls.split(leader, shard, Groups.split(state, split));
+      problem = peerCalls.split(leader, shard, RaftIds.split(state, split));
     }
     if (problem != null) {
       waits.note(nameOf(split), problem);
@@ -67,7 +73,7 @@ record ShardSplitter(MetaGroup meta, PeerCalls peerCalls, BusyLeaders busyLeader
     return "split of shard=" + split.shard();
   }
 
-  private boolean hasRoom(ClusterState state, String storeId, Sizes sizes, int shard) {
+  private boolean hasRoom(ClusterState state, String storeId, SizeSplitPolicy sizes, int shard) {
     return state.member(storeId).map(peerCalls::freeBytes).orElse(0L) >= sizes.roomToSplit(shard);
   }
 }

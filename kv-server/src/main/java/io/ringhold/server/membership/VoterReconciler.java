@@ -2,7 +2,7 @@ package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.NextMoveStep;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -15,46 +15,46 @@ import java.util.stream.Collectors;
 /// Asks shard leaders to change their voters, for a move or because the voters differ from the
 /// placement. At most one request is in flight for each shard and leader.
 final class VoterReconciler {
-  private static final Logger LOG = System.getLogger(Mover.class.getName());
+  private static final Logger LOG = System.getLogger(ClusterController.class.getName());
 
   private record Order(int shard, String leader) {}
 
   /// Orders from here to change the voters, which have not been answered.
   private final Set<Order> orders = ConcurrentHashMap.newKeySet();
 
-  private final PeerCalls peerCalls;
-  private final Silences silences;
+  private final ControlPlaneClient peerCalls;
+  private final ReplicaStatusProber silences;
 
-  VoterReconciler(PeerCalls peerCalls, Silences silences) {
+  VoterReconciler(ControlPlaneClient peerCalls, ReplicaStatusProber silences) {
     this.peerCalls = peerCalls;
     this.silences = silences;
   }
 
   /// Repairs the voters of all groups, and returns the groups, beginning with the meta group.
-  List<NextStep.Group> repair(ClusterState state, GroupSurvey survey) {
-    List<NextStep.Group> groups = new ArrayList<>();
+  List<NextMoveStep.Group> repair(ClusterState state, GroupSurvey survey) {
+    List<NextMoveStep.Group> groups = new ArrayList<>();
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {
       int at = shard;
       groups.add(
           orders.stream().anyMatch(order -> order.shard() == at)
-              ? new NextStep.Group.Unknown("its voters are being changed")
+              ? new NextMoveStep.Group.Unknown("its voters are being changed")
               : survey.withoutRepair(state, at).orElseGet(() -> mend(state, at)));
     }
     return groups;
   }
 
-  private NextStep.Group mend(ClusterState state, int at) {
-    NextStep.Group group = ShardLeader.of(state, at, peerCalls);
-    if (group instanceof NextStep.Group.Unknown) {
+  private NextMoveStep.Group mend(ClusterState state, int at) {
+    NextMoveStep.Group group = ShardLeaderLookup.of(state, at, peerCalls);
+    if (group instanceof NextMoveStep.Group.Unknown) {
       // Its leader may be just the replica that the placement does not know.
       List<String> others =
           state.belonging().map(Member::storeId).filter(id -> !state.isPlaced(at, id)).toList();
-      group = ShardLeader.among(others, state, at, peerCalls);
+      group = ShardLeaderLookup.among(others, state, at, peerCalls);
     }
-    switch (NextStep.mend(state, at, group, store -> silences.replica(state, store, at))) {
-      case NextStep.Wait _, NextStep.Write _ -> {}
-      case NextStep.PassLeadership pass -> passLeadership(state, pass);
-      case NextStep.Swap swap -> {
+    switch (NextMoveStep.mend(state, at, group, store -> silences.replica(state, store, at))) {
+      case NextMoveStep.Wait _, NextMoveStep.Write _ -> {}
+      case NextMoveStep.PassLeadership pass -> passLeadership(state, pass);
+      case NextMoveStep.Swap swap -> {
         LOG.log(
             Level.WARNING,
             "shard={0} its voters are not those of the placement; changing them to {1}",
@@ -70,17 +70,17 @@ final class VoterReconciler {
     return orders.contains(new Order(shard, leader));
   }
 
-  void passLeadership(ClusterState state, NextStep.PassLeadership pass) {
+  void passLeadership(ClusterState state, NextMoveStep.PassLeadership pass) {
     state
         .member(pass.leader())
-        .map(
-            at -> peerCalls.passLeadership(at, pass.shard(), Groups.peerId(state, pass.to()), true))
+        .map(at ->
+            peerCalls.passLeadership(at, pass.shard(), RaftIds.peerId(state, pass.to()), true))
         .ifPresent(problem ->
             LOG.log(Level.INFO, "shard={0} not handed over: {1}", pass.shard(), problem));
   }
 
   /// Blocks until the new replica has caught up, so not on the thread that looks after the others.
-  void swapAside(ClusterState state, NextStep.Swap swap, Consumer<String> onProblem) {
+  void swapAside(ClusterState state, NextMoveStep.Swap swap, Consumer<String> onProblem) {
     Member leader = state.member(swap.leader()).orElse(null);
     Order order = new Order(swap.shard(), swap.leader());
     if (leader == null || !orders.add(order)) {
@@ -95,8 +95,8 @@ final class VoterReconciler {
                     leader,
                     swap.shard(),
                     swap.fence(),
-                    swap.before().stream().map(id -> Groups.peerId(state, id)).toList(),
-                    swap.after().stream().map(id -> Groups.peer(state, id)).toList());
+                    swap.before().stream().map(id -> RaftIds.peerId(state, id)).toList(),
+                    swap.after().stream().map(id -> RaftIds.peer(state, id)).toList());
             if (problem != null) {
               onProblem.accept(problem);
             }

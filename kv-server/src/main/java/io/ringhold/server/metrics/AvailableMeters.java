@@ -5,22 +5,22 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringhold.available.Gossip;
-import io.ringhold.server.available.Report;
+import io.ringhold.server.available.AvailableNodeReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/// The meters of AVAILABLE keyspaces, for all of them together; they go when the node stops.
+/// Registers the metrics of all AVAILABLE keyspaces together, until the node stops.
 public final class AvailableMeters implements AutoCloseable {
   private static final String PREFIX = "ringhold.available.";
 
   private final MeterRegistry registry;
-  private final Supplier<Report> report;
+  private final Supplier<AvailableNodeReport> report;
   private final List<Meter> meters = new ArrayList<>();
 
-  public AvailableMeters(MeterRegistry registry, Supplier<Report> report) {
+  public AvailableMeters(MeterRegistry registry, Supplier<AvailableNodeReport> report) {
     this.registry = registry;
     this.report = report;
     gauge("replicas", "Open replicas on this node.", now -> now.replicas().size());
@@ -34,20 +34,26 @@ public final class AvailableMeters implements AutoCloseable {
         "nodes.down",
         "Nodes that gossip says are down.",
         now -> Collections.frequency(now.gossip().values(), Gossip.State.DOWN));
-    gauge("hints.bytes", "Writes kept for replicas that have missed them.", Report::hintBytes);
-    counter("hints.dropped", "Hints that were given up.", Report::hintsDropped);
-    counter("read.repairs", "Replicas that a read has found behind.", Report::readRepairs);
-    counter("pulled.keys", "Keys that anti-entropy has fetched.", Report::keysPulled);
+    gauge(
+        "hints.bytes",
+        "Writes kept for replicas that have missed them.",
+        AvailableNodeReport::hintBytes);
+    counter("hints.dropped", "Hints that were given up.", AvailableNodeReport::hintsDropped);
+    counter(
+        "read.repairs", "Replicas that a read has found behind.", AvailableNodeReport::readRepairs);
+    counter("pulled.keys", "Keys that anti-entropy has fetched.", AvailableNodeReport::keysPulled);
   }
 
-  private void gauge(String name, String description, ToDoubleFunction<Report> figure) {
+  private void gauge(
+      String name, String description, ToDoubleFunction<AvailableNodeReport> figure) {
     meters.add(
         Gauge.builder(PREFIX + name, () -> figure.applyAsDouble(report.get()))
             .description(description)
             .register(registry));
   }
 
-  private void counter(String name, String description, ToDoubleFunction<Report> figure) {
+  private void counter(
+      String name, String description, ToDoubleFunction<AvailableNodeReport> figure) {
     meters.add(
         FunctionCounter.builder(PREFIX + name, report, source -> figure.applyAsDouble(source.get()))
             .description(description)

@@ -8,7 +8,7 @@ import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.StorageException;
 import java.time.Duration;
 
-/// Counts the engine's background work, all shards together, and passes the news on.
+/// Records flush and compaction metrics for all shards together, then calls the next listener.
 public final class EngineMeters implements EngineListener {
   private final EngineListener next;
   private final Timer flushes;

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/// Gauges of a node that serves; they go when it stops.
+/// Registers the node-wide gauges for replicas, storage and disk, until the node stops.
 public final class NodeMeters implements AutoCloseable {
   private static final String REPLICAS = "ringhold.node.replicas";
   private static final int LEVELS = 7;
@@ -33,7 +33,9 @@ public final class NodeMeters implements AutoCloseable {
     this.registry = registry;
     this.replicas =
         new ReplicaMeters(
-            registry, () -> raft.replicas().stream().map(replica -> replica.stats().report()).toList(), ONE_SCRAPE);
+            registry,
+            () -> raft.replicas().stream().map(replica -> replica.stats().report()).toList(),
+            ONE_SCRAPE);
     shards(raft);
     tables();
     memory(raft, engine);
@@ -49,7 +51,11 @@ public final class NodeMeters implements AutoCloseable {
     gauge(
         "ringhold.leases",
         "Leases in the shards that this node leads.",
-        () -> raft.replicas().stream().filter(Replica::leads).mapToInt(replica -> replica.stats().leases()).sum());
+        () ->
+            raft.replicas().stream()
+                .filter(Replica::leads)
+                .mapToInt(replica -> replica.stats().leases())
+                .sum());
     gauge(REPLICAS, "Replicas on this node.", () -> replicas.reports().size());
     Predicate<ReplicaReport> leads = report -> report.role() == ReplicaReport.Role.LEADER;
     gauge(

@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Gauges of the transactions and snapshots in this node's shards; they go when it stops.
+/// Registers the metrics of transactions and snapshots in this node's shards, until it stops.
 public final class TransactionMeters implements AutoCloseable {
   private final MeterRegistry registry;
   private final List<Meter> meters;
@@ -20,7 +20,8 @@ public final class TransactionMeters implements AutoCloseable {
   public TransactionMeters(MeterRegistry registry, RaftNode raft, IntSupplier pins) {
     this.registry = registry;
     Supplier<Stream<LockReport>> led =
-        () -> raft.replicas().stream().filter(Replica::leads).map(replica -> replica.stats().locks());
+        () ->
+            raft.replicas().stream().filter(Replica::leads).map(replica -> replica.stats().locks());
     meters =
         List.of(
             Gauge.builder(

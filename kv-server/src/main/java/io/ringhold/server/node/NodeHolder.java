@@ -2,16 +2,16 @@ package io.ringhold.server.node;
 
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.failure.Errors;
-import io.ringhold.server.membership.Founding;
-import io.ringhold.server.membership.SetBackDetector;
+import io.ringhold.server.membership.ClusterBootstrap;
+import io.ringhold.server.membership.DiskRollbackDetector;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.request.Requests;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What the services know of the node at this moment. The gRPC port answers before the node serves
-/// and while it stops.
+/// Holds the node's lifecycle state and, once it has started, its [ServingNode]. The services need
+/// both, because the gRPC port is open before the node serves and while it stops.
 public final class NodeHolder {
   /// Overload is refused long before this, so a node that takes longer is stuck.
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofSeconds(1);
@@ -20,26 +20,26 @@ public final class NodeHolder {
   private volatile Duration clientsWait = Duration.ZERO;
   private volatile boolean isStopping;
   private final long startedAtNanos = System.nanoTime();
-  private volatile Founding.@Nullable Introduction introduction;
+  private volatile ClusterBootstrap.@Nullable Introduction introduction;
   private volatile @Nullable ServingNode serving;
   private volatile @Nullable RaftNode raft;
-  private volatile @Nullable SetBackDetector detector;
+  private volatile @Nullable DiskRollbackDetector detector;
   private volatile String waitingFor = "the node is starting";
   private volatile @Nullable Long stepBeganAtNanos = startedAtNanos;
 
   /// Others may know this node from now on, though it does not serve yet.
-  public void introduce(Founding.Introduction self) {
+  public void introduce(ClusterBootstrap.Introduction self) {
     introduction = self;
     waiting("the node waits for the others to found the cluster");
   }
 
   /// Must come before [#introduce]: a node that answers without a report seems to remember no
   /// marks.
-  public void comparesMarksWith(SetBackDetector started) {
+  public void comparesMarksWith(DiskRollbackDetector started) {
     detector = started;
   }
 
-  public @Nullable SetBackDetector detectorOrNull() {
+  public @Nullable DiskRollbackDetector detectorOrNull() {
     return detector;
   }
 
@@ -74,7 +74,7 @@ public final class NodeHolder {
   /// Whether a call for this disk of this cluster is for this node. Nothing is, until it has read
   /// its disk.
   public boolean is(String storeId, @Nullable String clusterId) {
-    Founding.Introduction self = introduction;
+    ClusterBootstrap.Introduction self = introduction;
     ServingNode node = serving;
     return self != null
         && self.storeId().equals(storeId)
@@ -117,7 +117,7 @@ public final class NodeHolder {
     return serving != null && !isStopping && clientsWait.compareTo(CLIENTS_WAIT_MAX) < 0;
   }
 
-  public void serve(Founding.Introduction self, ServingNode node) {
+  public void serve(ClusterBootstrap.Introduction self, ServingNode node) {
     introduction = self;
     serving = node;
   }
@@ -128,8 +128,8 @@ public final class NodeHolder {
     raft = null;
   }
 
-  public Founding.Introduction introduction() {
-    Founding.Introduction self = introduction;
+  public ClusterBootstrap.Introduction introduction() {
+    ClusterBootstrap.Introduction self = introduction;
     if (self == null) {
       throw Errors.notReady(waitingFor);
     }

@@ -4,31 +4,31 @@ import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.membership.ClusterController;
 import io.ringhold.server.membership.ClusterView;
+import io.ringhold.server.membership.ControlPlaneClient;
 import io.ringhold.server.membership.MetaGroup;
-import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NodeReconciler;
-import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.routing.PeerClients;
-import io.ringhold.server.sql.Statements;
+import io.ringhold.server.sql.SqlRunner;
 import java.util.List;
 
-/// The parts of a node that serves.
+/// The components of a fully started node, as request handlers use them.
 public record ServingNode(
     Member self,
     ClusterView view,
     RaftNode raft,
     Requests requests,
-    Statements statements,
+    SqlRunner statements,
     PeerClients peers,
     DiskGuard disk,
     MetaGroup meta,
-    Mover mover,
+    ClusterController mover,
     NodeReconciler reconciler,
-    PeerCalls peerCalls,
+    ControlPlaneClient peerCalls,
     AvailableNode available) {
   public String name() {
     return self.name();

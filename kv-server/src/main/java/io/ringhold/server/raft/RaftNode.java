@@ -3,37 +3,37 @@ package io.ringhold.server.raft;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.clock.PeerClocks;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.leadership.Elections;
-import io.ringhold.server.raft.leadership.Fitness;
+import io.ringhold.server.raft.leadership.ElectionPolicy;
 import io.ringhold.server.raft.leadership.LeaderBalancer;
+import io.ringhold.server.raft.leadership.LeaderFitness;
+import io.ringhold.server.raft.leadership.LeadershipTransfer;
 import io.ringhold.server.raft.leadership.LeadershipWatchdog;
-import io.ringhold.server.raft.leadership.Leaderships;
-import io.ringhold.server.raft.leadership.ReturningPeers;
-import io.ringhold.server.raft.leadership.WedgedFollowers;
-import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.leadership.PeerReconnector;
+import io.ringhold.server.raft.leadership.StuckFollowerWatchdog;
+import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.raft.log.LogKeeping;
-import io.ringhold.server.raft.ratis.NodeEdge;
+import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.ratis.RaftCallFilter;
 import io.ringhold.server.raft.ratis.RaftGroups;
+import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import io.ringhold.server.raft.ratis.RaftSettings;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.reads.TermConfirmation;
-import io.ringhold.server.raft.replica.LocalReplica;
-import io.ringhold.server.raft.replica.LocalReplicas;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.raft.replica.ReplicaAssembly;
+import io.ringhold.server.raft.replica.ReplicaDependencies;
+import io.ringhold.server.raft.replica.ReplicaLifecycle;
+import io.ringhold.server.raft.replica.ReplicaLifecycleTasks;
+import io.ringhold.server.raft.replica.ReplicaRegistry;
 import io.ringhold.server.raft.replica.ReplicaState;
 import io.ringhold.server.raft.replica.ReplicaSupervisor;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
-import io.ringhold.server.raft.replica.ReplicaWork;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.time.Periodic;
+import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.Shard;
 import java.io.IOException;
@@ -64,8 +64,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// The Raft server of this node. Starts empty; shards are added one by one, so that a damaged one
-/// fails alone.
+/// The multi-Raft server of this node, with one Ratis group for each shard that it holds. It starts
+/// empty, and shards are added one by one, so that a damaged one fails alone.
 public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = System.getLogger(RaftNode.class.getName());
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
@@ -81,7 +81,7 @@ public final class RaftNode implements AutoCloseable {
       LogDirectories logs,
       Optional<Certificates> certificates,
       Timing timing,
-      NodeEdge edge) {
+      RaftNodeHooks edge) {
     ShardGroup.Member self() {
       return new ShardGroup.Member(node, storeId, "");
     }
@@ -91,25 +91,25 @@ public final class RaftNode implements AutoCloseable {
   private final ShardAdmin admin;
   private final RaftServer server;
   private final ReplicaFlusher flusher;
-  private final Leaderships leaderships;
+  private final LeadershipTransfer leaderships;
   private final ReplicaTransfers transfers;
   private final PeerClocks clocks;
-  private final Elections elections;
+  private final ElectionPolicy elections;
   private final LeaderBalancer balancer;
-  private final Periodic watching = periodic("leadership-watchdog");
-  private final Periodic balancing = periodic("leader-balancer");
-  private final Periodic supervising = periodic("replica-supervisor");
+  private final PeriodicRunner watching = periodic("leadership-watchdog");
+  private final PeriodicRunner balancing = periodic("leader-balancer");
+  private final PeriodicRunner supervising = periodic("replica-supervisor");
   private final ExecutorService aside =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
-  private final ReplicaWork work;
-  private final LocalReplicas locals;
+  private final ReplicaLifecycleTasks work;
+  private final ReplicaRegistry locals;
   private final LongAdder conflicts = new LongAdder();
   private volatile int featureLevel;
 
   public RaftNode(
       Options options,
       Engine engine,
-      Peers peers,
+      RaftPeerClient peers,
       ReplicaTransfers.Options transfers,
       InstantSource clock)
       throws IOException {
@@ -121,27 +121,27 @@ public final class RaftNode implements AutoCloseable {
   /// @param proposers wraps each lane's way into the log
   /// @param watchdog whether a leader that serves nobody is forced down
   /// @param checkpoints how a store's checkpoint is made
-  /// @param logBytesForLate see [LogKeeping]
+  /// @param logBytesForLate see [LogRetention]
   /// @param fences whether an order of an old epoch is refused
   record Seams(
-      UnaryOperator<CommandLane.Proposer> proposers,
+      UnaryOperator<GroupCommitQueue.Proposer> proposers,
       boolean watchdog,
-      Checkpoints.Maker checkpoints,
+      CheckpointProvider.Maker checkpoints,
       long logBytesForLate,
       boolean fences) {
     static final Seams NONE =
         new Seams(
             UnaryOperator.identity(),
             true,
-            Checkpoints.Maker.HONEST,
-            LogKeeping.BYTES_FOR_LATE_MAX,
+            CheckpointProvider.Maker.HONEST,
+            LogRetention.BYTES_FOR_LATE_MAX,
             true);
   }
 
   RaftNode(
       Options options,
       Engine engine,
-      Peers peers,
+      RaftPeerClient peers,
       ReplicaTransfers.Options transfers,
       InstantSource clock,
       Seams seams)
@@ -153,8 +153,8 @@ public final class RaftNode implements AutoCloseable {
             options.logs().served(), options.raftHost(), options.raftPort(), options.timing());
     RaftSettings.requireSafe(settings);
     RaftPeerId self = RaftPeerId.valueOf(options.self().peerId());
-    Fitness fitness = new Fitness(options.edge()::servesClients);
-    this.elections = new Elections(peers, fitness, options.timing());
+    LeaderFitness fitness = new LeaderFitness(options.edge()::servesClients);
+    this.elections = new ElectionPolicy(peers, fitness, options.timing());
     RaftCallFilter filter =
         new RaftCallFilter(self, this::isOpen, options.logs()::force, options.edge(), this::closed);
     this.server =
@@ -169,14 +169,15 @@ public final class RaftNode implements AutoCloseable {
             .build();
     var groups = new RaftGroups(server);
     this.flusher = new ReplicaFlusher(this, groups);
-    this.leaderships = new Leaderships(server, peers, options.timing());
-    this.admin = new ShardAdmin(this, options.node(), peers, elections, leaderships, seams.fences());
+    this.leaderships = new LeadershipTransfer(server, peers, options.timing());
+    this.admin =
+        new ShardAdmin(this, options.node(), peers, elections, leaderships, seams.fences());
     this.transfers =
         new ReplicaTransfers(
             transfers, this::replica, flusher::flush, peers, timing(), clock, seams.checkpoints());
     var confirmation =
         new TermConfirmation(options.self().peerId(), peers, TermConfirmation.LATE_AFTER);
-    var returning = new ReturningPeers(server, options.timing());
+    var returning = new PeerReconnector(server, options.timing());
     this.clocks =
         new PeerClocks(peers, clock, options.timing(), this::neighbours, returning::heard);
     var watchdog =
@@ -185,17 +186,17 @@ public final class RaftNode implements AutoCloseable {
             leaderships,
             timing(),
             seams.watchdog(),
-            new WedgedFollowers(server, leaderships, peers, timing()),
+            new StuckFollowerWatchdog(server, leaderships, peers, timing()),
             returning,
             fitness,
             elections);
     this.balancer = new LeaderBalancer(leaderships, timing(), peers);
     this.work =
-        new ReplicaWork(
+        new ReplicaLifecycleTasks(
             engine,
             groups,
             this.transfers,
-            new ReplicaAssembly(
+            new ReplicaDependencies(
                 options.self(),
                 options.logs(),
                 timing(),
@@ -209,7 +210,7 @@ public final class RaftNode implements AutoCloseable {
                 feature -> feature.isOnAt(featureLevel),
                 this::splitOff,
                 conflicts));
-    this.locals = new LocalReplicas(group -> new LocalReplica(group, work, aside));
+    this.locals = new ReplicaRegistry(group -> new ReplicaLifecycle(group, work, aside));
     var supervisor = new ReplicaSupervisor(options.logs());
     server.start();
     clocks.start();
@@ -223,22 +224,22 @@ public final class RaftNode implements AutoCloseable {
         () -> replicas().forEach(replica -> replica.counts().forgetUnused()));
   }
 
-  private static Periodic periodic(String thread) {
-    return new Periodic(Thread.ofPlatform().name(thread).daemon());
+  private static PeriodicRunner periodic(String thread) {
+    return new PeriodicRunner(Thread.ofPlatform().name(thread).daemon());
   }
 
   private StateMachine stateMachine(RaftGroupId groupId) {
-    LocalReplica local = Objects.requireNonNull(locals.of(groupId.toByteString()));
+    ReplicaLifecycle local = Objects.requireNonNull(locals.of(groupId.toByteString()));
     return Objects.requireNonNull(local.replica()).stateMachine();
   }
 
   private boolean isOpen(ByteString groupId) {
-    LocalReplica local = locals.of(groupId);
+    ReplicaLifecycle local = locals.of(groupId);
     return local != null && local.state() instanceof ReplicaState.Open;
   }
 
   private Optional<Replica> replicaOf(ByteString groupId) {
-    return Optional.ofNullable(locals.of(groupId)).map(LocalReplica::replica);
+    return Optional.ofNullable(locals.of(groupId)).map(ReplicaLifecycle::replica);
   }
 
   private boolean yields(ByteString groupId) throws IOException {
@@ -251,19 +252,19 @@ public final class RaftNode implements AutoCloseable {
         .ifPresent(replica -> elections.closed(replica, last.getRequestorId().toStringUtf8()));
   }
 
-  /// See [LocalReplica#open].
+  /// See [ReplicaLifecycle#open].
   public void addShard(ShardGroup group) {
     local(group).open(group);
   }
 
-  /// See [LocalReplica#copy].
+  /// See [ReplicaLifecycle#copy].
   public void copyShard(ShardGroup group, Supplier<@Nullable String> source)
       throws IOException, InterruptedException {
     local(group).copy(group, source);
   }
 
   /// What this node has of a shard, which may be nothing yet.
-  public LocalReplica local(ShardGroup group) {
+  public ReplicaLifecycle local(ShardGroup group) {
     return locals.of(group);
   }
 
@@ -337,7 +338,7 @@ public final class RaftNode implements AutoCloseable {
     return flusher;
   }
 
-  public LocalReplicas locals() {
+  public ReplicaRegistry locals() {
     return locals;
   }
 
@@ -346,12 +347,12 @@ public final class RaftNode implements AutoCloseable {
   }
 
   public @Nullable Replica replica(int shard) {
-    LocalReplica local = locals.of(shard);
+    ReplicaLifecycle local = locals.of(shard);
     return local == null ? null : local.replica();
   }
 
   public ReplicaState state(int shard) {
-    LocalReplica local = locals.of(shard);
+    ReplicaLifecycle local = locals.of(shard);
     return local == null ? new ReplicaState.Absent(0) : local.state();
   }
 

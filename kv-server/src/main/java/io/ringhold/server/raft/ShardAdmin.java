@@ -1,13 +1,13 @@
 package io.ringhold.server.raft;
 
-import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.ElectionCandidate;
 import io.ringhold.server.raft.group.GroupReport;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.VotersOf;
-import io.ringhold.server.raft.leadership.Elections;
+import io.ringhold.server.raft.leadership.ElectionPolicy;
 import io.ringhold.server.raft.leadership.FirstElection;
-import io.ringhold.server.raft.leadership.Leaderships;
+import io.ringhold.server.raft.leadership.LeadershipTransfer;
 import io.ringhold.server.raft.replica.GroupChange;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
@@ -23,12 +23,18 @@ import org.jspecify.annotations.Nullable;
 public final class ShardAdmin {
   private final RaftNode raft;
   private final String node;
-  private final Peers peers;
-  private final Elections elections;
-  private final Leaderships leaderships;
+  private final RaftPeerClient peers;
+  private final ElectionPolicy elections;
+  private final LeadershipTransfer leaderships;
   private final boolean fences;
 
-  ShardAdmin(RaftNode raft, String node, Peers peers, Elections elections, Leaderships leaderships, boolean fences) {
+  ShardAdmin(
+      RaftNode raft,
+      String node,
+      RaftPeerClient peers,
+      ElectionPolicy elections,
+      LeadershipTransfer leaderships,
+      boolean fences) {
     this.raft = raft;
     this.node = node;
     this.peers = peers;
@@ -40,7 +46,7 @@ public final class ShardAdmin {
   /// Whether this node could lead a shard. Does not block.
   ///
   /// @throws IOException when the shard is not open here
-  public Candidate candidate(int shard) throws IOException {
+  public ElectionCandidate candidate(int shard) throws IOException {
     Replica replica = raft.replica(shard);
     if (replica == null) {
       throw new IOException(noReplica(shard));
@@ -94,7 +100,7 @@ public final class ShardAdmin {
   /// For the leader of a shard whose replicas have closed to install tables.
   public void leadAgain(Replica closed) throws InterruptedException {
     if (closed.seat().divisionOrNull() instanceof RaftServer.Division group) {
-      List<String> voters = VotersOf.peerIds(group.getRaftConf());
+      List<String> voters = RaftVoters.peerIds(group.getRaftConf());
       new FirstElection(raft.server(), peers)
           .begin(closed.shard(), closed.seat().groupId().getUuid(), voters);
     }
@@ -102,7 +108,7 @@ public final class ShardAdmin {
 
   /// Gives the leadership of a shard to a peer.
   ///
-  /// @param toFit see [Leaderships#passToFit]
+  /// @param toFit see [LeadershipTransfer#passToFit]
   public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
     Replica replica = raft.replica(shard);
     if (replica != null && toFit) {

@@ -5,8 +5,8 @@ import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.raft.ratis.RaftSettings;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
 import java.lang.System.Logger;
@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Frees what the replicas of a node keep without need while its disk is full: logs, dead entries
-/// of tables, and at last the histories. One thread calls it, round after round.
+/// Reclaims space from this node's replicas while the disk is full: Raft logs, dead SSTable
+/// entries, and as a last resort the change histories. One thread calls it periodically.
 public final class SpaceRecovery {
   private static final Logger LOG = System.getLogger(SpaceRecovery.class.getName());
 
@@ -29,11 +29,11 @@ public final class SpaceRecovery {
 
   private final RaftNode raft;
   private final Predicate<DiskUse> hasRoom;
-  private final History.Bounds history;
+  private final ChangeHistory.Bounds history;
   private long fullRounds;
 
   /// @param history what shards keep while there is room
-  public SpaceRecovery(RaftNode raft, Predicate<DiskUse> hasRoom, History.Bounds history) {
+  public SpaceRecovery(RaftNode raft, Predicate<DiskUse> hasRoom, ChangeHistory.Bounds history) {
     this.raft = raft;
     this.hasRoom = hasRoom;
     this.history = history;
@@ -67,7 +67,9 @@ public final class SpaceRecovery {
         cutHistory(replica);
       }
     }
-    var _ = raft.flusher().flush(replica); // Without room for it, earlier deletes can still be reclaimed.
+    var _ =
+        raft.flusher()
+            .flush(replica); // Without room for it, earlier deletes can still be reclaimed.
     String store = ShardGroup.storeName(replica.shard());
     replica.store().reclaim(raft.transfers().checkpoints().heldFrom(store) != Long.MAX_VALUE);
   }

@@ -1,10 +1,10 @@
 package io.ringhold.server.request;
 
 import io.ringhold.server.access.Identity;
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
-import io.ringhold.server.raft.reads.Cohort;
-import io.ringhold.server.routing.Trip;
+import io.ringhold.server.raft.reads.ReadBatch;
+import io.ringhold.server.routing.DispatchContext;
 import io.ringhold.server.shard.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,18 +15,18 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Who waits for an answer.
+/// The client behind a request: its identity, its call's context and its routing options.
 ///
-/// @param endsHere see [Trip]
+/// @param endsHere see [DispatchContext]
 /// @param cohort null if each read needs a check of its own
-public record Caller(Identity who, boolean endsHere, Line line, @Nullable Cohort cohort) {
-  public Caller(Identity who, boolean endsHere, Line line) {
+public record Caller(Identity who, boolean endsHere, CallContext line, @Nullable ReadBatch cohort) {
+  public Caller(Identity who, boolean endsHere, CallContext line) {
     this(who, endsHere, line, null);
   }
 
-  Trip trip() {
-    return new Trip(
-        line.deadline(), endsHere, line::hasGone, cohort == null ? new Cohort() : cohort);
+  DispatchContext trip() {
+    return new DispatchContext(
+        line.deadline(), endsHere, line::hasGone, cohort == null ? new ReadBatch() : cohort);
   }
 
   /// For a request of several shards, whose sender cannot be sent on to one leader.
@@ -34,14 +34,14 @@ public record Caller(Identity who, boolean endsHere, Line line, @Nullable Cohort
     return new Caller(who, false, line, cohort);
   }
 
-  /// For a request whose reads are one [Cohort].
+  /// For a request whose reads are one [ReadBatch].
   Caller together() {
-    return new Caller(who, endsHere, line, new Cohort());
+    return new Caller(who, endsHere, line, new ReadBatch());
   }
 
   /// For work that may block, when this thread must not. It is not begun for a caller that has
   /// gone.
-  public <T> CompletableFuture<Result<T>> aside(Attempt<T> work) {
+  public <T> CompletableFuture<Result<T>> aside(BlockingTask<T> work) {
     return CompletableFuture.supplyAsync(
         () ->
             line.hasGone()

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The newest pages of a [Feed], and for which key ranges they are complete.
+/// Watch cache: the newest pages of a [WatchFeed], and the key ranges they are complete for.
 ///
 /// The leader sends only the changes in the ranges that it was asked for. So the pages that were
 /// asked for before a range was wanted say nothing about that range.
@@ -49,7 +49,7 @@ final class ChangeCache {
 
   private final Time time;
   private final ChangeCacheBudget budget;
-  private final NavigableMap<Long, History.Page> byVersion = new TreeMap<>();
+  private final NavigableMap<Long, ChangeHistory.Page> byVersion = new TreeMap<>();
   private final Map<KeyRange, Subscription> subscriptions = new HashMap<>();
   private long bytes;
   private long bytesSinceAllWoke;
@@ -81,7 +81,7 @@ final class ChangeCache {
   }
 
   /// Adds the page for the last [#rangesOfNextPage], and returns which ranges should be read now.
-  synchronized Predicate<KeyRange> add(History.Page page) {
+  synchronized Predicate<KeyRange> add(ChangeHistory.Page page) {
     boolean wasBroken = firstVersion == Long.MAX_VALUE;
     firstVersion = Math.min(firstVersion, page.afterVersion());
     lastVersion = page.version();
@@ -103,13 +103,13 @@ final class ChangeCache {
   }
 
   /// Returns whether all watchers should advance now, before their positions leave the cache.
-  private boolean store(History.Page page) {
+  private boolean store(ChangeHistory.Page page) {
     long added = append(page);
     account(added);
     long share = budget.share();
     // This also runs after an idle poll, so that a quiet feed makes room for new feeds.
     while (!byVersion.isEmpty() && (bytes - added > share || budget.isExceeded())) {
-      History.Page oldest = byVersion.pollFirstEntry().getValue();
+      ChangeHistory.Page oldest = byVersion.pollFirstEntry().getValue();
       account(-size(oldest));
       firstVersion = oldest.version();
     }
@@ -120,7 +120,7 @@ final class ChangeCache {
 
   /// Returns by how many bytes the cache has grown. Consecutive empty pages become one, so writes
   /// to keys that nobody watches do not fill the cache.
-  private long append(History.Page page) {
+  private long append(ChangeHistory.Page page) {
     if (page.version() == page.afterVersion()) {
       return 0;
     }
@@ -129,7 +129,8 @@ final class ChangeCache {
       long after = byVersion.pollLastEntry().getValue().afterVersion();
       byVersion.put(
           page.version(),
-          new History.Page(after, List.of(), page.version(), page.completeAtMs(), page.more()));
+          new ChangeHistory.Page(
+              after, List.of(), page.version(), page.completeAtMs(), page.more()));
       return 0;
     }
     byVersion.put(page.version(), page);
@@ -141,7 +142,7 @@ final class ChangeCache {
     budget.add(difference);
   }
 
-  static long size(History.Page page) {
+  static long size(ChangeHistory.Page page) {
     return OBJECT_BYTES
         + page.changes().stream().mapToLong(change -> OBJECT_BYTES + change.bytes()).sum();
   }
@@ -154,7 +155,7 @@ final class ChangeCache {
 
   /// The pages with later changes; the first one can also have earlier changes. Null if the cache
   /// does not reach back so far for this range.
-  synchronized @Nullable List<History.Page> after(KeyRange range, long version) {
+  synchronized @Nullable List<ChangeHistory.Page> after(KeyRange range, long version) {
     return subscriptions.get(range) instanceof Subscription one
             && version >= Math.max(firstVersion, one.completeAfter)
         ? List.copyOf(byVersion.tailMap(version, false).values())

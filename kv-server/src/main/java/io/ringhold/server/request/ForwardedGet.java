@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.routing.ShardCalls;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.routing.ShardDispatcher;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +20,9 @@ record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadL
 
   /// Does nothing and returns empty if the get is of another kind, or if it may have to wait for
   /// the meta group or the audit log.
-  Optional<CompletableFuture<Result<Entry.Found>>> begin(String name) {
-    ShardCalls shards = requests.strong().shards();
-    Gate gate = requests.gate();
+  Optional<CompletableFuture<Result<UserEntry.Found>>> begin(String name) {
+    ShardDispatcher shards = requests.strong().shards();
+    RequestAuthorizer gate = requests.gate();
     boolean mayBeOffered =
         level instanceof ReadLevel.Leader || (!caller.endsHere() && shards.isElsewhere(key));
     if (!mayBeOffered || gate.audits(caller.who())) {
@@ -33,14 +33,17 @@ record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadL
       return Optional.empty();
     }
     try {
-      Use use =
-          Use.read(Limits.storageKey(Keyspaces.offering(keyspace, Requests.verbOfGet(level)), key));
+      KeyAccess use =
+          KeyAccess.read(
+              RequestLimits.storageKey(
+                  KeyspaceResolver.offering(keyspace, Requests.verbOfGet(level)), key));
       if (gate.denial(caller.who(), List.of(use)) != null) {
         return Optional.empty();
       }
       gate.admit(caller.who());
       gate.charge(caller.who(), 1, key::length);
-      var offered = shards.offerGet(keyspace, key, StrongKeys.orLinearizable(level), caller.trip());
+      var offered =
+          shards.offerGet(keyspace, key, StrongBackend.orLinearizable(level), caller.trip());
       return Optional.of(
           Result.ofChain(offered.thenCompose(answer -> finish(keyspace, use, answer))));
     } catch (Failure why) {
@@ -49,23 +52,23 @@ record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadL
   }
 
   /// Without an answer, or without memory for it, the key is read again by a thread that can wait.
-  private CompletableFuture<Result<Entry.Found>> finish(
-      Keyspace keyspace, Use use, Optional<Answer> answer) {
+  private CompletableFuture<Result<UserEntry.Found>> finish(
+      Keyspace keyspace, KeyAccess use, Optional<QueryResult> answer) {
     if (answer.isPresent()) {
-      var found = Entry.Found.of(key, Errors.answered(answer.get(), Answer.Value.class));
+      var found = UserEntry.Found.of(key, Errors.answered(answer.get(), QueryResult.Value.class));
       long bytes = key.length() + found.bytes();
-      Memory memory = caller.line().memory();
+      ResponseMemory memory = caller.line().memory();
       if (memory.finds(bytes)) {
         memory.sends(bytes);
         return completedFuture(new Result.Done<>(charged(use, () -> found)));
       }
     }
-    Attempt<Entry.Found> again = () -> requests.strong().get(caller, keyspace, key, level);
+    BlockingTask<UserEntry.Found> again = () -> requests.strong().get(caller, keyspace, key, level);
     return caller.aside(
-        () -> charged(use, Requests.withinMemory(caller, key, again, Entry.Found::bytes)));
+        () -> charged(use, Requests.withinMemory(caller, key, again, UserEntry.Found::bytes)));
   }
 
-  private Entry.Found charged(Use use, Attempt<Entry.Found> read) {
-    return requests.gate().finish(caller.who(), use, read, Entry.Found::bytes);
+  private UserEntry.Found charged(KeyAccess use, BlockingTask<UserEntry.Found> read) {
+    return requests.gate().finish(caller.who(), use, read, UserEntry.Found::bytes);
   }
 }

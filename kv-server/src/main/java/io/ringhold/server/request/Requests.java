@@ -9,19 +9,19 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.transaction.Cut;
+import io.ringhold.server.transaction.SnapshotToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,27 +31,28 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a client can ask of keys. Each method reads as its journey: find the keyspace,
-/// check the limits, pass the gate, ask a back end.
+/// The entry point of the request layer: all key operations, shared by gRPC, HTTP and SQL. Each
+/// resolves the keyspace, checks the limits, authorizes the caller and calls a back end.
 ///
 /// @param nowMs the time that most nodes agree on
 public record Requests(
-    Keyspaces keyspaces,
-    Gate gate,
-    StrongKeys strong,
-    AvailableKeys available,
-    Histories histories,
+    KeyspaceResolver keyspaces,
+    RequestAuthorizer gate,
+    StrongBackend strong,
+    AvailableBackend available,
+    ChangeHistoryReader histories,
     Time time,
     LongSupplier nowMs) {
   private static final int RIVALS_PAUSE_MS_MAX = 20;
   private static final int TICKET_RANDOM_BITS = 20;
 
   /// @param level null when the caller names none
-  public Result<Entry.Found> get(Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
+  public Result<UserEntry.Found> get(
+      Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, verbOfGet(level));
-      Attempt<Entry.Found> get = () -> strong.get(caller, keyspace, key, level);
-      return read(caller, keyspace, key, get, Entry.Found::bytes);
+      BlockingTask<UserEntry.Found> get = () -> strong.get(caller, keyspace, key, level);
+      return read(caller, keyspace, key, get, UserEntry.Found::bytes);
     });
   }
 
@@ -61,7 +62,7 @@ public record Requests(
 
   /// Like [#get], but does not block, as [#write] does not. A read of this node's own replica takes
   /// a thread, because it may wait for the disk.
-  public CompletableFuture<Result<Entry.Found>> beginGet(
+  public CompletableFuture<Result<UserEntry.Found>> beginGet(
       Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
     return new ForwardedGet(this, caller, key, level)
         .begin(name)
@@ -69,26 +70,26 @@ public record Requests(
   }
 
   /// @param r 0 for that of the keyspace
-  public Result<Values> getValues(Caller caller, String name, Bytes key, int r) {
+  public Result<SiblingValues> getValues(Caller caller, String name, Bytes key, int r) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, r == 0 ? Verb.CONTEXT : Verb.CHOSEN_QUORUM);
-      AvailableKeys.In keys = available.in(keyspace, caller);
+      AvailableBackend.In keys = available.in(keyspace, caller);
       Quorums quorums = keys.quorums(r, 0);
-      return read(caller, keyspace, key, () -> keys.get(key, quorums), Values::bytes);
+      return read(caller, keyspace, key, () -> keys.get(key, quorums), SiblingValues::bytes);
     });
   }
 
   private <T> T read(
-      Caller caller, Keyspace keyspace, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
-    Use use = Use.read(Limits.storageKey(keyspace, key));
+      Caller caller, Keyspace keyspace, Bytes key, BlockingTask<T> read, ToLongFunction<T> bytes) {
+    KeyAccess use = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
     return gate.pass(
         caller.who(), use, key.length(), withinMemory(caller, key, read, bytes), bytes);
   }
 
-  static <T> Attempt<T> withinMemory(
-      Caller caller, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
-    Memory memory = caller.line().memory();
-    Attempt<T> counted =
+  static <T> BlockingTask<T> withinMemory(
+      Caller caller, Bytes key, BlockingTask<T> read, ToLongFunction<T> bytes) {
+    ResponseMemory memory = caller.line().memory();
+    BlockingTask<T> counted =
         () -> {
           T found = read.make();
           memory.grows(key.length() + bytes.applyAsLong(found));
@@ -99,7 +100,7 @@ public record Requests(
 
   /// Does not block. Its result may come on any thread, also before this returns, and what depends
   /// on it must not block either.
-  public CompletableFuture<Result<Write.Done>> write(Caller caller, Write write) {
+  public CompletableFuture<Result<StrongWrite.Done>> write(Caller caller, StrongWrite write) {
     return new WritePath(this, caller).start(write);
   }
 
@@ -108,34 +109,38 @@ public record Requests(
       Caller caller, Transaction transaction) {
     return Result.ofChain(
         completedFuture(transaction)
-            .thenCompose(new TransactionCall(this, caller)::start)
+            .thenCompose(new TransactionHandler(this, caller)::start)
             .thenApply(Result.Done::new));
   }
 
-  /// The tickets of [Turn]s follow the cluster's time, so that the oldest transaction goes first.
+  /// The tickets of [ContentionRequest]s follow the cluster's time, so that the oldest transaction
+  /// goes first.
   public long newTicket() {
     return (nowMs.getAsLong() << TICKET_RANDOM_BITS)
         + ThreadLocalRandom.current().nextInt(1 << TICKET_RANDOM_BITS);
   }
 
   /// Returns whether the transaction may go on.
-  public Result<Boolean> takeTurn(Caller caller, String name, Turn asked) {
+  public Result<Boolean> takeTurn(Caller caller, String name, ContentionRequest asked) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, Verb.TRANSACTION);
-      var turn = new Turn(Limits.storageKey(keyspace, asked.key()), asked.ticket(), asked.step());
-      Attempt<Boolean> work = () -> strong.leaders().take(keyspace, turn, caller.trip());
-      return gate.pass(caller.who(), Use.read(turn.key()), asked.key().length(), work, _ -> 0);
+      var turn =
+          new ContentionRequest(
+              RequestLimits.storageKey(keyspace, asked.key()), asked.ticket(), asked.step());
+      BlockingTask<Boolean> work = () -> strong.leaders().take(keyspace, turn, caller.trip());
+      return gate.pass(
+          caller.who(), KeyAccess.read(turn.key()), asked.key().length(), work, _ -> 0);
     });
   }
 
   /// Writes each operation by itself, all at once. If one of them is not permitted, none is begun.
-  public Result<List<Result<Write.Done>>> writeEach(
+  public Result<List<Result<StrongWrite.Done>>> writeEach(
       Caller caller, String name, List<Operation> operations) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, Verb.SQL_WRITE);
       List<Command.Write> commands =
           operations.stream()
-              .map(one -> Limits.command(keyspace, new Write(name, one, null)))
+              .map(one -> RequestLimits.command(keyspace, new StrongWrite(name, one, null)))
               .toList();
       return new WritePath(this, caller).writeEach(keyspace, commands);
     });
@@ -143,64 +148,69 @@ public record Requests(
 
   /// @param write one put, under [Condition.Acquire]
   /// @param waitMs for the holder to release the lease
-  public Result<Write.Done> acquireLease(Caller caller, Write write, long waitMs) {
+  public Result<StrongWrite.Done> acquireLease(Caller caller, StrongWrite write, long waitMs) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, write.keyspace(), Verb.LEASE);
-      Command.Write command = Limits.command(keyspace, write);
+      Command.Write command = RequestLimits.command(keyspace, write);
       var path = new WritePath(this, caller);
       path.admit(keyspace, List.of(command), /* mayBlock= */ true);
-      Attempt<Outcome.Written> acquire =
+      BlockingTask<Outcome.Written> acquire =
           () -> strong.leaders().acquire(keyspace, command, waitMs, caller.trip());
-      return path.execute(command, () -> Write.Done.of(acquire.make())).orThrow();
+      return path.execute(command, () -> StrongWrite.Done.of(acquire.make())).orThrow();
     });
   }
 
   /// A full keyspace does not refuse it.
-  public Result<Write.Done> renewLease(Caller caller, String name, Bytes key, long token) {
+  public Result<StrongWrite.Done> renewLease(Caller caller, String name, Bytes key, long token) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, Verb.LEASE);
-      var renew = new Command.Renew(Limits.storageKey(keyspace, key), token);
+      var renew = new Command.Renew(RequestLimits.storageKey(keyspace, key), token);
       keyspaces.requireLeasesAndHistories();
-      Use use = Use.write("put", renew.lease(), true);
-      Attempt<Write.Done> work =
-          () -> Write.Done.of(strong.leaders().renew(keyspace, renew, caller.trip()));
+      KeyAccess use = KeyAccess.write("put", renew.lease(), true);
+      BlockingTask<StrongWrite.Done> work =
+          () -> StrongWrite.Done.of(strong.leaders().renew(keyspace, renew, caller.trip()));
       return gate.pass(caller.who(), use, key.length(), work, _ -> 0);
     });
   }
 
   /// The answer has the key's values only if the caller may read them.
-  public Result<Values> update(Caller caller, Update update) {
+  public Result<SiblingValues> update(Caller caller, AvailableWrite update) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, update.keyspace(), update.verb());
-      Use use = Use.write("update", Limits.storageKey(keyspace, update.key()), update.takesAway());
-      Limits.require("the value", update.change().bytes(), keyspace.valueBytesMax(), "bytes");
+      KeyAccess use =
+          KeyAccess.write(
+              "update", RequestLimits.storageKey(keyspace, update.key()), update.takesAway());
+      RequestLimits.require(
+          "the value", update.change().bytes(), keyspace.valueBytesMax(), "bytes");
       if (update.replaces() && !update.context().isEmpty()) {
         throw Errors.invalid("INVALID_CONTEXT", "give either a context or replace, not both");
       }
-      AvailableKeys.In keys = available.in(keyspace, caller);
+      AvailableBackend.In keys = available.in(keyspace, caller);
       Quorums quorums = keys.quorums(0, update.w());
-      Attempt<Values> work =
+      BlockingTask<SiblingValues> work =
           () -> {
-            Values values = keys.update(update, quorums, nowMs.getAsLong());
-            return gate.permits(caller.who(), Permission.READ, use) ? values : Values.HIDDEN;
+            SiblingValues values = keys.update(update, quorums, nowMs.getAsLong());
+            return gate.permits(caller.who(), Permission.READ, use) ? values : SiblingValues.HIDDEN;
           };
       long bytes = (long) update.key().length() + update.change().bytes();
-      Values values = gate.pass(caller.who(), use, bytes, work, Values::bytes);
+      SiblingValues values = gate.pass(caller.who(), use, bytes, work, SiblingValues::bytes);
       caller.line().memory().sends(values.bytes());
       return values;
     });
   }
 
   /// Nothing is read before the first page is asked for.
-  public Result<Scan> scan(Caller caller, Scan.Options options) {
+  public Result<PagedScan> scan(Caller caller, PagedScan.Options options) {
     return scan(caller, options, null);
   }
 
   /// @param extent the user's keys that this and later scans read from a new snapshot; null for
   ///   only the range of this scan
-  public Result<Scan> scan(Caller caller, Scan.Options options, @Nullable KeyRange extent) {
-    Result<Scan> scan = Result.of(() -> new Scan(this, caller.anywhere(), options, extent));
-    if (Scan.isEndOfSnapshot(scan) && options.snapshot() instanceof String snapshot) {
+  public Result<PagedScan> scan(
+      Caller caller, PagedScan.Options options, @Nullable KeyRange extent) {
+    Result<PagedScan> scan =
+        Result.of(() -> new PagedScan(this, caller.anywhere(), options, extent));
+    if (PagedScan.isEndOfSnapshot(scan) && options.snapshot() instanceof String snapshot) {
       try {
         endSnapshot(snapshot);
       } catch (Failure _) {
@@ -212,10 +222,10 @@ public record Requests(
 
   /// Frees what a snapshot keeps, when its reader has all that it wants.
   ///
-  /// @param snapshot from a [Scan.Page]; nothing happens for an empty one
+  /// @param snapshot from a [PagedScan.Page]; nothing happens for an empty one
   public void endSnapshot(String snapshot) {
     if (!snapshot.isEmpty()) {
-      strong.snapshots().end(Cut.of(snapshot));
+      strong.snapshots().end(SnapshotToken.of(snapshot));
     }
   }
 
@@ -225,37 +235,40 @@ public record Requests(
   }
 
   /// Answers the first keys, and at least one. The caller asks again for the others.
-  public Result<List<Entry.Found>> getMany(
+  public Result<List<UserEntry.Found>> getMany(
       Caller caller, String name, List<Bytes> keys, @Nullable ReadLevel level) {
-    return Result.of(() -> new ManyKeys(this, caller.anywhere().together(), name).get(keys, level));
+    return Result.of(
+        () -> new MultiKeyHandler(this, caller.anywhere().together(), name).get(keys, level));
   }
 
   /// @param condition of each delete
-  public Result<Write.Done> deleteMany(
+  public Result<StrongWrite.Done> deleteMany(
       Caller caller,
       String name,
       List<Bytes> keys,
       Condition condition,
       @Nullable RequestIdentity identity) {
-    return Result.of(() -> new ManyKeys(this, caller, name).delete(keys, condition, identity));
+    return Result.of(
+        () -> new MultiKeyHandler(this, caller, name).delete(keys, condition, identity));
   }
 
-  /// @param snapshot as in [Scan.Options]. It ends with the last step
-  public Result<RangeStep> count(
+  /// @param snapshot as in [PagedScan.Options]. It ends with the last step
+  public Result<RangeProgress> count(
       Caller caller,
       String name,
       Bytes start,
       Bytes end,
       @Nullable ReadLevel level,
       @Nullable String snapshot) {
-    return Result.of(() -> new ManyKeys(this, caller, name).count(start, end, level, snapshot));
+    return Result.of(
+        () -> new MultiKeyHandler(this, caller, name).count(start, end, level, snapshot));
   }
 
   /// @param all confirms that a range without ends is meant
-  public Result<RangeStep> deleteRange(
+  public Result<RangeProgress> deleteRange(
       Caller caller, String name, Bytes start, Bytes end, boolean all) {
     return Result.of(
-        () -> new ManyKeys(this, caller.anywhere(), name).deleteRange(start, end, all));
+        () -> new MultiKeyHandler(this, caller.anywhere(), name).deleteRange(start, end, all));
   }
 
   public Result<Watcher> watch(Caller caller, Watcher.Options options) {

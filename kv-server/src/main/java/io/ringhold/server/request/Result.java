@@ -1,19 +1,19 @@
 package io.ringhold.server.request;
 
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import java.util.concurrent.CompletableFuture;
 
-/// How a request has ended.
+/// The result of a request: either a value or a [Failure].
 public sealed interface Result<T> {
   record Done<T>(T value) implements Result<T> {}
 
   record Failed<T>(Failure why) implements Result<T> {}
 
-  static <T> Result<T> of(Attempt<T> attempt) {
+  static <T> Result<T> of(BlockingTask<T> attempt) {
     try {
       return new Done<>(attempt.make());
     } catch (Failure | InterruptedException e) {

@@ -2,19 +2,20 @@ package io.ringhold.server.request;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.txn.Condition;
+import io.ringhold.txn.TxnCondition;
+import io.ringhold.txn.TxnWrite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks, reads and writes of any keys of STRONG keyspaces, with the user's keys.
+/// A client's transaction request: checks, reads and writes of user keys in STRONG keyspaces.
 public record Transaction(
-    List<In<Condition>> checks,
+    List<In<TxnCondition>> checks,
     List<In<Bytes>> reads,
-    List<In<io.ringhold.txn.Write>> writes,
+    List<In<TxnWrite>> writes,
     @Nullable RequestIdentity identity) {
   public record In<T>(String keyspace, T what) {}
 
   /// @param id as watchers see it
   /// @param reads in the order of the request, as the versions of the writes are
-  public record Done(String id, List<Entry.Found> reads, Write.Done writes) {}
+  public record Done(String id, List<UserEntry.Found> reads, StrongWrite.Done writes) {}
 }

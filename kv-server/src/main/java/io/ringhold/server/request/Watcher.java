@@ -9,11 +9,11 @@ import io.ringhold.ring.KeyHash;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.shard.Change;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ChangeEvent;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.KeyFilter;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
@@ -53,15 +53,15 @@ public final class Watcher {
 
   /// @param changes with the user's keys
   /// @param position after them
-  public record Page(List<Change> changes, String position) {}
+  public record Page(List<ChangeEvent> changes, String position) {}
 
   private record Outage(Failure why, Deadline retryAt) {}
 
   private final Requests requests;
-  private final Histories histories;
+  private final ChangeHistoryReader histories;
   private final Time time;
   private final Caller caller;
-  private final Memory memory;
+  private final ResponseMemory memory;
   private final Options options;
   private final Keyspace keyspace;
   private final KeyRange range;
@@ -69,8 +69,8 @@ public final class Watcher {
   /// The hash of all watched keys, if they have the same.
   private final OptionalLong hash;
 
-  private final Use use;
-  private final Position position;
+  private final KeyAccess use;
+  private final WatchResumeToken position;
   private final Deadline end;
   private final Semaphore news = new Semaphore(0);
   private final Map<Integer, Outage> outages = new HashMap<>();
@@ -86,10 +86,11 @@ public final class Watcher {
     time = requests.time();
     memory = caller.line().memory();
     keyspace = requests.keyspaces().named(caller, options.keyspace(), Verb.WATCH);
-    range = Limits.range(keyspace, options.start(), options.end());
+    range = RequestLimits.range(keyspace, options.start(), options.end());
     hash = StorageKeys.commonHash(range);
-    use = Use.read("watch", range);
-    position = new Position(requests.keyspaces().state().get().clusterId() + "/" + keyspace.id());
+    use = KeyAccess.read("watch", range);
+    position =
+        new WatchResumeToken(requests.keyspaces().state().get().clusterId() + "/" + keyspace.id());
     end = time.after(LIFETIME);
   }
 
@@ -120,7 +121,7 @@ public final class Watcher {
     Sharding sharding = startNow();
     // Then the watch needs no history, which may be gone or may never have been recorded.
     if (isOneKey
-        && requests.strong().get(caller, keyspace, key, null).entry() instanceof Entry now
+        && requests.strong().get(caller, keyspace, key, null).entry() instanceof UserEntry now
         && now.version() == version) {
       return;
     }
@@ -137,7 +138,7 @@ public final class Watcher {
   private Sharding startNow() throws InterruptedException {
     Sharding sharding = requests.strong().shards().sharding();
     position.beginEmpty();
-    List<History.Source> sources =
+    List<ChangeHistory.Source> sources =
         alignPosition(sharding).stream().map(shard -> source(sharding, shard)).toList();
     List<Long> versions = histories.newestVersions(sources);
     for (int i = 0; i < sources.size(); i++) {
@@ -162,8 +163,8 @@ public final class Watcher {
     return IntStream.range(0, sharding.shards()).boxed().toList();
   }
 
-  private History.Source source(Sharding sharding, int shard) {
-    return new History.Source(
+  private ChangeHistory.Source source(Sharding sharding, int shard) {
+    return new ChangeHistory.Source(
         shard, sharding.arcOf(shard), options.oldValues(), KeyFilter.of(keyspace.id()));
   }
 
@@ -198,7 +199,7 @@ public final class Watcher {
     });
   }
 
-  private List<Change> await(Deadline due) throws InterruptedException {
+  private List<ChangeEvent> await(Deadline due) throws InterruptedException {
     do {
       news.drainPermits();
       requests.gate().enter(caller.who(), use);
@@ -206,22 +207,22 @@ public final class Watcher {
       if (named.isEmpty() || named.get().id() != keyspace.id()) {
         throw Errors.unknownKeyspace(keyspace.name());
       }
-      List<Change> changes = poll();
+      List<ChangeEvent> changes = poll();
       if (!changes.isEmpty()) {
         histories.sent.increment(changes.size());
-        return count(changes.stream().mapToLong(Change::bytes).sum(), () -> changes);
+        return count(changes.stream().mapToLong(ChangeEvent::bytes).sum(), () -> changes);
       }
     } while (time.until(due) > 0 && news.tryAcquire(time.until(due), TimeUnit.NANOSECONDS));
     return List.of();
   }
 
-  private <T> T count(long bytes, Attempt<T> work) {
+  private <T> T count(long bytes, BlockingTask<T> work) {
     requests.gate().charge(caller.who(), 1, () -> bytes);
     return requests.gate().logged(caller.who(), List.of(use), work).orThrow();
   }
 
   /// The shards take turns, so a busy one does not starve the others.
-  private List<Change> poll() throws InterruptedException {
+  private List<ChangeEvent> poll() throws InterruptedException {
     Sharding sharding = requests.strong().shards().sharding();
     List<Integer> shards = alignPosition(sharding);
     outages.keySet().retainAll(shards);
@@ -229,7 +230,8 @@ public final class Watcher {
     for (int i = 0; i < shards.size(); i++) {
       turn = (turn + 1) % shards.size();
       int shard = shards.get(turn);
-      List<Change> changes = outages.containsKey(shard) ? List.of() : poll(source(sharding, shard));
+      List<ChangeEvent> changes =
+          outages.containsKey(shard) ? List.of() : poll(source(sharding, shard));
       if (!changes.isEmpty()) {
         return changes;
       }
@@ -241,9 +243,9 @@ public final class Watcher {
     return List.of();
   }
 
-  private List<Change> poll(History.Source source) throws InterruptedException {
+  private List<ChangeEvent> poll(ChangeHistory.Source source) throws InterruptedException {
     try {
-      History.Page page = read(source, position.of(source.arc()));
+      ChangeHistory.Page page = read(source, position.of(source.arc()));
       position.advance(source.arc(), page.version());
       if (page.more()) {
         wake();
@@ -258,32 +260,37 @@ public final class Watcher {
     }
   }
 
-  private History.Page read(History.Source source, long after) throws InterruptedException {
+  private ChangeHistory.Page read(ChangeHistory.Source source, long after)
+      throws InterruptedException {
     memory.shrinksTo(0);
     ChangeCache cache = histories.feed(source, range, OptionalLong.empty());
-    if (cache.after(range, after) instanceof List<History.Page> cached) {
+    if (cache.after(range, after) instanceof List<ChangeHistory.Page> cached) {
       return memory.answer(0, () -> selected(cached, after));
     }
-    History.Query query = source.covering(List.of(range)).after(OptionalLong.of(after), false);
-    Attempt<History.Page> read = () -> selected(List.of(histories.read(query, false)), after);
-    Attempt<History.Page> withinMemory = () -> memory.answer(Limits.PAGE_BYTES_MAX, read);
+    ChangeHistory.Query query =
+        source.covering(List.of(range)).after(OptionalLong.of(after), false);
+    BlockingTask<ChangeHistory.Page> read =
+        () -> selected(List.of(histories.read(query, false)), after);
+    BlockingTask<ChangeHistory.Page> withinMemory =
+        () -> memory.answer(RequestLimits.PAGE_BYTES_MAX, read);
     // A watcher that is behind is charged, because the leader works even if no change matches.
     return cache.isBehind(range, after) ? count(0, withinMemory) : withinMemory.make();
   }
 
   /// The changes that this watcher wants, with the user's keys.
-  private History.Page selected(List<History.Page> pages, long after) {
+  private ChangeHistory.Page selected(List<ChangeHistory.Page> pages, long after) {
     if (pages.isEmpty()) {
-      return new History.Page(after, List.of(), after, 0, false);
+      return new ChangeHistory.Page(after, List.of(), after, 0, false);
     }
-    List<Change> changes =
+    List<ChangeEvent> changes =
         pages.stream()
             .flatMap(page -> page.changes().stream())
             .filter(change -> change.version() > after && watches(change.key()))
             .map(change -> change.withKey(Keyspace.userKey(change.key())))
             .toList();
-    History.Page last = pages.getLast();
-    var page = new History.Page(after, changes, last.version(), last.completeAtMs(), last.more());
+    ChangeHistory.Page last = pages.getLast();
+    var page =
+        new ChangeHistory.Page(after, changes, last.version(), last.completeAtMs(), last.more());
     memory.grows(ChangeCache.size(page));
     return page;
   }

@@ -1,6 +1,6 @@
-/// What clients can ask of keys, in the words of no protocol. [Requests] is the door, and [Gate]
-/// checks and notes everything that passes it. Below are two back ends: [StrongKeys] and
-/// [AvailableKeys].
+/// What clients can ask of keys, in the words of no protocol. [Requests] is the door, and
+/// [RequestAuthorizer] checks and notes everything that passes it. Below are two back ends:
+/// [StrongBackend] and [AvailableBackend].
 @NullMarked
 package io.ringhold.server.request;
 

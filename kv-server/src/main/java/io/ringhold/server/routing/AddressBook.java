@@ -2,7 +2,7 @@ package io.ringhold.server.routing;
 
 import java.util.Optional;
 
-/// Where the nodes of the cluster live, as far as this one has heard.
+/// Resolves node names and store ids to network addresses, as far as this node knows them.
 public interface AddressBook {
   /// Where a call goes, and whom it is meant for.
   ///

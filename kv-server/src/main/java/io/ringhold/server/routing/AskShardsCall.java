@@ -10,7 +10,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.AskShardsRequest;
 import io.ringhold.api.peer.v1.AskShardsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
-import io.ringhold.server.time.Burst;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.wire.ErrorReader;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// One call of `Peer/AskShards`. Each of its requests ends as it would in a call of its own.
+/// Sends many per-shard requests in one `Peer/AskShards` RPC. Each ends as if it were sent alone.
 final class AskShardsCall implements StreamObserver<AskShardsResponse> {
   // Together these keep a call well below the largest message that a node accepts.
   private static final int REQUESTS_MAX = 64;
@@ -89,7 +89,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
 
   @Override
   public void onNext(AskShardsResponse answer) {
-    Burst.of(() -> {
+    BatchingScope.of(() -> {
       complete(answer);
       answer.getMoreList().forEach(this::complete);
     });

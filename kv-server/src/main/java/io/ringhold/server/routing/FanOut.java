@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/// Works on many shards at once, with one call to each other node.
+/// Runs a task for each shard in parallel, and batches their requests to the same node.
 public final class FanOut {
   private FanOut() {}
 

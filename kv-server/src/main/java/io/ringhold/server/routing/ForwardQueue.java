@@ -1,6 +1,6 @@
 package io.ringhold.server.routing;
 
-import io.ringhold.server.time.Burst;
+import io.ringhold.server.time.BatchingScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Decides when the requests for one other node are sent.
+/// Batches the requests that are forwarded to one other node, with an adaptive linger time.
 ///
 /// While few are under way, each is sent at once. Otherwise they gather until the last batch gets
 /// its first answer, but only for half of the time that such an answer has lately taken. So batches
@@ -77,7 +77,7 @@ final class ForwardQueue<R extends ForwardQueue.Request> {
     Runnable send = () -> sendAfter(previous);
     if (waitNanos > 0) {
       timer.after(waitNanos, send);
-    } else if (!Burst.afterwards(send)) {
+    } else if (!BatchingScope.afterwards(send)) {
       send.run();
     }
   }

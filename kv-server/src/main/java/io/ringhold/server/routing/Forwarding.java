@@ -3,19 +3,19 @@ package io.ringhold.server.routing;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Passes requests on to another node, where they end. What it says beyond an outcome or an answer
-/// is thrown as a [io.ringhold.server.failure.Failure].
+/// Forwards requests to another node, which must not forward them again. An error that is not a
+/// shard's outcome or answer is thrown as a [io.ringhold.server.failure.Failure].
 public interface Forwarding {
   Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
       throws NoAnswer;
@@ -25,13 +25,13 @@ public interface Forwarding {
       String node, Keyspace keyspace, Command.Write write, Deadline deadline);
 
   /// Like [#offerWrite], for [#get].
-  CompletableFuture<Answer> offerGet(
+  CompletableFuture<QueryResult> offerGet(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline);
 
-  Answer get(String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
+  QueryResult get(String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
       throws NoAnswer;
 
-  Answer scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
+  QueryResult scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
       throws NoAnswer;
 
   Outcome.Written acquire(
@@ -41,7 +41,8 @@ public interface Forwarding {
   Outcome.Written renew(String node, Keyspace keyspace, Command.Renew renew, Deadline deadline)
       throws NoAnswer;
 
-  History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer;
+  ChangeHistory.Page history(String node, ChangeHistory.Query query, Deadline deadline)
+      throws NoAnswer;
 
   /// Does not block, like [#offerWrite].
   CompletableFuture<Outcome.Replied> transact(
@@ -52,8 +53,8 @@ public interface Forwarding {
   List<Long> pin(String node, String pin, int shard, PinStep step, Deadline deadline)
       throws NoAnswer;
 
-  Answer.Page pinnedPage(String node, String pin, int shard, Query.Scan page, Deadline deadline)
-      throws NoAnswer;
+  QueryResult.Page pinnedPage(
+      String node, String pin, int shard, Query.Scan page, Deadline deadline) throws NoAnswer;
 
   /// Returns or throws what an offer has ended with, as the blocking method would.
   static <T> T resultOf(CompletableFuture<T> ended) throws NoAnswer {
@@ -85,5 +86,6 @@ public interface Forwarding {
   }
 
   /// Returns whether the transaction may go on.
-  boolean take(String node, Keyspace keyspace, Turn turn, Deadline deadline) throws NoAnswer;
+  boolean take(String node, Keyspace keyspace, ContentionRequest turn, Deadline deadline)
+      throws NoAnswer;
 }

@@ -16,22 +16,22 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
-import io.ringhold.server.wire.HistoryPages;
+import io.ringhold.server.wire.HistoryMessages;
 import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.Responses;
-import io.ringhold.server.wire.ShardPages;
-import io.ringhold.txn.Formats;
+import io.ringhold.server.wire.ShardScanMessages;
+import io.ringhold.txn.TxnCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +43,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// Passes requests on through the other nodes' gRPC services, and reads their responses and errors
-/// back into outcomes and answers.
+/// Forwards requests to other nodes over gRPC, and converts their responses and errors back into
+/// write outcomes and read answers.
 public final class GrpcForwarding implements Forwarding {
   /// A step with less time would cut short the others of its call.
   private static final Duration SHARED_STEP_TIME_MIN = Duration.ofMillis(500);
@@ -95,26 +95,26 @@ public final class GrpcForwarding implements Forwarding {
   }
 
   @Override
-  public CompletableFuture<Answer> offerGet(
+  public CompletableFuture<QueryResult> offerGet(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
     var get =
         PipelineRequest.One.newBuilder().setGet(ForwardedRequests.get(keyspace, userKey, level));
-    CompletableFuture<Answer> answer =
+    CompletableFuture<QueryResult> answer =
         pipeline(node).submit(get, deadline).thenApply(one -> Responses.answer(one.getGet()));
-    return interpreted(answer, e -> ErrorReader.refusal(e).map(Answer.Refused::new));
+    return interpreted(answer, e -> ErrorReader.refusal(e).map(QueryResult.Refused::new));
   }
 
   @Override
-  public Answer get(
+  public QueryResult get(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
       throws NoAnswer {
     return await(offerGet(node, keyspace, userKey, level, deadline));
   }
 
   @Override
-  public Answer scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
-      throws NoAnswer {
-    var request = ShardPages.request(shard, page, level);
+  public QueryResult scan(
+      String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) throws NoAnswer {
+    var request = ShardScanMessages.request(shard, page, level);
     return read(() -> scanShard(node, request, deadline));
   }
 
@@ -134,9 +134,10 @@ public final class GrpcForwarding implements Forwarding {
   }
 
   @Override
-  public History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer {
-    var request = HistoryPages.request(query);
-    return HistoryPages.page(
+  public ChangeHistory.Page history(String node, ChangeHistory.Query query, Deadline deadline)
+      throws NoAnswer {
+    var request = HistoryMessages.request(query);
+    return HistoryMessages.page(
         whole(() ->
             inBatch(node, one -> one.setHistory(request), deadline)
                 .map(AskShardsResponse::getHistory)
@@ -150,7 +151,7 @@ public final class GrpcForwarding implements Forwarding {
     var request =
         TransactRequest.newBuilder()
             .setShard(shard)
-            .setCommand(Responses.wrap(Formats.encode(step.step())))
+            .setCommand(Responses.wrap(TxnCodec.encode(step.step())))
             .setOnlyReads(use == DiskUse.TEMPORARY)
             .setOnlyDeletes(use == DiskUse.FREES)
             .build();
@@ -168,7 +169,7 @@ public final class GrpcForwarding implements Forwarding {
   private static Outcome.Replied replied(TransactResponse response) {
     return new Outcome.Replied(
         Responses.receipt(response.getReceipt()),
-        Formats.reply(RequestReader.bytes(response.getReply())));
+        TxnCodec.reply(RequestReader.bytes(response.getReply())));
   }
 
   /// Sends a step together with those of other transactions. Empty if it has to go alone.
@@ -185,7 +186,7 @@ public final class GrpcForwarding implements Forwarding {
   }
 
   @Override
-  public boolean take(String node, Keyspace keyspace, Turn turn, Deadline deadline)
+  public boolean take(String node, Keyspace keyspace, ContentionRequest turn, Deadline deadline)
       throws NoAnswer {
     var request = ForwardedRequests.turn(keyspace, turn);
     return !whole(() -> peers.kv(node, deadline).turn(request)).getWaiting();
@@ -217,15 +218,17 @@ public final class GrpcForwarding implements Forwarding {
   }
 
   @Override
-  public Answer.Page pinnedPage(
+  public QueryResult.Page pinnedPage(
       String node, String pin, int shard, Query.Scan page, Deadline deadline) throws NoAnswer {
     var request =
-        ShardPages.request(shard, page, new ReadLevel.Stale()).toBuilder().setPin(pin).build();
+        ShardScanMessages.request(shard, page, new ReadLevel.Stale()).toBuilder()
+            .setPin(pin)
+            .build();
     return whole(() -> scanShard(node, request, deadline));
   }
 
-  private Answer.Page scanShard(String node, ScanShardRequest request, Deadline deadline) {
-    return ShardPages.page(
+  private QueryResult.Page scanShard(String node, ScanShardRequest request, Deadline deadline) {
+    return ShardScanMessages.page(
         inBatch(node, one -> one.setScan(request), deadline)
             .map(AskShardsResponse::getScan)
             .orElseGet(() -> peers.peer(node, deadline).scanShard(request)));
@@ -245,8 +248,8 @@ public final class GrpcForwarding implements Forwarding {
         node, peers.peer(node, deadline), request, new CompletableFuture<>());
   }
 
-  private static Answer read(Supplier<Answer> call) throws NoAnswer {
-    return ask(call, e -> ErrorReader.refusal(e).map(Answer.Refused::new));
+  private static QueryResult read(Supplier<QueryResult> call) throws NoAnswer {
+    return ask(call, e -> ErrorReader.refusal(e).map(QueryResult.Refused::new));
   }
 
   private static <T> T whole(Supplier<T> call) throws NoAnswer {

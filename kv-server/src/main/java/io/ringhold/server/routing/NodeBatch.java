@@ -1,6 +1,6 @@
 package io.ringhold.server.routing;
 
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ final class NodeBatch {
   final class Member {
     private boolean hasArrived;
 
-    <T> T run(Attempt<T> task) throws InterruptedException {
+    <T> T run(BlockingTask<T> task) throws InterruptedException {
       try {
         return ScopedValue.where(CURRENT, this).call(task::make);
       } finally {

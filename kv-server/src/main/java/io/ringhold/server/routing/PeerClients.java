@@ -35,8 +35,8 @@ import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.api.v1.KvGrpc;
-import io.ringhold.server.raft.group.Candidate;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.tls.Certificates;
@@ -51,8 +51,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The other nodes' gRPC services. What fails is answered by the caller's next try.
-public final class PeerClients implements Peers, AutoCloseable {
+/// Holds the gRPC channels and stubs for calls to other nodes. Retries are left to the caller.
+public final class PeerClients implements RaftPeerClient, AutoCloseable {
   /// Marks a request that another node has passed on, or that its sender wants no one to pass on.
   public static final Metadata.Key<String> NO_FORWARD =
       Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
@@ -64,7 +64,7 @@ public final class PeerClients implements Peers, AutoCloseable {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
 
-  /// How long one call of a [QuestionStream] accepts new questions.
+  /// How long one call of a [SharedRpcStream] accepts new questions.
   private static final long SHARING_MS = 100;
 
   /// Whom a call is meant for. Whoever answers at that address in its place, another node or
@@ -87,8 +87,8 @@ public final class PeerClients implements Peers, AutoCloseable {
   /// shard that stands still may use up all of them.
   private final Map<String, PeerConnection> forQuestions = new ConcurrentHashMap<>();
 
-  private final Map<String, QuestionStream<ConfirmTermsRequest, ConfirmTermsResponse>> termStreams =
-      new ConcurrentHashMap<>();
+  private final Map<String, SharedRpcStream<ConfirmTermsRequest, ConfirmTermsResponse>>
+      termStreams = new ConcurrentHashMap<>();
 
   /// @param certificates without them it speaks in plain text
   public PeerClients(AddressBook book, Optional<Certificates> certificates) {
@@ -153,8 +153,8 @@ public final class PeerClients implements Peers, AutoCloseable {
         .thenApply(answer -> Longs.toArray(answer.getTermsList()));
   }
 
-  private QuestionStream<ConfirmTermsRequest, ConfirmTermsResponse> termStream(String peerId) {
-    return new QuestionStream<>(
+  private SharedRpcStream<ConfirmTermsRequest, ConfirmTermsResponse> termStream(String peerId) {
+    return new SharedRpcStream<>(
         answers -> {
           var terms =
               questionStub(
@@ -201,19 +201,19 @@ public final class PeerClients implements Peers, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Candidate> candidate(String peerId, int shard) {
+  public CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
     CandidacyRequest request = CandidacyRequest.newBuilder().setShard(shard).build();
     Question<CandidacyResponse> question = peer -> peer.candidacy(request);
     return unlessUnknown(
         askAt(AddressBook.Entry::raftAddress, peerId, CALL_TIMEOUT_MS, question)
             .thenApply(answer ->
-                new Candidate(
+                new ElectionCandidate(
                     peerId,
                     answer.getLastTerm(),
                     answer.getLastIndex(),
                     answer.getFit(),
                     answer.getLostLeader())),
-        () -> Peers.super.candidate(peerId, shard));
+        () -> RaftPeerClient.super.candidate(peerId, shard));
   }
 
   private interface Question<A> {

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The connection to a node that may go away and come back, under its name but at another address
-/// of the network.
+/// A gRPC channel to one node, which is recreated when it keeps failing or falls silent. The node
+/// may go away and come back under the same name at another IP address.
 ///
 /// It goes by the calls, not by the state that the channel tells: that may be `READY` or
 /// `CONNECTING` for ever while no call gets a connection, when a former address is given up after

@@ -13,7 +13,7 @@ import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PipelineResponse.One;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.time.Burst;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.GrpcErrors;
@@ -127,7 +127,7 @@ final class PeerPipeline {
 
     @Override
     public void onNext(PipelineResponse some) {
-      Burst.of(() -> some.getResponsesList().forEach(this::complete));
+      BatchingScope.of(() -> some.getResponsesList().forEach(this::complete));
     }
 
     private void complete(One answer) {

@@ -3,7 +3,7 @@ package io.ringhold.server.routing;
 import io.ringhold.ring.Arc;
 import java.util.Set;
 
-/// What a snapshot asks of one shard, in this order (ADR 37).
+/// The steps that pin and release one shard's read view for a snapshot, in order (ADR 37).
 public sealed interface PinStep {
   /// For the shard's leader. All further steps go to the node that has answered it.
   record Ready() implements PinStep {}

@@ -1,6 +1,6 @@
 package io.ringhold.server.routing;
 
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,7 +20,8 @@ public final class PollRounds {
   }
 
   /// @param node the other node that the poll will probably ask; empty if it will ask none
-  public <T> T inNextRound(Optional<String> node, Attempt<T> poll) throws InterruptedException {
+  public <T> T inNextRound(Optional<String> node, BlockingTask<T> poll)
+      throws InterruptedException {
     if (node.isEmpty()) {
       time.pass(pause);
       return poll.make();

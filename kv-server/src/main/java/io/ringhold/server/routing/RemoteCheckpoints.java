@@ -10,8 +10,8 @@ import io.ringhold.api.peer.v1.OpenCheckpointResponse;
 import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFile;
-import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.server.transfer.CheckpointSource;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.storage.LogPosition;
@@ -23,14 +23,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/// The checkpoints of other nodes, through their peer services. A call has no deadline, but ends
-/// when its node falls silent.
+/// Downloads checkpoints (Raft snapshots) from other nodes over gRPC. A download has no deadline,
+/// but is cancelled when its node stops responding.
 public record RemoteCheckpoints(PeerClients peers, String self) implements CheckpointSource {
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(2);
   private static final Duration LOOK_PERIOD = Duration.ofMillis(500);
 
   @Override
-  public CheckpointList open(String node, int shard, UUID group, long indexMin)
+  public CheckpointDescriptor open(String node, int shard, UUID group, long indexMin)
       throws IOException, InterruptedException {
     OpenCheckpointRequest request =
         OpenCheckpointRequest.newBuilder()
@@ -45,7 +45,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
       throw new IOException("node %s lists no checkpoint of shard %d".formatted(node, shard));
     }
     OpenCheckpointResponse.Position position = parts.getFirst().getPosition();
-    return new CheckpointList(
+    return new CheckpointDescriptor(
         position.getCheckpoint(),
         new LogPosition(position.getTerm(), position.getIndex(), position.getWrittenAtMs()),
         position.getVoters(),
@@ -89,7 +89,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
   private <T> void each(String node, Supplier<Iterator<T>> call, Taker<T> taker)
       throws IOException, InterruptedException {
     Context.CancellableContext context = Context.current().withCancellation();
-    var silence = new SourceSilence();
+    var silence = new DownloadStallDetector();
     Thread.startVirtualThread(() -> cancelWhenSilent(context, node, silence));
     Context before = context.attach();
     try {
@@ -112,7 +112,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
   /// The keep-alive is too slow: gRPC pings after 10 s at the earliest. A replica takes no entries
   /// while it fetches, and the next leader may need it for a majority.
   private void cancelWhenSilent(
-      Context.CancellableContext call, String node, SourceSilence silence) {
+      Context.CancellableContext call, String node, DownloadStallDetector silence) {
     do {
       Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
       if (call.isCancelled()) {

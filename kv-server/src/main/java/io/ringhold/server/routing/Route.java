@@ -4,7 +4,7 @@ import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Refusal;
 import java.util.Optional;
 
-/// Who answers a request for a shard.
+/// The routing decision for a shard: use the local replica, forward to a node, or refuse.
 public sealed interface Route {
   /// Returns the other node that answers, if it is another.
   default Optional<String> otherNode() {

@@ -2,7 +2,7 @@ package io.ringhold.server.routing;
 
 import io.ringhold.ring.Sharding;
 
-/// From keys to whoever answers for them.
+/// Maps keys to shards and shards to a [Route], and learns from the leader hints of other nodes.
 public interface Routes {
   Sharding sharding();
 

@@ -6,8 +6,8 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Direction;
@@ -23,8 +23,8 @@ import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A range over all shards in key order: hashing scatters it, so each shard is asked for its part
-/// and the parts are merged.
+/// Scatter-gather range scan. Hashing spreads a key range over all shards, so each shard is asked
+/// for its part, and the parts are merged in key order.
 ///
 /// Holds no state on other nodes and no snapshot between pages: a shard whose rows are used up is
 /// asked again from behind its last row. When a shard is split on the way, the scan goes on in both
@@ -42,7 +42,7 @@ public final class ScatterScan {
 
   /// Reads one page of one shard, here or on another node.
   public interface ShardReader {
-    Answer.Page read(int shard, Query.Scan scan) throws InterruptedException;
+    QueryResult.Page read(int shard, Query.Scan scan) throws InterruptedException;
 
     /// Returns the other node that will probably be asked, so that its shards can share a call.
     default Optional<String> nodeOf(int shard) {
@@ -51,12 +51,12 @@ public final class ScatterScan {
   }
 
   /// Rows in the scan's order, and the states of the shards that were asked for them.
-  public record Page(List<Answer.Row> rows, List<Receipt> receipts, boolean more) {}
+  public record Page(List<QueryResult.Row> rows, List<Receipt> receipts, boolean more) {}
 
   private static final class Part {
     final int shard;
     final Arc arc;
-    final Deque<Answer.Row> rows = new ArrayDeque<>();
+    final Deque<QueryResult.Row> rows = new ArrayDeque<>();
     @Nullable KeyRange rest;
 
     Part(int shard, Arc arc, KeyRange range) {
@@ -136,12 +136,12 @@ public final class ScatterScan {
   }
 
   /// What rows take in memory.
-  public static long bytes(Collection<Answer.Row> rows) {
+  public static long bytes(Collection<QueryResult.Row> rows) {
     return rows.stream().mapToLong(row -> ROW_BYTES + row.bytes()).sum();
   }
 
   private Page merge(long rows, long bytes) throws InterruptedException {
-    List<Answer.Row> merged = new ArrayList<>();
+    List<QueryResult.Row> merged = new ArrayList<>();
     List<Receipt> receipts = new ArrayList<>();
     long mergedBytes = 0;
     long omittedBytes = 0;
@@ -152,7 +152,7 @@ public final class ScatterScan {
     parts.stream().filter(part -> !part.rows.isEmpty()).forEach(heads::add);
     while (hasRoom && !heads.isEmpty()) {
       Part part = heads.remove();
-      Answer.Row row = part.rows.removeFirst();
+      QueryResult.Row row = part.rows.removeFirst();
       merged.add(row);
       mergedBytes += row.bytes();
       omittedBytes += row.omittedBytes();
@@ -180,20 +180,20 @@ public final class ScatterScan {
     if (empty.isEmpty()) {
       return;
     }
-    List<Answer.Page> pages =
+    List<QueryResult.Page> pages =
         FanOut.run(empty, part -> reader.nodeOf(part.shard), part -> read(part, perAsk));
     for (int i = 0; i < pages.size(); i++) {
       take(empty.get(i), pages.get(i), receipts);
     }
   }
 
-  private Answer.Page read(Part part, int perAsk) throws InterruptedException {
+  private QueryResult.Page read(Part part, int perAsk) throws InterruptedException {
     var query =
         new Query.Scan(requireNonNull(part.rest), direction, perAsk, BYTES_PER_ASK, part.arc);
     return reader.read(part.shard, query);
   }
 
-  private void take(Part part, Answer.Page page, List<Receipt> receipts) {
+  private void take(Part part, QueryResult.Page page, List<Receipt> receipts) {
     receipts.add(page.receipt());
     part.rows.addAll(page.rows());
     KeyRange rest = part.rest;

@@ -6,13 +6,14 @@ import io.ringhold.ring.Arc;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
+import io.ringhold.txn.TxnLogCommand;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What the log of a shard carries.
+/// A command for a shard's state machine, replicated through its Raft log.
 public sealed interface Command {
   /// All operations or none. Every condition is judged against the state before the write.
   record Write(@Nullable RequestIdentity identity, List<Operation> operations) implements Command {
@@ -34,15 +35,15 @@ public sealed interface Command {
   }
 
   /// One step of a transaction (ADR 36).
-  record Transact(io.ringhold.txn.Command step) implements Command {
+  record Transact(TxnLogCommand step) implements Command {
     /// What it checks, reads and writes. Null for the steps that only end an attempt, and must get
     /// through when new work is refused.
     public @Nullable Txn work() {
       return switch (step) {
-        case io.ringhold.txn.Command.Commit commit -> commit.txn();
-        case io.ringhold.txn.Command.Prepare prepare -> prepare.part();
-        case io.ringhold.txn.Command.PrepareAndDecide last -> last.part();
-        case io.ringhold.txn.Command.Check check -> check.part();
+        case TxnLogCommand.Commit commit -> commit.txn();
+        case TxnLogCommand.Prepare prepare -> prepare.part();
+        case TxnLogCommand.PrepareAndDecide last -> last.part();
+        case TxnLogCommand.Check check -> check.part();
         default -> null;
       };
     }
@@ -51,7 +52,7 @@ public sealed interface Command {
   /// Starts the time to live of a lease again, if it is still held.
   record Renew(Bytes lease, long token) implements Command {}
 
-  /// Makes the shard record its [History] at least until the given times.
+  /// Makes the shard record its [ChangeHistory] at least until the given times.
   record KeepHistory(long untilMs, long oldValuesUntilMs, long ageMsMax, long bytesMax)
       implements Command {}
 

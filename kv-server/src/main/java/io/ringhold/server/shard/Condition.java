@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 
-/// What must hold for an operation's key, or the whole write is refused.
+/// A precondition on the key of an [Operation]. If it does not hold, the whole write is refused.
 public sealed interface Condition {
   record None() implements Condition {}
 

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 
-/// The keys whose changes a reader of the [History] wants.
+/// The keys whose changes a reader of the [ChangeHistory] wants.
 ///
 /// @param keyspace empty for all keyspaces
 /// @param ranges of storage keys; empty for all keys

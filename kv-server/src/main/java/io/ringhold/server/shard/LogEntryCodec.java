@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
-import io.ringhold.txn.Formats;
+import io.ringhold.txn.TxnCodec;
 import io.ringhold.txn.TxnId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -14,8 +14,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// Bytes of a [LogEntry], as drawn in `docs/reference/formats.md`; the Raft log frames and
-/// checksums them.
+/// Encodes and decodes a [LogEntry], as drawn in `docs/reference/formats.md`; the Raft log frames
+/// and checksums them.
 public final class LogEntryCodec {
   private static final byte FORMAT = 1;
   private static final byte FORMAT_THAT_LIMITS_ANSWERS = 2;
@@ -58,7 +58,7 @@ public final class LogEntryCodec {
   public static int encodedBytesMax(Command command) {
     return switch (command) {
       case Command.DigestMark() -> 1;
-      case Command.Transact(var step) -> 1 + Integer.BYTES + Formats.encode(step).length();
+      case Command.Transact(var step) -> 1 + Integer.BYTES + TxnCodec.encode(step).length();
       case Command.Queued(var id, var write) ->
           1 + 2 * Long.BYTES + Integer.BYTES + id.client().length() + encodedBytesMax(write);
       case Command.Renew renew -> leaseBytes(renew.lease());
@@ -118,7 +118,7 @@ public final class LogEntryCodec {
   private static void encode(Command command, ByteBuffer out) {
     switch (command) {
       case Command.DigestMark() -> out.put(DIGEST_MARK);
-      case Command.Transact(var step) -> putBytes(Formats.encode(step), out.put(TRANSACT));
+      case Command.Transact(var step) -> putBytes(TxnCodec.encode(step), out.put(TRANSACT));
       case Command.Queued(var id, var write) -> {
         putBytes(id.client(), out.put(QUEUED).putLong(id.issuedAtMs()));
         encode(write, out.putLong(id.request()));
@@ -166,10 +166,10 @@ public final class LogEntryCodec {
       case Operation.Delete _ -> begin(DELETE, operation, out);
       case Operation.Edit edit -> {
         switch (edit.rewrite()) {
-          case Rewrite.Increment(var by, var ttlMs) ->
+          case ReadModifyWrite.Increment(var by, var ttlMs) ->
               begin(INCREMENT, edit, out).putLong(by).putLong(ttlMs);
-          case Rewrite.Ttl(var ttlMs) -> begin(SET_TTL, edit, out).putLong(ttlMs);
-          case Rewrite.Value(var value) -> putBytes(value, begin(SET_VALUE, edit, out));
+          case ReadModifyWrite.Ttl(var ttlMs) -> begin(SET_TTL, edit, out).putLong(ttlMs);
+          case ReadModifyWrite.Value(var value) -> putBytes(value, begin(SET_VALUE, edit, out));
         }
       }
     }
@@ -246,7 +246,7 @@ public final class LogEntryCodec {
   private static Command decodeCommand(ByteBuffer in) {
     byte kind = in.get();
     return switch (kind) {
-      case TRANSACT -> new Command.Transact(Formats.command(getBytes(in)));
+      case TRANSACT -> new Command.Transact(TxnCodec.command(getBytes(in)));
       case QUEUED ->
           new Command.Queued(
               new TxnId(in.getLong(), getBytes(in), in.getLong()), decodeWrite(in.get(), in));
@@ -322,10 +322,11 @@ public final class LogEntryCodec {
       case DELETE -> new Operation.Delete(getBytes(in), condition);
       case INCREMENT ->
           new Operation.Edit(
-              getBytes(in), new Rewrite.Increment(in.getLong(), in.getLong()), condition);
-      case SET_TTL -> new Operation.Edit(getBytes(in), new Rewrite.Ttl(in.getLong()), condition);
+              getBytes(in), new ReadModifyWrite.Increment(in.getLong(), in.getLong()), condition);
+      case SET_TTL ->
+          new Operation.Edit(getBytes(in), new ReadModifyWrite.Ttl(in.getLong()), condition);
       case SET_VALUE ->
-          new Operation.Edit(getBytes(in), new Rewrite.Value(getBytes(in)), condition);
+          new Operation.Edit(getBytes(in), new ReadModifyWrite.Value(getBytes(in)), condition);
       default -> throw new IllegalArgumentException("unknown operation kind " + kind);
     };
   }

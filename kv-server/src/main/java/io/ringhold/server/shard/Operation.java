@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 
-/// One change of one key. Keys are storage keys: keyspace prefix and user key.
+/// A put, delete or edit of one key in a write. Keys are storage keys: keyspace id and user key.
 public sealed interface Operation {
   Bytes key();
 
@@ -25,13 +25,13 @@ public sealed interface Operation {
   record Delete(Bytes key, Condition condition) implements Operation {}
 
   /// A put that depends on what the key holds. Only for a write of one operation.
-  record Edit(Bytes key, Rewrite rewrite, Condition condition) implements Operation {}
+  record Edit(Bytes key, ReadModifyWrite rewrite, Condition condition) implements Operation {}
 
   /// Of the value that it carries.
   default int valueBytes() {
     return switch (this) {
       case Put put -> put.value().length();
-      case Edit(var _, Rewrite.Value(var value), var _) -> value.length();
+      case Edit(var _, ReadModifyWrite.Value(var value), var _) -> value.length();
       case Edit _, Delete _ -> 0;
     };
   }

@@ -1,14 +1,14 @@
 package io.ringhold.server.shard;
 
-import io.ringhold.txn.Reply;
+import io.ringhold.txn.TxnReply;
 import java.util.List;
 
-/// The answer to a [Command].
+/// The result of a [Command]: what the shard did, a refusal, or that the effect is unknown.
 public sealed interface Outcome {
   /// @param firstVersion version of the first operation; each following one has one more
   /// @param existed for each operation, whether its key had a value before; false for an
   ///   unconditional put, which does not look
-  /// @param number of an edit, see [Rewrite.Stored]; otherwise 0
+  /// @param number of an edit, see [ReadModifyWrite.Stored]; otherwise 0
   record Written(Receipt receipt, long firstVersion, List<Boolean> existed, long number)
       implements Outcome {
     public Written(Receipt receipt, long firstVersion, List<Boolean> existed) {
@@ -43,7 +43,7 @@ public sealed interface Outcome {
   record ClockAhead(Receipt receipt, String message, long waitMs) implements Outcome {}
 
   /// To a [Command.Transact].
-  record Replied(Receipt receipt, Reply reply) implements Outcome {}
+  record Replied(Receipt receipt, TxnReply reply) implements Outcome {}
 
   record Marked(Receipt receipt) implements Outcome {}
 

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Bytes of the outcomes that a session remembers; only what an applied write can answer.
+/// Encodes and decodes the outcomes of applied writes, which [ClientSessions] keeps for retries.
 final class OutcomeCodec {
   private static final byte WRITTEN = 1;
   private static final byte CONDITION_FAILED = 2;

@@ -5,7 +5,7 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.Direction;
 
-/// What may be read of a shard.
+/// A read of one shard: a get of one key, or one page of a range scan.
 public sealed interface Query {
   KeyRange range();
 

@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.txn.Txn;
-import io.ringhold.txn.Write;
+import io.ringhold.txn.TxnWrite;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -27,7 +27,7 @@ final class ReadBudget {
     boolean isLimited =
         countsChecks
             || !work.reads().isEmpty()
-            || work.writes().stream().anyMatch(Write.Edit.class::isInstance);
+            || work.writes().stream().anyMatch(TxnWrite.Edit.class::isInstance);
     return bytes < BYTES_PER_ENTRY || !isLimited;
   }
 

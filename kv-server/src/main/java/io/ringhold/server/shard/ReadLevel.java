@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import java.time.Duration;
 
-/// How fresh an answer must be. Any replica may serve each level but [Leader].
+/// The consistency level of a read. Any replica may serve each level but `Leader`.
 public sealed interface ReadLevel {
   record Linearizable() implements ReadLevel {}
 

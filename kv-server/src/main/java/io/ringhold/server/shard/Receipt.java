@@ -1,4 +1,4 @@
 package io.ringhold.server.shard;
 
-/// Where in the log of a shard something stands.
+/// The Raft log position of a write or read. A session read waits until its replica has applied it.
 public record Receipt(int shard, long term, long index) {}

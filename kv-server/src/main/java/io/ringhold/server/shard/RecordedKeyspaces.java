@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// The keyspaces whose changes a shard records even while it does not record all (ADR 42). One
-/// thread changes it, and any thread reads it.
+/// The keyspaces whose changes the [ChangeHistory] records even while it does not record all (ADR
+/// 42). One thread changes it, and any thread reads it.
 ///
 /// A keyspace is recorded for exactly as long as it is listed here, whatever the time. So a
 /// recording that is prolonged late has no hole.

@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 
-/// The same in every retry of one request of one client.
+/// The idempotency key of a client's write. It is the same in every retry of that request.
 ///
 /// @param clientId 16 bytes
 /// @param acknowledgedBelow the client retries no request below this id

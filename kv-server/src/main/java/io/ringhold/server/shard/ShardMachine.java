@@ -12,7 +12,7 @@ import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Participant;
-import io.ringhold.txn.Row;
+import io.ringhold.txn.TxnRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A shard's state and the rules that change it. One thread applies; any thread asks.
+/// The deterministic state machine of a shard. One thread applies log entries; any thread may read.
 public final class ShardMachine {
   /// A small log entry could otherwise copy gigabytes of values into the memtable.
   private static final int EDITED_BYTES_PER_ENTRY = 8 << 20;
@@ -34,10 +34,10 @@ public final class ShardMachine {
 
   private final int shard;
   private final Shard store;
-  private final Sessions sessions;
-  private final History history;
+  private final ClientSessions sessions;
+  private final ChangeHistory history;
   private final Leases leases;
-  private final Transactions transactions;
+  private final ShardTransactions transactions;
   private final AtomicLong deletedBytes = new AtomicLong();
   private long fence;
   private long editedBytesInEntry;
@@ -48,19 +48,19 @@ public final class ShardMachine {
   public ShardMachine(int shard, Shard store) {
     this.shard = shard;
     this.store = store;
-    Attachment attachment = Attachment.decode(shard, store.attachment());
+    ShardMetadata attachment = ShardMetadata.decode(shard, store.attachment());
     this.sessions = attachment.sessions();
     this.history = attachment.history();
     this.leases = attachment.leases();
     this.fence = attachment.fence();
     this.arc = attachment.arc();
     this.transactions =
-        new Transactions(shard, store, attachment, this::arc, deletedBytes::addAndGet);
+        new ShardTransactions(shard, store, attachment, this::arc, deletedBytes::addAndGet);
   }
 
   /// The leases in a checkpoint, and the keys that are attached to them.
   public static List<Bytes> leasedKeys(int shard, Bytes attachment) {
-    return Attachment.decode(shard, attachment).leases().keys();
+    return ShardMetadata.decode(shard, attachment).leases().keys();
   }
 
   public int leases() {
@@ -81,7 +81,7 @@ public final class ShardMachine {
         : null;
   }
 
-  public History history() {
+  public ChangeHistory history() {
     return history;
   }
 
@@ -96,7 +96,7 @@ public final class ShardMachine {
 
   /// Size of the shard's tables; empty until merges have left out what the last split gave away.
   public OptionalLong bytes() {
-    return store.bytesOf(Attachment.kept(arc, StorageKeys.HISTORY));
+    return store.bytesOf(ShardMetadata.kept(arc, StorageKeys.HISTORY));
   }
 
   /// Roughly how much its deletes have removed since it was opened. No part of the replicated
@@ -116,7 +116,7 @@ public final class ShardMachine {
   /// Applies one log entry and answers its commands in their order.
   public synchronized List<Outcome> apply(LogEntry entry, long term, long index) {
     long beforeMs = store.applied().timestampMs();
-    Moment moment = Moment.of(entry, beforeMs);
+    EntryTime moment = EntryTime.of(entry, beforeMs);
     long nowMs = moment.nowMs();
     long elapsedMs = 0;
     if (entry.clocks() instanceof LogEntry.Clocks clocks) {
@@ -256,7 +256,7 @@ public final class ShardMachine {
   }
 
   private Outcome applyInTurn(
-      Command.Write write, @Nullable Attempt place, Receipt receipt, Moment moment) {
+      Command.Write write, @Nullable Attempt place, Receipt receipt, EntryTime moment) {
     if (!isOwn(write)) {
       return new Outcome.Refused(split());
     }
@@ -265,26 +265,26 @@ public final class ShardMachine {
         : new Outcome.Refused(Refusal.locked(shard));
   }
 
-  private Outcome applyOnce(Command.Write write, Receipt receipt, Moment moment) {
+  private Outcome applyOnce(Command.Write write, Receipt receipt, EntryTime moment) {
     RequestIdentity identity = write.identity();
     if (identity == null) {
       return write(write.operations(), receipt, moment);
     }
     return switch (sessions.judge(identity, moment)) {
-      case Sessions.Verdict.Repeat(Outcome.Written written)
+      case ClientSessions.Verdict.Repeat(Outcome.Written written)
           when written.existed().size() != write.operations().size() ->
           new Outcome.SessionExpired(
               receipt,
               "this request was applied by an earlier attempt, together with others whose keys belong to another shard since a split. Read the key to find its version",
               moment.nowMs());
-      case Sessions.Verdict.Repeat(var answer) -> answer;
-      case Sessions.Verdict.Refuse(var why) ->
+      case ClientSessions.Verdict.Repeat(var answer) -> answer;
+      case ClientSessions.Verdict.Refuse(var why) ->
           new Outcome.SessionExpired(
               receipt,
               "this request was not applied now, and whether an earlier attempt was is no longer known: %s. Read the key to find out"
                   .formatted(why),
               moment.nowMs());
-      case Sessions.Verdict.TooEarly(var aheadMs, var allowedMs) -> {
+      case ClientSessions.Verdict.TooEarly(var aheadMs, var allowedMs) -> {
         long waitMs = aheadMs - allowedMs;
         yield new Outcome.ClockAhead(
             receipt,
@@ -292,7 +292,7 @@ public final class ShardMachine {
                 .formatted(aheadMs, receipt.shard(), waitMs),
             waitMs);
       }
-      case Sessions.Verdict.Apply() -> {
+      case ClientSessions.Verdict.Apply() -> {
         Outcome outcome = write(write.operations(), receipt, moment);
         if (!(outcome instanceof Outcome.Refused)) {
           sessions.remember(identity, outcome, moment);
@@ -302,7 +302,7 @@ public final class ShardMachine {
     };
   }
 
-  private Outcome write(List<Operation> operations, Receipt receipt, Moment moment) {
+  private Outcome write(List<Operation> operations, Receipt receipt, EntryTime moment) {
     long nowMs = moment.nowMs();
     WriteBatch batch = new WriteBatch();
     List<Boolean> existed = new ArrayList<>(operations.size());
@@ -334,10 +334,10 @@ public final class ShardMachine {
         }
         case Operation.Edit edit -> {
           switch (effect(edit, current, nowMs)) {
-            case Rewrite.Impossible(var cause) -> {
+            case ReadModifyWrite.Impossible(var cause) -> {
               return new Outcome.ConditionFailed(receipt, i, cause);
             }
-            case Rewrite.Stored stored -> {
+            case ReadModifyWrite.Stored stored -> {
               if (editedBytesInEntry >= EDITED_BYTES_PER_ENTRY
                   && stored.value().length() > SMALL_EDIT_BYTES) {
                 return new Outcome.Refused(tooManyEdits());
@@ -359,9 +359,10 @@ public final class ShardMachine {
   }
 
   /// Whoever keeps or sets a time to live does not mean to take the key from its lease.
-  private Rewrite.Effect effect(Operation.Edit edit, @Nullable Versioned current, long nowMs) {
+  private ReadModifyWrite.Effect effect(
+      Operation.Edit edit, @Nullable Versioned current, long nowMs) {
     return leases.isFreedBy(edit)
-        ? new Rewrite.Impossible(Outcome.ConditionFailed.LEASED)
+        ? new ReadModifyWrite.Impossible(Outcome.ConditionFailed.LEASED)
         : edit.rewrite().applyTo(current, nowMs);
   }
 
@@ -379,7 +380,7 @@ public final class ShardMachine {
   }
 
   private static boolean dependsOnTheTime(
-      Operation operation, @Nullable Versioned current, Moment moment) {
+      Operation operation, @Nullable Versioned current, EntryTime moment) {
     long ttlMs =
         switch (operation) {
           case Operation.Put put -> put.ttlMs();
@@ -391,7 +392,7 @@ public final class ShardMachine {
 
   /// Answers from the state as it is, at the time of the last log entry: so all replicas that are
   /// at this entry answer the same.
-  public Answer answer(Query query) {
+  public QueryResult answer(Query query) {
     return switch (query) {
       case Query.Get(var key) -> {
         // The receipt first: the value may be newer than it says, never older.
@@ -399,8 +400,8 @@ public final class ShardMachine {
         Versioned value = Versioned.living(store.get(key), at.timestampMs());
         // The arc last: what is still owned now was when it was read.
         yield StorageKeys.isIn(arc, key)
-            ? new Answer.Value(receipt(at), value)
-            : new Answer.Refused(split());
+            ? new QueryResult.Value(receipt(at), value)
+            : new QueryResult.Refused(split());
       }
       case Query.Scan _ -> answer(query, view(query));
     };
@@ -408,11 +409,11 @@ public final class ShardMachine {
 
   /// The same for a linearizable read, which must not pass a transaction that may have committed.
   ///
-  /// @param awaited from the [Answer.Locked] of this read's last try
-  public Answer answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
+  /// @param awaited from the [QueryResult.Locked] of this read's last try
+  public QueryResult answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
     long freeSince = transactions.freeSince();
-    if (freeSince != Transactions.LOCKED) {
-      Answer answer = answer(query);
+    if (freeSince != ShardTransactions.LOCKED) {
+      QueryResult answer = answer(query);
       if (transactions.freeSince() == freeSince) {
         return answer;
       }
@@ -421,7 +422,7 @@ public final class ShardMachine {
     synchronized (this) {
       Set<Attempt> writers = ask(shared -> shared.beforeRead(query.range(), awaited), Set.of());
       if (!writers.isEmpty()) {
-        return new Answer.Locked(writers);
+        return new QueryResult.Locked(writers);
       }
       view = view(query);
     }
@@ -429,13 +430,13 @@ public final class ShardMachine {
   }
 
   /// The same for a weaker read, which never waits for a transaction. It sees a value that one may
-  /// prolong as not yet expired; [Retention] keeps such values in the store.
-  public Answer answerWeakly(Query query) {
+  /// prolong as not yet expired; [ShardCompactionFilter] keeps such values in the store.
+  public QueryResult answerWeakly(Query query) {
     long freeSince = transactions.freeSince();
-    boolean wasFree = freeSince != Transactions.LOCKED;
+    boolean wasFree = freeSince != ShardTransactions.LOCKED;
     if (wasFree || query instanceof Query.Get) {
-      Answer answer = answer(query);
-      if ((answer instanceof Answer.Value found && found.value() != null)
+      QueryResult answer = answer(query);
+      if ((answer instanceof QueryResult.Value found && found.value() != null)
           || (wasFree && transactions.freeSince() == freeSince)) {
         return answer;
       }
@@ -443,8 +444,8 @@ public final class ShardMachine {
     ShardView view;
     Map<Bytes, Versioned> prolonged = new HashMap<>();
     synchronized (this) {
-      List<Row.Intent> intents = ask(shared -> shared.prolonging(query.range()), List.of());
-      for (Row.Intent intent : intents) {
+      List<TxnRow.Intent> intents = ask(shared -> shared.prolonging(query.range()), List.of());
+      for (TxnRow.Intent intent : intents) {
         if (store.get(intent.key()) instanceof Versioned value
             && StorageKeys.isIn(
                 query instanceof Query.Scan scan ? scan.arc() : arc, intent.key())) {
@@ -457,13 +458,13 @@ public final class ShardMachine {
     return answer(query, view);
   }
 
-  private Answer answer(Query query, ShardView view) {
+  private QueryResult answer(Query query, ShardView view) {
     try (view) {
       return switch (query) {
         case Query.Get(var key) ->
-            StorageKeys.isIn(arc, key) ? view.get(key) : new Answer.Refused(split());
+            StorageKeys.isIn(arc, key) ? view.get(key) : new QueryResult.Refused(split());
         case Query.Scan scan ->
-            arc.covers(scan.arc()) ? view.page(scan) : new Answer.Refused(split());
+            arc.covers(scan.arc()) ? view.page(scan) : new QueryResult.Refused(split());
       };
     }
   }
@@ -515,16 +516,16 @@ public final class ShardMachine {
 
   /// The part of the state that lives beside the keys; goes with each flush and checkpoint.
   public Bytes attachment() {
-    return new Attachment(fence, arc, null, history, leases, transactions.marks(), sessions)
+    return new ShardMetadata(fence, arc, null, history, leases, transactions.marks(), sessions)
         .encode();
   }
 
   /// The same in front of the log entry that splits the shard: the new shard begins from it, too.
   public Bytes attachment(Command.Split split) {
-    return new Attachment(
+    return new ShardMetadata(
             fence,
             arc,
-            new Attachment.Division(split.child(), split.border()),
+            new ShardMetadata.Division(split.child(), split.border()),
             history,
             leases,
             transactions.marks(),

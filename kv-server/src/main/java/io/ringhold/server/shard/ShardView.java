@@ -7,8 +7,8 @@ import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
-import io.ringhold.txn.Write;
-import io.ringhold.txn.Written;
+import io.ringhold.txn.TxnWrite;
+import io.ringhold.txn.TxnWriteResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A shard's keys between two log entries, for any number of scans, until it is closed.
+/// A read snapshot of a shard between two log entries. It serves gets and scans until it is closed.
 public final class ShardView implements AutoCloseable {
   /// Small, because a scan asks all shards at once.
   private static final int OMITTED_BYTES_PER_PAGE = 1 << 20;
@@ -33,7 +33,8 @@ public final class ShardView implements AutoCloseable {
   private final Set<Bytes> leased;
 
   /// Shown in place of what the store has. Empty hides a key.
-  private final NavigableMap<Bytes, Optional<Answer.Row>> amended = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Bytes, Optional<QueryResult.Row>> amended =
+      new ConcurrentSkipListMap<>();
 
   ShardView(int shard, Snapshot snapshot, Set<Bytes> leased) {
     this.shard = shard;
@@ -51,14 +52,15 @@ public final class ShardView implements AutoCloseable {
   }
 
   /// Adds a write that had committed at the view's moment, and was applied later.
-  public void amend(Write write, Written written) {
+  public void amend(TxnWrite write, TxnWriteResult written) {
     Optional<Bytes> shown =
         Optional.ofNullable(write.value()).filter(_ -> written.expiresAtMs() > nowMs());
     amendedBytes.addAndGet(shown.map(Bytes::length).orElse(0));
     amended.put(
         write.key(),
         shown.map(value ->
-            new Answer.Row(write.key(), value, written.version(), written.expiresAtMs(), false)));
+            new QueryResult.Row(
+                write.key(), value, written.version(), written.expiresAtMs(), false)));
   }
 
   /// Shows a value although its time is over.
@@ -66,23 +68,23 @@ public final class ShardView implements AutoCloseable {
     amended.put(
         key,
         Optional.of(
-            new Answer.Row(key, value.value(), value.version(), value.expiresAtMs(), false)));
+            new QueryResult.Row(key, value.value(), value.version(), value.expiresAtMs(), false)));
   }
 
-  Answer.Value get(Bytes key) {
-    if (amended.get(key) instanceof Optional<Answer.Row> shown) {
-      return new Answer.Value(
+  QueryResult.Value get(Bytes key) {
+    if (amended.get(key) instanceof Optional<QueryResult.Row> shown) {
+      return new QueryResult.Value(
           receipt(),
           shown
               .map(row -> new Versioned(row.value(), row.version(), row.expiresAtMs()))
               .orElse(null));
     }
-    return new Answer.Value(receipt(), Versioned.living(snapshot.get(key), nowMs()));
+    return new QueryResult.Value(receipt(), Versioned.living(snapshot.get(key), nowMs()));
   }
 
-  public Answer.Page page(Query.Scan scan) {
-    Deque<Answer.Row> added = added(scan);
-    List<Answer.Row> rows = new ArrayList<>();
+  public QueryResult.Page page(Query.Scan scan) {
+    Deque<QueryResult.Row> added = added(scan);
+    List<QueryResult.Row> rows = new ArrayList<>();
     long bytes = 0;
     long omittedBytes = 0;
     try (Cursor cursor = snapshot.scan(scan.range(), scan.direction(), nowMs())) {
@@ -91,7 +93,7 @@ public final class ShardView implements AutoCloseable {
           && rows.size() < scan.rows()
           && bytes < scan.bytes()
           && omittedBytes < OMITTED_BYTES_PER_PAGE) {
-        Answer.Row row;
+        QueryResult.Row row;
         if (!more || (!added.isEmpty() && precedes(added.getFirst(), cursor, scan.direction()))) {
           row = added.removeFirst();
         } else {
@@ -104,29 +106,29 @@ public final class ShardView implements AutoCloseable {
           omittedBytes += rows.getLast().omittedBytes();
         }
       }
-      return new Answer.Page(receipt(), rows, more || !added.isEmpty());
+      return new QueryResult.Page(receipt(), rows, more || !added.isEmpty());
     }
   }
 
-  private Deque<Answer.Row> added(Query.Scan scan) {
+  private Deque<QueryResult.Row> added(Query.Scan scan) {
     KeyRange range = scan.range();
     var within =
         range.to() instanceof Bytes to
             ? amended.subMap(range.from(), to)
             : amended.tailMap(range.from());
-    Deque<Answer.Row> rows = new ArrayDeque<>();
+    Deque<QueryResult.Row> rows = new ArrayDeque<>();
     within.values().forEach(row -> row.ifPresent(rows::add));
     return scan.direction() == Direction.FORWARD ? rows : rows.reversed();
   }
 
-  private static boolean precedes(Answer.Row row, Cursor cursor, Direction direction) {
+  private static boolean precedes(QueryResult.Row row, Cursor cursor, Direction direction) {
     return (row.key().compareTo(cursor.key()) < 0) == (direction == Direction.FORWARD);
   }
 
-  private Answer.@Nullable Row stored(Cursor cursor, Arc arc) {
+  private QueryResult.@Nullable Row stored(Cursor cursor, Arc arc) {
     Bytes key = cursor.key();
     return StorageKeys.isIn(arc, key) && !amended.containsKey(key)
-        ? new Answer.Row(
+        ? new QueryResult.Row(
             key, cursor.value(), cursor.version(), cursor.expiresAtMs(), leased.contains(key))
         : null;
   }

@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.OptionalLong;
 
-/// Keys as a shard stores them: the id of the keyspace, in 4 bytes, and the user's key.
+/// Builds, parses and hashes storage keys: the 4-byte keyspace id followed by the user's key.
 public final class StorageKeys {
-  /// Begins the keys of a shard's [History]. No keyspace has this id.
+  /// Begins the keys of a shard's [ChangeHistory]. No keyspace has this id.
   static final Bytes HISTORY = prefix(-1);
 
-  /// Begins the keys of its [StoredRows].
+  /// Begins the keys of its [TransactionRowStore].
   static final Bytes TRANSACTIONS = prefix(-2);
 
   /// The keys of all keyspaces.

@@ -7,16 +7,15 @@ import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Feature;
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
-import io.ringhold.server.request.Entry;
+import io.ringhold.server.request.PagedScan;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Result;
-import io.ringhold.server.request.Scan;
-import io.ringhold.server.request.Write;
-import io.ringhold.server.shard.Change;
+import io.ringhold.server.request.StrongWrite;
+import io.ringhold.server.request.UserEntry;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
@@ -32,8 +31,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A keyspace for one call of a statement. It makes the requests that a client could make, so the
-/// same roles, quotas and limits apply.
+/// Adapts a keyspace to the SQL engine's [Store] for one call of a statement. It makes the requests
+/// that a client could make, so the same roles, quotas and limits apply.
 final class StatementStore implements Store {
   private static final Duration RETRYING_MAX = Duration.ofSeconds(5);
   private static final Duration QUOTA_WAIT_MAX = Duration.ofSeconds(2);
@@ -47,7 +46,7 @@ final class StatementStore implements Store {
   private long changed;
   private @Nullable Deadline lastRetry;
 
-  /// As in [Scan.Options].
+  /// As in [PagedScan.Options].
   private @Nullable String snapshot;
 
   /// Whether the client knows the snapshot, and can send this call again.
@@ -119,12 +118,13 @@ final class StatementStore implements Store {
   @Override
   public Pages scan(KeyRange range, boolean reverse) throws InterruptedException {
     Bytes end = requireNonNullElse(range.to(), Bytes.EMPTY);
-    var options = new Scan.Options(keyspace, range.from(), end, reverse, 0, null, false, snapshot);
-    Scan scan = withinQuota(() -> requests.scan(caller, options, extent));
+    var options =
+        new PagedScan.Options(keyspace, range.from(), end, reverse, 0, null, false, snapshot);
+    PagedScan scan = withinQuota(() -> requests.scan(caller, options, extent));
     return () -> {
       List<Entry> rows = List.of();
       while (rows.isEmpty() && scan.hasNext()) {
-        Scan.Page page = withinQuota(scan::next);
+        PagedScan.Page page = withinQuota(scan::next);
         if (snapshot != null) {
           snapshot = page.snapshot();
         }
@@ -134,7 +134,7 @@ final class StatementStore implements Store {
     };
   }
 
-  private static Stream<Entry> rows(io.ringhold.server.request.Entry entry) {
+  private static Stream<Entry> rows(UserEntry entry) {
     return Stream.concat(Stream.of(entry.value()), entry.siblings().stream())
         .map(value -> new Entry(entry.key(), value, entry.version(), entry.expiresAtMs()));
   }
@@ -180,11 +180,12 @@ final class StatementStore implements Store {
     }
   }
 
-  private Result<Write.Done> writeAll(List<Change> changes) throws InterruptedException {
+  private Result<StrongWrite.Done> writeAll(List<Change> changes) throws InterruptedException {
     List<Operation> operations = changes.stream().map(this::operation).toList();
-    Write.Scope scope = changes.size() == 1 ? Write.Scope.SINGLE : Write.Scope.ATOMIC;
+    StrongWrite.Scope scope =
+        changes.size() == 1 ? StrongWrite.Scope.SINGLE : StrongWrite.Scope.ATOMIC;
     try {
-      return requests.write(caller, new Write(keyspace, operations, null, scope)).get();
+      return requests.write(caller, new StrongWrite(keyspace, operations, null, scope)).get();
     } catch (ExecutionException e) {
       throw Errors.of(requireNonNullElse(e.getCause(), e));
     }
@@ -209,17 +210,17 @@ final class StatementStore implements Store {
 
   @Override
   public List<Change> write(List<Change> changes) throws InterruptedException {
-    List<Result<Write.Done>> results =
+    List<Result<StrongWrite.Done>> results =
         withinQuota(() ->
             requests.writeEach(caller, keyspace, changes.stream().map(this::operation).toList()));
     List<Change> conflicts = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
     for (int i = 0; i < changes.size(); i++) {
       switch (results.get(i).withoutLockedKey()) {
-        case Result.Done<Write.Done> _ -> changed++;
-        case Result.Failed<Write.Done>(var why) when why.is(Errors.CONDITION_FAILED) ->
+        case Result.Done<StrongWrite.Done> _ -> changed++;
+        case Result.Failed<StrongWrite.Done>(var why) when why.is(Errors.CONDITION_FAILED) ->
             conflicts.add(changes.get(i));
-        case Result.Failed<Write.Done>(var why) -> failures.add(why);
+        case Result.Failed<StrongWrite.Done>(var why) -> failures.add(why);
       }
     }
     if (!failures.isEmpty()) {
@@ -247,7 +248,7 @@ final class StatementStore implements Store {
 
   /// A statement makes many requests. If it failed at the first one above the quota, it would fail
   /// at every retry.
-  private <T> T withinQuota(Attempt<Result<T>> request) throws InterruptedException {
+  private <T> T withinQuota(BlockingTask<Result<T>> request) throws InterruptedException {
     Time time = requests.time();
     Deadline deadline = time.after(QUOTA_WAIT_MAX);
     Result<T> result = request.make();

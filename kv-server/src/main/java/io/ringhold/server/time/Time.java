@@ -5,7 +5,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// The monotonic clock of whoever waits. Tests have their own.
+/// A monotonic clock that can also sleep. Tests replace it with a fake.
 public interface Time {
   Time SYSTEM =
       new Time() {
@@ -24,9 +24,10 @@ public interface Time {
 
   void pass(Duration time) throws InterruptedException;
 
-  /// Runs a task that does not block on another thread, together with the others of its [Burst].
+  /// Runs a task that does not block on another thread, together with the others of its
+  /// [BatchingScope].
   default void execute(Runnable task) {
-    Burst.executor(this).execute(task);
+    BatchingScope.executor(this).execute(task);
   }
 
   /// Runs a task that does not block after a delay, unless the result is cancelled before.

@@ -2,8 +2,8 @@ package io.ringhold.server.time;
 
 import java.time.Duration;
 
-/// The times that a node waits out before it acts. They depend on each other, so they shrink only
-/// together. No promise about data rests on them: shorter ones only make a node less patient.
+/// A node's timeouts and polling intervals. They depend on each other, so one factor scales them
+/// all. No guarantee about data rests on them: shorter ones only make a node react sooner.
 ///
 /// Deadlines of calls are not here. They depend on the speed of the machine, and nobody waits for
 /// them while calls are answered.

@@ -12,9 +12,9 @@ import io.netty.handler.ssl.SslProvider;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.failure.Causes;
-import io.ringhold.server.time.Periodic;
+import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.server.time.Timing;
-import io.ringhold.server.tls.Credentials.Unusable;
+import io.ringhold.server.tls.TlsMaterial.Unusable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -32,9 +32,9 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// What this node shows to others, and whom it believes. It comes from a directory that has the
-/// form of a Kubernetes TLS Secret: `tls.crt`, `tls.key` and `ca.crt`, all PEM. The files may be
-/// replaced at any time: connections from then on use the new ones, and those that exist go on.
+/// The node's TLS certificate, key and trusted CAs. They come from a directory that has the form of
+/// a Kubernetes TLS Secret: `tls.crt`, `tls.key` and `ca.crt`, all PEM. The files may be replaced
+/// at any time: new connections use the new ones, and existing connections go on.
 ///
 /// A node of the cluster `orders` has a certificate with the URI `ringhold://orders/node` among its
 /// subject alternative names. Nodes know each other by it, and not by addresses, which may go over
@@ -46,7 +46,7 @@ public final class Certificates {
   private static final Integer URI = 6;
 
   private final Path directory;
-  private final Plaintext plaintext;
+  private final PlaintextPolicy plaintext;
 
   /// Under this key a TLS session remembers who is at its other end.
   private static final String IDENTITY = "ringhold.identity";
@@ -58,17 +58,17 @@ public final class Certificates {
   private final AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
   private final AdvancedTlsX509TrustManager anyone;
   private final AdvancedTlsX509TrustManager nodes;
-  private final Periodic rereading =
-      new Periodic(Thread.ofPlatform().daemon().name("certificates"));
-  private volatile Credentials current;
+  private final PeriodicRunner rereading =
+      new PeriodicRunner(Thread.ofPlatform().daemon().name("certificates"));
+  private volatile TlsMaterial current;
   private String complaint = "";
   private Runnable onChange = () -> {};
   private boolean isChangeUntold;
-  private final Credentials first;
+  private final TlsMaterial first;
 
   /// @param cluster its name
   /// @throws StartRefused when the files cannot be used
-  public Certificates(Path directory, String cluster, Plaintext plaintext, Timing timing)
+  public Certificates(Path directory, String cluster, PlaintextPolicy plaintext, Timing timing)
       throws StartRefused {
     this.plaintext = plaintext;
     this.directory = directory;
@@ -100,24 +100,24 @@ public final class Certificates {
   /// @throws StartRefused when the files cannot be used
   public static void requireUsable(Path directory) throws StartRefused {
     try {
-      var _ = Credentials.read(directory);
+      var _ = TlsMaterial.read(directory);
     } catch (Unusable e) {
       throw refused(e);
     }
   }
 
-  private Credentials read() throws Unusable, CertificateException {
-    Credentials read = Credentials.read(directory);
+  private TlsMaterial read() throws Unusable, CertificateException {
+    TlsMaterial read = TlsMaterial.read(directory);
     X509Certificate own = read.chain().getFirst();
     if (!isNode(own)) {
       throw new Unusable(
           "the certificate in %s is not for a node of this cluster: it needs the URI %s among its subject alternative names"
-              .formatted(directory.resolve(Credentials.CERTIFICATE), nodeUri));
+              .formatted(directory.resolve(TlsMaterial.CERTIFICATE), nodeUri));
     }
     if (read.revokes(own)) {
       throw new Unusable(
           "%s revokes this node's own certificate. Give the node a new certificate with a new key first"
-              .formatted(directory.resolve(Credentials.REVOKED)));
+              .formatted(directory.resolve(TlsMaterial.REVOKED)));
     }
     own.checkValidity();
     return read;
@@ -133,7 +133,7 @@ public final class Certificates {
     return builder.setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION).build();
   }
 
-  private void use(Credentials credentials) throws GeneralSecurityException, IOException {
+  private void use(TlsMaterial credentials) throws GeneralSecurityException, IOException {
     X509Certificate[] authorities = credentials.authorities().toArray(X509Certificate[]::new);
     anyone.updateTrustCredentials(authorities);
     nodes.updateTrustCredentials(authorities);
@@ -150,7 +150,7 @@ public final class Certificates {
   /// Looks whether the files have changed.
   synchronized void reread() {
     try {
-      Credentials read = read();
+      TlsMaterial read = read();
       if (!read.text().equals(current.text())) {
         use(read);
         // Before the action, which may fail or hang: a revocation must not wait for it.
@@ -173,11 +173,11 @@ public final class Certificates {
   }
 
   public boolean acceptsPlaintext() {
-    return plaintext != Plaintext.REFUSE;
+    return plaintext != PlaintextPolicy.REFUSE;
   }
 
   public boolean connectsWithTls() {
-    return plaintext != Plaintext.SEND;
+    return plaintext != PlaintextPolicy.SEND;
   }
 
   public X509ExtendedKeyManager own() {
@@ -214,7 +214,7 @@ public final class Certificates {
   /// @return empty when the certificate is revoked, also if that happened after the connection was
   ///   made
   public Optional<Identity> identity(SSLSession connection) {
-    Credentials now = current;
+    TlsMaterial now = current;
     if (connection.getValue(IDENTITY) instanceof Known known && known.files().equals(now)) {
       return known.identity();
     }
@@ -229,7 +229,7 @@ public final class Certificates {
     return identity;
   }
 
-  private record Known(Credentials files, Optional<Identity> identity) {}
+  private record Known(TlsMaterial files, Optional<Identity> identity) {}
 
   private Identity identity(X509Certificate certificate) throws CertificateException {
     for (String uri : uris(certificate)) {

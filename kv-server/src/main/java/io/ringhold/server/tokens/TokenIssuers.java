@@ -4,7 +4,7 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.proc.BadJOSEException;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.time.Timing;
-import io.ringhold.server.tokens.Issuer.Verified;
+import io.ringhold.server.tokens.JwtIssuer.Verified;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/// Everybody whose tokens are believed, from a file that may be replaced at any time:
+/// Verifies bearer tokens (JWT) against the issuers in a file that may be replaced at any time:
 ///
 /// ```json
 /// {"issuers": [{
@@ -54,8 +54,8 @@ public final class TokenIssuers {
   }
 
   /// @param verified tokens of these issuers
-  private record Believed(List<Issuer> issuers, Map<String, Verified> verified) {
-    Believed(List<Issuer> issuers) {
+  private record Believed(List<JwtIssuer> issuers, Map<String, Verified> verified) {
+    Believed(List<JwtIssuer> issuers) {
       this(issuers, new ConcurrentHashMap<>());
     }
   }
@@ -89,9 +89,9 @@ public final class TokenIssuers {
     return Identity.user(known.user());
   }
 
-  private static Verified verify(String token, List<Issuer> issuers) throws Refused {
+  private static Verified verify(String token, List<JwtIssuer> issuers) throws Refused {
     String why = "this cluster accepts no tokens: issuers.json is missing or names no issuer";
-    for (Issuer issuer : issuers) {
+    for (JwtIssuer issuer : issuers) {
       try {
         return issuer.verify(token);
       } catch (ParseException | BadJOSEException | JOSEException e) {
@@ -112,7 +112,7 @@ public final class TokenIssuers {
       String now = Files.readString(file.get());
       if (!now.equals(text)) {
         text = now;
-        believed = new Believed(Issuer.read(now, clockMs));
+        believed = new Believed(JwtIssuer.read(now, clockMs));
       }
     } catch (NoSuchFileException _) {
       believed = new Believed(List.of());

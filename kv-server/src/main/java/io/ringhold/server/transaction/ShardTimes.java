@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A shard's time stays ahead when the clocks are set back. It would then refuse a transaction that
-/// is dated by a clock as expired.
+/// Picks timestamps for new transactions from the times of local replicas. A shard's time stays
+/// ahead when clocks are set back, and it would then refuse a wall-clock timestamp as expired.
 ///
 /// @param msByShard of the shards whose replicas on this node are current
 /// @param latestMs of any replica on this node

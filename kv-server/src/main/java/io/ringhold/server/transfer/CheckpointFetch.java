@@ -1,6 +1,6 @@
 package io.ringhold.server.transfer;
 
-import io.ringhold.server.disk.Trees;
+import io.ringhold.server.disk.DirectoryTrees;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.io.DiskFileSystem;
@@ -14,7 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a checkpoint of another node here, as far as it is not here already.
+/// Downloads a checkpoint (Raft snapshot) from another node, skipping tables that are here already.
 ///
 /// @param bytesReceived counts what came over the network
 public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) {
@@ -28,10 +28,10 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
   /// by an interrupt or an error, it leaves there what the next try need not bring again.
   ///
   /// @param local the store as it is, whose tables are used where they are the same
-  public CheckpointList run(
-      Wanted wanted, Staging staging, @Nullable Shard local, TransferProgress progress)
+  public CheckpointDescriptor run(
+      Wanted wanted, CheckpointStaging staging, @Nullable Shard local, TransferProgress progress)
       throws IOException, InterruptedException {
-    CheckpointList list =
+    CheckpointDescriptor list =
         source.open(wanted.node(), wanted.shard(), wanted.group(), wanted.indexMin());
     if (list.position().index() < wanted.indexMin()) {
       throw new IOException(
@@ -41,7 +41,7 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
     }
     staging.begin(list);
     Path own = staging.root().resolve("own");
-    Trees.delete(own);
+    DirectoryTrees.delete(own);
     try {
       useOwn(list, staging, local, own);
       bring(wanted.node(), list, staging, progress);
@@ -50,7 +50,7 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
       Thread.interrupted();
       throw new InterruptedException();
     } finally {
-      Trees.delete(own);
+      DirectoryTrees.delete(own);
     }
     source.close(wanted.node(), list.id());
     return list;
@@ -58,7 +58,8 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
 
   /// Links tables of the local store. They are taken from a checkpoint of it, because compaction
   /// may delete them under us.
-  private static void useOwn(CheckpointList list, Staging staging, @Nullable Shard local, Path own)
+  private static void useOwn(
+      CheckpointDescriptor list, CheckpointStaging staging, @Nullable Shard local, Path own)
       throws IOException {
     if (local == null) {
       return;
@@ -78,7 +79,8 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
     }
   }
 
-  private void bring(String node, CheckpointList list, Staging staging, TransferProgress progress)
+  private void bring(
+      String node, CheckpointDescriptor list, CheckpointStaging staging, TransferProgress progress)
       throws IOException, InterruptedException {
     long total = list.bytes();
     long[] done = {0};

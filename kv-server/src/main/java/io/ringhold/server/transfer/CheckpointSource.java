@@ -3,12 +3,12 @@ package io.ringhold.server.transfer;
 import java.io.IOException;
 import java.util.UUID;
 
-/// The other nodes, as those who give checkpoints. The seam at which tests break transfers.
+/// Opens and reads checkpoints on other nodes. Tests replace it to break transfers.
 public interface CheckpointSource {
   /// Opens a checkpoint that holds at least all up to log index `indexMin`.
   ///
   /// @param group fences off a node of another cluster
-  CheckpointList open(String node, int shard, UUID group, long indexMin)
+  CheckpointDescriptor open(String node, int shard, UUID group, long indexMin)
       throws IOException, InterruptedException;
 
   /// Reads a file from its beginning; returns when all of it was handed over.

@@ -1,6 +1,6 @@
 package io.ringhold.server.transfer;
 
-/// Told how far a transfer is, in bytes; what was there already counts as done.
+/// A listener for the progress of a checkpoint download, in bytes. Reused files count as done.
 public interface TransferProgress {
   TransferProgress NONE = (_, _) -> {};
 

@@ -22,7 +22,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What the errors say that [GrpcErrors] has written on another node.
+/// Decodes the gRPC errors that [GrpcErrors] has encoded on another node.
 public final class ErrorReader {
   private ErrorReader() {}
 

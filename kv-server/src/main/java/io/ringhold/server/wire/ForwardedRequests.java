@@ -15,15 +15,15 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.ReadModifyWrite;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.server.shard.Rewrite;
-import io.ringhold.server.shard.Turn;
 import java.util.function.Consumer;
 
-/// Writes and reads as a client sends them, for the node that leads their shard: what
-/// [RequestReader] makes of them there is what they were here.
+/// Encodes writes and reads as client gRPC requests again, to forward them to their shard's leader.
+/// It is the inverse of [RequestReader].
 public final class ForwardedRequests {
   private ForwardedRequests() {}
 
@@ -57,10 +57,10 @@ public final class ForwardedRequests {
             .setKey(userKey(edit.key()))
             .setCondition(condition(edit.condition()));
     switch (edit.rewrite()) {
-      case Rewrite.Increment(var by, var ttlMs) ->
+      case ReadModifyWrite.Increment(var by, var ttlMs) ->
           request.getIncrementBuilder().setBy(by).setTtlMs(ttlMs);
-      case Rewrite.Ttl(var ttlMs) -> request.setTtlMs(ttlMs);
-      case Rewrite.Value(var value) -> request.setValue(Responses.wrap(value));
+      case ReadModifyWrite.Ttl(var ttlMs) -> request.setTtlMs(ttlMs);
+      case ReadModifyWrite.Value(var value) -> request.setValue(Responses.wrap(value));
     }
     identify(write, request::setIdentity);
     return request.build();
@@ -151,7 +151,7 @@ public final class ForwardedRequests {
         .build();
   }
 
-  public static TurnRequest turn(Keyspace keyspace, Turn turn) {
+  public static TurnRequest turn(Keyspace keyspace, ContentionRequest turn) {
     return TurnRequest.newBuilder()
         .setKeyspace(keyspace.name())
         .setKey(Responses.wrap(Keyspace.userKey(turn.key())))

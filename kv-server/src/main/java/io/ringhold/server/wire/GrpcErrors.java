@@ -14,8 +14,8 @@ import io.ringhold.server.failure.Failure;
 import java.time.Duration;
 import java.util.Objects;
 
-/// A [Failure] in gRPC: a status, an `ErrorInfo` of domain `ringhold.io`, and a `RetryInfo` where a
-/// retry is safe.
+/// Encodes a [Failure] as a gRPC error: a status, an `ErrorInfo` of domain `ringhold.io`, and a
+/// `RetryInfo` where a retry is safe.
 public final class GrpcErrors {
   private GrpcErrors() {}
 

@@ -22,7 +22,7 @@ import io.ringhold.available.Siblings;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.server.available.Ask;
+import io.ringhold.server.available.AvailableShardRequest;
 import io.ringhold.server.available.ShardId;
 import io.ringhold.server.failure.Errors;
 import java.util.HashMap;
@@ -31,8 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// What the replicas of AVAILABLE keyspaces say to each other, as gRPC messages, and back. Reading
-/// throws an [IllegalArgumentException] when a message makes no sense.
+/// Converts the replication and gossip messages of AVAILABLE keyspaces to and from gRPC. Decoding
+/// throws an [IllegalArgumentException] for an invalid message.
 public final class ReplicaMessages {
   private ReplicaMessages() {}
 
@@ -44,7 +44,7 @@ public final class ReplicaMessages {
         .build();
   }
 
-  public static ReplicaRequest request(Ask ask) {
+  public static ReplicaRequest request(AvailableShardRequest ask) {
     var wire =
         ReplicaRequest.newBuilder()
             .setShard(shard(ask.shard().keyspaceId(), ask.shard().shard(), ask.epoch()));
@@ -75,7 +75,7 @@ public final class ReplicaMessages {
     return wire.build();
   }
 
-  public static Ask ask(ReplicaRequest wire) {
+  public static AvailableShardRequest ask(ReplicaRequest wire) {
     Request request =
         switch (wire.getKindCase()) {
           case RESERVE -> new Request.Reserve(wire.getRemoves());
@@ -110,7 +110,8 @@ public final class ReplicaMessages {
           case KIND_NOT_SET -> throw new IllegalArgumentException("a request of an unknown kind");
         };
     ShardEpoch shard = wire.getShard();
-    return new Ask(new ShardId(shard.getKeyspaceId(), shard.getShard()), shard.getEpoch(), request);
+    return new AvailableShardRequest(
+        new ShardId(shard.getKeyspaceId(), shard.getShard()), shard.getEpoch(), request);
   }
 
   private static UpdateRequest.Builder update(Change change) {

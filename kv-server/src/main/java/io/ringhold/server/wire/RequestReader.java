@@ -12,13 +12,13 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.ReadModifyWrite;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.server.shard.Rewrite;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What the messages of a request stand for. The keys are still those of the user, and no limit is
-/// checked yet.
+/// Decodes the operations, conditions, identities and read levels of gRPC requests. The keys are
+/// still user keys, and no limit is checked yet.
 public final class RequestReader {
   private RequestReader() {}
 
@@ -36,12 +36,13 @@ public final class RequestReader {
   }
 
   public static Operation operation(EditRequest edit) {
-    Rewrite rewrite =
+    ReadModifyWrite rewrite =
         switch (edit.getChangeCase()) {
           case INCREMENT ->
-              new Rewrite.Increment(edit.getIncrement().getBy(), edit.getIncrement().getTtlMs());
-          case TTL_MS -> new Rewrite.Ttl(edit.getTtlMs());
-          case VALUE -> new Rewrite.Value(bytes(edit.getValue()));
+              new ReadModifyWrite.Increment(
+                  edit.getIncrement().getBy(), edit.getIncrement().getTtlMs());
+          case TTL_MS -> new ReadModifyWrite.Ttl(edit.getTtlMs());
+          case VALUE -> new ReadModifyWrite.Value(bytes(edit.getValue()));
           case CHANGE_NOT_SET ->
               throw Errors.invalid(
                   "EMPTY_OPERATION", "the edit has no change; set increment, ttl_ms or value");
@@ -68,11 +69,12 @@ public final class RequestReader {
   }
 
   private static Operation operation(BatchOperation.Edit edit) {
-    Rewrite rewrite =
+    ReadModifyWrite rewrite =
         switch (edit.getChangeCase()) {
           case INCREMENT ->
-              new Rewrite.Increment(edit.getIncrement().getBy(), edit.getIncrement().getTtlMs());
-          case TTL_MS -> new Rewrite.Ttl(edit.getTtlMs());
+              new ReadModifyWrite.Increment(
+                  edit.getIncrement().getBy(), edit.getIncrement().getTtlMs());
+          case TTL_MS -> new ReadModifyWrite.Ttl(edit.getTtlMs());
           case CHANGE_NOT_SET ->
               throw Errors.invalid(
                   "EMPTY_OPERATION", "an edit of the batch has no change; set increment or ttl_ms");

@@ -10,14 +10,14 @@ import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.Receipt;
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.storage.Versioned;
 import java.util.Collections;
 import java.util.List;
 
-/// The outcomes and answers that the responses of another node stand for, and what all responses
-/// are made of.
+/// Decodes the gRPC responses to forwarded requests, and converts the fields that responses share:
+/// receipts, expiry times and bytes.
 public final class Responses {
   private Responses() {}
 
@@ -49,10 +49,10 @@ public final class Responses {
             : Collections.nCopies(response.getVersionsCount(), false));
   }
 
-  public static Answer.Value answer(GetResponse response) {
+  public static QueryResult.Value answer(GetResponse response) {
     Entry entry = response.getEntry();
     long expiresAtMs = expiresAtMs(entry.getExpiresAtMs());
-    return new Answer.Value(
+    return new QueryResult.Value(
         receipt(response.getReceipt()),
         response.hasEntry()
             ? new Versioned(RequestReader.bytes(entry.getValue()), entry.getVersion(), expiresAtMs)

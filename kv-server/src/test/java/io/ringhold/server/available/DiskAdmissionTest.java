@@ -32,9 +32,11 @@ class DiskAdmissionTest {
 
   @Test
   void aFullReplicaTakesTheDeletesOfOthersButNotTheirValues(@TempDir Path root) throws IOException {
-    try (var disk = new Disk(root, _ -> {})) {
+    try (var disk = new AvailableStorage(root, _ -> {})) {
       disk.open();
-      var rows = new Rows(disk, Bytes.wrap(new byte[Rows.PREFIX_BYTES]), new KeySizes());
+      var rows =
+          new ReplicaRowStore(
+              disk, Bytes.wrap(new byte[ReplicaRowStore.PREFIX_BYTES]), new RowSizeEstimator());
       var replica =
           new Replica(
               new Actor("a", 1),

@@ -2,7 +2,7 @@ package io.ringhold.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.server.membership.Groups;
+import io.ringhold.server.membership.RaftIds;
 import java.io.IOException;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -75,7 +75,7 @@ class OneLineLogsTest {
 
   @Test
   void aGroupOfRatisIsNamedByItsShard() {
-    String message = "node-1@13ba@" + RaftGroupId.valueOf(Groups.idOf("id", 2)) + ": slow";
+    String message = "node-1@13ba@" + RaftGroupId.valueOf(RaftIds.idOf("id", 2)) + ": slow";
 
     assertThat(LogShardNames.withShard(message, "id", 3)).isEqualTo("shard=2 " + message);
   }

@@ -8,7 +8,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.Golden;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.access.Quota;
@@ -103,8 +103,8 @@ class ClusterStateCodecTest {
             Sharding.equal(placement.size()),
             placement.getFirst(),
             List.of(),
-            Access.NONE,
-            Moves.NONE.withOpen(movesOfOneJoin(members, placement)),
+            AccessPolicy.NONE,
+            MoveQueue.NONE.withOpen(movesOfOneJoin(members, placement)),
             null,
             99_999);
     String text = ClusterStateCodec.encode(state);
@@ -176,8 +176,9 @@ class ClusterStateCodecTest {
         Sharding.equal(Math.max(1, placement.size())),
         some(random, members),
         keyspaces,
-        Access.NONE,
-        new Moves(open, ended, random.nextBoolean(), random.nextInt(64), random.nextLong(1L << 40)),
+        AccessPolicy.NONE,
+        new MoveQueue(
+            open, ended, random.nextBoolean(), random.nextInt(64), random.nextLong(1L << 40)),
         null,
         random.nextLong(Long.MAX_VALUE));
   }
@@ -193,7 +194,7 @@ class ClusterStateCodecTest {
         .splitting(new Split(random.nextInt(9), random.nextLong(), random.nextBoolean()));
   }
 
-  private static Access access(Random random) {
+  private static AccessPolicy access(Random random) {
     List<Grant> grants = new ArrayList<>();
     for (int i = random.nextInt(4); i > 0; i--) {
       Bytes from = Bytes.utf8(pick(random, "", "a\t", "-"));
@@ -203,16 +204,16 @@ class ClusterStateCodecTest {
               pick(random, "", "default", Grant.EVERY_KEYSPACE),
               random.nextBoolean() ? KeyRange.prefix(from) : new KeyRange(from, null)));
     }
-    return new Access(
+    return new AccessPolicy(
         Map.of("r", grants, "without-grants", List.of()),
         Map.of(
             "alice@example.org",
-            new Access.User(
+            new AccessPolicy.User(
                 List.of("r", "x"),
-                List.of(Access.hash("1"), Access.hash("2")),
+                List.of(AccessPolicy.hash("1"), AccessPolicy.hash("2")),
                 new Quota(100, 5_000)),
             "nobody",
-            new Access.User(List.of(), List.of(), Quota.NONE)));
+            new AccessPolicy.User(List.of(), List.of(), Quota.NONE)));
   }
 
   private static Move move(Random random, long id, List<Member> members) {

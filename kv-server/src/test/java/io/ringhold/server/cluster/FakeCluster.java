@@ -3,8 +3,8 @@ package io.ringhold.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
-import io.ringhold.server.cluster.NextStep.Group;
-import io.ringhold.server.cluster.NextStep.Replica;
+import io.ringhold.server.cluster.NextMoveStep.Group;
+import io.ringhold.server.cluster.NextMoveStep.Replica;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ final class FakeCluster {
   private final Map<String, ClusterState> views = new HashMap<>();
   private final Set<String> down = new HashSet<>();
   private final Set<String> wiped = new HashSet<>();
-  private final List<NextStep.Swap> orders = new ArrayList<>();
+  private final List<NextMoveStep.Swap> orders = new ArrayList<>();
   private ClusterState document;
 
   FakeCluster(Random random, ClusterState founded, Protection protection) {
@@ -107,13 +107,13 @@ final class FakeCluster {
 
   /// Takes the mover's next step on a document that it read once.
   void move(ClusterState read, Move move) {
-    NextStep.Observed observed =
-        new NextStep.Observed(
+    NextMoveStep.Observed observed =
+        new NextMoveStep.Observed(
             observe(move.shard()),
             move.from() == null ? new Replica.Absent() : observe(read, move.from(), move.shard()),
             move.to() == null ? new Replica.Absent() : observe(read, move.to(), move.shard()));
-    NextStep step = NextStep.of(read, move, observed, silent(), 0);
-    if (step instanceof NextStep.Swap swap
+    NextMoveStep step = NextMoveStep.of(read, move, observed, silent(), 0);
+    if (step instanceof NextMoveStep.Swap swap
         && observed.group() instanceof Group.Led led
         && move.to() != null) {
       Set<String> placed = Set.copyOf(read.storesOf(move.shard()));
@@ -130,24 +130,25 @@ final class FakeCluster {
 
   /// Looks whether those vote in a shard that should.
   void mend(ClusterState read, int shard) {
-    take(read, NextStep.mend(read, shard, observe(shard), store -> observe(read, store, shard)));
+    take(
+        read, NextMoveStep.mend(read, shard, observe(shard), store -> observe(read, store, shard)));
   }
 
-  private void take(ClusterState read, NextStep step) {
-    if (step instanceof NextStep.Swap swap) {
+  private void take(ClusterState read, NextMoveStep step) {
+    if (step instanceof NextMoveStep.Swap swap) {
       assertThat(Sets.symmetricDifference(Set.copyOf(swap.before()), Set.copyOf(swap.after())))
           .as("voters that come or go in %s", swap)
           .hasSize(1);
     }
     switch (step) {
-      case NextStep.Wait _ -> {}
-      case NextStep.Write(var next) -> write(read, next);
-      case NextStep.PassLeadership(var shard, var from, var to) -> {
+      case NextMoveStep.Wait _ -> {}
+      case NextMoveStep.Write(var next) -> write(read, next);
+      case NextMoveStep.PassLeadership(var shard, var from, var to) -> {
         if (from.equals(group(shard).leader) && isUp(to)) {
           group(shard).leader = to;
         }
       }
-      case NextStep.Swap swap -> orders.add(swap);
+      case NextMoveStep.Swap swap -> orders.add(swap);
     }
   }
 
@@ -219,7 +220,7 @@ final class FakeCluster {
       return;
     }
     int at = random.nextInt(orders.size());
-    NextStep.Swap order = orders.get(at);
+    NextMoveStep.Swap order = orders.get(at);
     if (random.nextInt(3) > 0) {
       orders.remove(at);
     }
@@ -228,7 +229,7 @@ final class FakeCluster {
     }
   }
 
-  private void obey(NextStep.Swap order) {
+  private void obey(NextMoveStep.Swap order) {
     Voters group = group(order.shard());
     elect(group, order.shard());
     if (!order.leader().equals(group.leader)

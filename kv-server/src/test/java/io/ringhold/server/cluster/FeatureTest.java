@@ -2,7 +2,7 @@ package io.ringhold.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.server.node.Build;
+import io.ringhold.server.node.BuildInfo;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +35,7 @@ class FeatureTest {
 
   @Test
   void thisBuildReportsTheLevelOfItsNewestFeature() {
-    assertThat(Build.current().featureLevel())
+    assertThat(BuildInfo.current().featureLevel())
         .isEqualTo(Arrays.asList(Feature.values()).getLast().level());
   }
 

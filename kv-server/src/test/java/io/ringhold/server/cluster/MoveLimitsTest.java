@@ -15,7 +15,7 @@ class MoveLimitsTest {
   @Test
   void aNodeOfFiftyIsDrainedWithSixteenMovesAtOnce() {
     ClusterState draining = LARGE.with(LARGE.members().getLast().in(Member.State.DRAINING));
-    assertThat(begun(Plans.planned(draining, "drain", 0))).hasSize(16);
+    assertThat(begun(RebalancePlanner.planned(draining, "drain", 0))).hasSize(16);
     assertThat(MoveLimits.atOnce(States.even(8, 3))).isEqualTo(2);
   }
 
@@ -24,7 +24,7 @@ class MoveLimitsTest {
     ClusterState state = moving(shard -> !LARGE.isPlaced(shard, "disk-n0"), _ -> "disk-n0");
     assertThat(begun(state)).hasSize(2);
     assertThat(begun(limited(state, 5))).hasSize(5);
-    assertThat(begun(limited(limited(state, 5), Moves.AUTOMATIC))).hasSize(2);
+    assertThat(begun(limited(limited(state, 5), MoveQueue.AUTOMATIC))).hasSize(2);
   }
 
   @Test
@@ -47,8 +47,8 @@ class MoveLimitsTest {
     assertThat(MoveLimits.atOnce(ClusterStateCodec.decode(text))).isEqualTo(16);
     assertThat(MoveLimits.atOnce(ClusterStateCodec.decode(text.replace("\tautomatic", ""))))
         .isEqualTo(2);
-    assertThat(Verbs.on(LARGE.withFeatureLevel(11), 0).limit(Moves.AUTOMATIC, null))
-        .isInstanceOf(Decision.Refused.class);
+    assertThat(AdminCommands.on(LARGE.withFeatureLevel(11), 0).limit(MoveQueue.AUTOMATIC, null))
+        .isInstanceOf(ClusterDecision.Refused.class);
   }
 
   @Test
@@ -65,7 +65,7 @@ class MoveLimitsTest {
   }
 
   private static ClusterState limited(ClusterState state, int atOnce) {
-    return ((Decision.Accepted) Verbs.on(state, 0).limit(atOnce, null)).next();
+    return ((ClusterDecision.Accepted) AdminCommands.on(state, 0).limit(atOnce, null)).next();
   }
 
   private static ClusterState moving(IntPredicate shards, IntFunction<String> to) {
@@ -74,18 +74,19 @@ class MoveLimitsTest {
             .filter(shards)
             .limit(20)
             .mapToObj(shard ->
-                Plans.planned(
+                RebalancePlanner.planned(
                     shard, shard, LARGE.storesOf(shard).getLast(), to.apply(shard), "", 0))
             .toList());
   }
 
   /// Begins all moves that may begin, and returns them.
   private static List<Move> begun(ClusterState planned) {
-    var absent = new NextStep.Replica.Absent();
-    var unseen = new NextStep.Observed(new NextStep.Group.Unknown(""), absent, absent);
+    var absent = new NextMoveStep.Replica.Absent();
+    var unseen = new NextMoveStep.Observed(new NextMoveStep.Group.Unknown(""), absent, absent);
     ClusterState state = planned;
     for (Move move : planned.moves().open()) {
-      if (NextStep.of(state, move, unseen, Set.of(), 0) instanceof NextStep.Write(var next)) {
+      if (NextMoveStep.of(state, move, unseen, Set.of(), 0)
+          instanceof NextMoveStep.Write(var next)) {
         state = next;
       }
     }

@@ -150,7 +150,7 @@ class MovesSimulationTest {
     }
 
     private void someMove(ClusterState read) {
-      List<Move> due = NextStep.dueMoves(read, cluster.silent());
+      List<Move> due = NextMoveStep.dueMoves(read, cluster.silent());
       if (!due.isEmpty()) {
         cluster.move(read, due.get(random.nextInt(due.size())));
       }
@@ -176,8 +176,8 @@ class MovesSimulationTest {
         case 0 -> verb(verbs -> verbs.drain(node, facts()));
         case 1 -> verb(verbs -> verbs.undrain(node));
         case 2 -> remove(node);
-        case 3, 4 -> verb(Verbs::rebalance);
-        case 5 -> verb(random.nextBoolean() ? Verbs::pause : Verbs::resume);
+        case 3, 4 -> verb(AdminCommands::rebalance);
+        case 5 -> verb(random.nextBoolean() ? AdminCommands::pause : AdminCommands::resume);
         case 6, 7 -> verb(verbs -> verbs.moveShard(someShard(), node, someNode()));
         case 8 -> cancelOne();
         case 9 -> join("n" + random.nextInt(NODES_MAX));
@@ -204,22 +204,23 @@ class MovesSimulationTest {
     /// A replica is damaged, as its node says.
     private void rebuild(String store, int shard) {
       ClusterState before = cluster.document();
-      if (Rebuilding.rebuild(before, store, shard, 0) instanceof Decision.Accepted(var next)) {
+      if (RebuildPlanner.rebuild(before, store, shard, 0)
+          instanceof ClusterDecision.Accepted(var next)) {
         cluster.write(before, next);
       }
     }
 
-    private void verb(Function<Verbs, Decision> verb) {
+    private void verb(Function<AdminCommands, ClusterDecision> verb) {
       ClusterState before = cluster.document();
-      if (verb.apply(Verbs.on(before, 0)) instanceof Decision.Accepted(var next)) {
+      if (verb.apply(AdminCommands.on(before, 0)) instanceof ClusterDecision.Accepted(var next)) {
         cluster.write(before, next);
       }
     }
 
-    private Verbs.Facts facts() {
+    private AdminCommands.Facts facts() {
       List<String> up =
           cluster.document().members().stream().map(Member::storeId).filter(cluster::isUp).toList();
-      return new Verbs.Facts(
+      return new AdminCommands.Facts(
           up,
           Map.of(),
           up.stream().collect(Collectors.toMap(store -> store, _ -> 1L)),
@@ -265,7 +266,9 @@ class MovesSimulationTest {
               "1.0",
               1,
               Member.State.ACTIVE);
-      if (lost && Joining.introduce(before, self) instanceof Decision.Accepted(var next)) {
+      if (lost
+          && NodeRegistration.introduce(before, self)
+              instanceof ClusterDecision.Accepted(var next)) {
         cluster.write(before, next);
       }
     }
@@ -340,7 +343,7 @@ class MovesSimulationTest {
     /// No more faults and verbs, but for those that mend: every move ends, and what is left over is
     /// deleted.
     private void peace() {
-      verb(Verbs::resume);
+      verb(AdminCommands::resume);
       check(STEPS);
       cluster.document().members().forEach(member -> cluster.start(member.storeId()));
       for (int step = STEPS; !isAtRest(); step++) {
@@ -359,7 +362,7 @@ class MovesSimulationTest {
         } else if (dice < 99) {
           cluster.tend(someStore(), someShard());
         } else if (random.nextBoolean()) {
-          verb(Verbs::rebalance);
+          verb(AdminCommands::rebalance);
         } else {
           cluster.document().belonging().toList().stream()
               .filter(member -> cluster.isWiped(member.storeId()))

@@ -11,7 +11,7 @@ class PreferredLeadersTest {
       States.of(
           3, List.of("a", "b", "c", "d"), List.of(List.of("a", "b", "c"), List.of("d", "b", "c")));
   private static final ClusterState MOVING_TO_D =
-      ((Decision.Accepted) Verbs.on(FOUR, 0).moveShard(0, "c", "d")).next();
+      ((ClusterDecision.Accepted) AdminCommands.on(FOUR, 0).moveShard(0, "c", "d")).next();
 
   private static ClusterState inMaintenance(ClusterState state, String node) {
     return state.with(state.node(node).orElseThrow().in(Member.State.MAINTENANCE));

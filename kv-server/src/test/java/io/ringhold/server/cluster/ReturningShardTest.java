@@ -54,8 +54,8 @@ class ReturningShardTest {
 
   private static void verb(FakeCluster cluster, String from, String to) {
     ClusterState before = cluster.document();
-    Decision decision = Verbs.on(before, 0).moveShard(SHARD, from, to);
-    cluster.write(before, ((Decision.Accepted) decision).next());
+    ClusterDecision decision = AdminCommands.on(before, 0).moveShard(SHARD, from, to);
+    cluster.write(before, ((ClusterDecision.Accepted) decision).next());
   }
 
   private static void goOnUntil(FakeCluster cluster, String store, BooleanSupplier end) {
@@ -67,7 +67,7 @@ class ReturningShardTest {
   /// The mover takes a step, an order may arrive, and a node looks after the shard.
   private static void goOn(FakeCluster cluster, String store) {
     ClusterState now = cluster.document();
-    NextStep.dueMoves(now, cluster.silent()).forEach(move -> cluster.move(now, move));
+    NextMoveStep.dueMoves(now, cluster.silent()).forEach(move -> cluster.move(now, move));
     cluster.deliver();
     cluster.tend(store, SHARD);
   }

@@ -31,7 +31,8 @@ class SplitRulesTest {
 
   /// Carries out a rebalance up to its moves.
   private static ClusterState rebalanced(ClusterState state) {
-    Decision.Accepted begun = (Decision.Accepted) Verbs.on(state, 0).rebalance();
+    ClusterDecision.Accepted begun =
+        (ClusterDecision.Accepted) AdminCommands.on(state, 0).rebalance();
     ClusterState now = begun.next();
     while (now.split() != null) {
       now = Objects.requireNonNull(now.split()).done(now, 0);
@@ -69,7 +70,7 @@ class SplitRulesTest {
 
   /// The disks that hold a shard when the open moves have ended. The meta group does not count.
   private static Set<String> holders(ClusterState state) {
-    return Plans.projected(state).stream()
+    return RebalancePlanner.projected(state).stream()
         .skip(1)
         .flatMap(List::stream)
         .collect(Collectors.toSet());
@@ -83,7 +84,8 @@ class SplitRulesTest {
 
   @Test
   void aNewShardIsPlacedOnlyWhenItsSplitIsDone() {
-    ClusterState begun = ((Decision.Accepted) Verbs.on(cluster(3, 1), 0).split(0)).next();
+    ClusterState begun =
+        ((ClusterDecision.Accepted) AdminCommands.on(cluster(3, 1), 0).split(0)).next();
     ClusterState done = Objects.requireNonNull(begun.split()).done(begun, 0);
     assertThat(begun.isPlaced(1, States.disk("n0"))).isFalse();
     assertThat(done.isPlaced(1, States.disk("n0"))).isTrue();
@@ -92,28 +94,31 @@ class SplitRulesTest {
   /// Each would fence the orders of the other, and neither would ever end.
   @Test
   void aMoveThatRunsIsWaitedForAndNoOtherBegins() {
-    ClusterState begun = ((Decision.Accepted) Verbs.on(cluster(5, 1), 0).split(0)).next();
+    ClusterState begun =
+        ((ClusterDecision.Accepted) AdminCommands.on(cluster(5, 1), 0).split(0)).next();
     var led =
-        new NextStep.Group.Led(
+        new NextMoveStep.Group.Led(
             States.disk("n0"), begun.storesOf(0), false, begun.storesOf(0), OptionalLong.empty());
     Split split = Objects.requireNonNull(begun.split());
     assertThat(split.obstacle(begun, led)).isEmpty();
     Move planned =
         new Move(9, 0, States.disk("n1"), States.disk("n4"), Move.Phase.PLANNED, 0, "", 0, 0);
-    ClusterState moving = begun.withMoves(Moves.NONE.withOpen(List.of(planned)));
+    ClusterState moving = begun.withMoves(MoveQueue.NONE.withOpen(List.of(planned)));
     assertThat(split.obstacle(moving, led)).isEmpty();
     var seen =
-        new NextStep.Observed(led, new NextStep.Replica.Open(), new NextStep.Replica.Absent());
-    assertThat(NextStep.of(moving, planned, seen, Set.of(), 0))
-        .isEqualTo(new NextStep.Wait("the shard is being split"));
+        new NextMoveStep.Observed(
+            led, new NextMoveStep.Replica.Open(), new NextMoveStep.Replica.Absent());
+    assertThat(NextMoveStep.of(moving, planned, seen, Set.of(), 0))
+        .isEqualTo(new NextMoveStep.Wait("the shard is being split"));
     Move running = planned.in(Move.Phase.SWAPPING);
-    assertThat(split.obstacle(begun.withMoves(Moves.NONE.withOpen(List.of(running))), led))
+    assertThat(split.obstacle(begun.withMoves(MoveQueue.NONE.withOpen(List.of(running))), led))
         .hasValue("a move of the shard runs");
   }
 
   @Test
   void aShardIsSplitByHandOnceAndNothingMoves() {
-    Decision.Accepted begun = (Decision.Accepted) Verbs.on(cluster(5, 1), 0).split(0);
+    ClusterDecision.Accepted begun =
+        (ClusterDecision.Accepted) AdminCommands.on(cluster(5, 1), 0).split(0);
     ClusterState done = Objects.requireNonNull(begun.next().split()).done(begun.next(), 0);
     assertThat(done.shards()).isEqualTo(2);
     assertThat(done.split()).isNull();
@@ -131,12 +136,13 @@ class SplitRulesTest {
               .boxed()
               .max(Comparator.comparingDouble(shard -> sharding.arcOf(shard).share()))
               .orElseThrow();
-      ClusterState begun = ((Decision.Accepted) Verbs.on(state, 0).split(largest)).next();
+      ClusterState begun =
+          ((ClusterDecision.Accepted) AdminCommands.on(state, 0).split(largest)).next();
       state = Objects.requireNonNull(begun.split()).done(begun, 0);
     }
     ClusterState planned = rebalanced(state);
     Map<String, Long> replicas =
-        Plans.projected(planned).stream()
+        RebalancePlanner.projected(planned).stream()
             .skip(1) // the meta group
             .flatMap(List::stream)
             .collect(Collectors.groupingBy(store -> store, Collectors.counting()));
@@ -148,8 +154,8 @@ class SplitRulesTest {
         .hasSizeLessThanOrEqualTo((shards - mean) * 3);
   }
 
-  private static Sizes sizes(long... bytes) {
-    return new Sizes(LongStream.of(bytes).mapToObj(OptionalLong::of).toList(), 10);
+  private static SizeSplitPolicy sizes(long... bytes) {
+    return new SizeSplitPolicy(LongStream.of(bytes).mapToObj(OptionalLong::of).toList(), 10);
   }
 
   /// Splits as long as something is too large, and nothing but the sizes changes.
@@ -200,7 +206,8 @@ class SplitRulesTest {
     ClusterState state = cluster(3, 2);
     assertThat(sizes(20, 20).split(state, _ -> true)).isPresent();
     assertThat(sizes(20, 20).why(state, 0)).contains("will be split because");
-    Sizes unknown = new Sizes(List.of(OptionalLong.of(20), OptionalLong.empty()), 10);
+    SizeSplitPolicy unknown =
+        new SizeSplitPolicy(List.of(OptionalLong.of(20), OptionalLong.empty()), 10);
     assertThat(unknown.split(state, _ -> true)).isEmpty();
   }
 
@@ -214,8 +221,8 @@ class SplitRulesTest {
     assertThat(
             Stream.of(
                 splitting,
-                state.withMoves(Moves.NONE.withOpen(List.of(move))),
-                state.withMoves(Moves.NONE.withPaused(true)),
+                state.withMoves(MoveQueue.NONE.withOpen(List.of(move))),
+                state.withMoves(MoveQueue.NONE.withPaused(true)),
                 state.withFeatureLevel(Feature.SPLITS.level() - 1)))
         .allMatch(now -> sizes(15, 20).split(now, _ -> true).isEmpty());
   }
@@ -230,8 +237,8 @@ class SplitRulesTest {
     assertThat(led(voters, 2).isWhole()).isFalse();
   }
 
-  private static NextStep.Group.Led led(List<String> voters, int firstInReach) {
-    return new NextStep.Group.Led(
+  private static NextMoveStep.Group.Led led(List<String> voters, int firstInReach) {
+    return new NextMoveStep.Group.Led(
         voters.getFirst(),
         voters,
         false,

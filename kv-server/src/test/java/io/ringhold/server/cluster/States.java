@@ -3,8 +3,8 @@ package io.ringhold.server.cluster;
 import io.ringhold.ring.Node;
 import io.ringhold.ring.PlacementPlanner;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Access;
-import io.ringhold.server.node.Build;
+import io.ringhold.server.access.AccessPolicy;
+import io.ringhold.server.node.BuildInfo;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -25,8 +25,8 @@ public final class States {
         Sharding.equal(Math.max(1, placement.size())),
         nodes.stream().limit(3).map(States::disk).toList(),
         List.of(new Keyspace(Keyspace.DEFAULT, 1, 4096, 1 << 20, false)),
-        Access.NONE,
-        Moves.NONE,
+        AccessPolicy.NONE,
+        MoveQueue.NONE,
         null,
         2);
   }
@@ -37,7 +37,7 @@ public final class States {
     List<String> names = IntStream.range(0, nodes).mapToObj(at -> "n" + at).toList();
     List<Node> all = names.stream().map(name -> new Node(name, "")).toList();
     return of(3, names, PlacementPlanner.plan(all, shards, 3).replicas())
-        .withFeatureLevel(Build.current().featureLevel());
+        .withFeatureLevel(BuildInfo.current().featureLevel());
   }
 
   /// With a quota on the default keyspace.
@@ -56,7 +56,7 @@ public final class States {
   }
 
   /// With a second keyspace, `shop`, and these users.
-  public static ClusterState with(ClusterState state, Access access) {
+  public static ClusterState with(ClusterState state, AccessPolicy access) {
     List<Keyspace> keyspaces =
         List.of(state.keyspaces().getFirst(), new Keyspace("shop", 2, 4096, 1 << 20, false));
     return state.withKeyspaces(keyspaces, 3).withAccess(access).withFeatureLevel(9);

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SetBackFilesTest {
-  private static final SetBackNote NOTE = new SetBackNote("node-2", 7, "0b77c6f2a9d41e38");
+  private static final DiskRollbackMarker NOTE =
+      new DiskRollbackMarker("node-2", 7, "0b77c6f2a9d41e38");
 
   @TempDir Path root;
 
@@ -45,7 +46,7 @@ class SetBackFilesTest {
     setBack();
     try (var data = open()) {
       assertThat(root.resolve("raft/group")).exists();
-      assertThat(SetBackNote.read(root)).contains(NOTE);
+      assertThat(DiskRollbackMarker.read(root)).contains(NOTE);
 
       data.eraseAs(NOTE);
 
@@ -73,6 +74,6 @@ class SetBackFilesTest {
 
     NOTE.write(root);
 
-    assertThat(SetBackNote.isAccepted(root)).isFalse();
+    assertThat(DiskRollbackMarker.isAccepted(root)).isFalse();
   }
 }

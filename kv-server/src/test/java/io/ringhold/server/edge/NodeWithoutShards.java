@@ -6,37 +6,37 @@ import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.edge.peer.AvailableReplicaCalls;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
-import io.ringhold.server.edge.peer.ReplicaCalls;
+import io.ringhold.server.membership.ClusterController;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.MetaGroup;
-import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.raft.ratis.NodeEdge;
+import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
-import io.ringhold.server.request.AvailableKeys;
-import io.ringhold.server.request.Gate;
-import io.ringhold.server.request.Histories;
-import io.ringhold.server.request.Keyspaces;
+import io.ringhold.server.request.AvailableBackend;
+import io.ringhold.server.request.ChangeHistoryReader;
+import io.ringhold.server.request.KeyspaceResolver;
+import io.ringhold.server.request.RequestAuthorizer;
 import io.ringhold.server.request.Requests;
-import io.ringhold.server.request.StrongKeys;
+import io.ringhold.server.request.StrongBackend;
 import io.ringhold.server.routing.GrpcForwarding;
-import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.RemoteCheckpoints;
 import io.ringhold.server.routing.Router;
-import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.routing.UnreachableNodes;
-import io.ringhold.server.shard.History;
-import io.ringhold.server.sql.Statements;
+import io.ringhold.server.shard.ChangeHistory;
+import io.ringhold.server.sql.SqlRunner;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
-import io.ringhold.server.transaction.Pins;
+import io.ringhold.server.transaction.SnapshotPins;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -59,7 +59,7 @@ public final class NodeWithoutShards implements AutoCloseable {
     this(root, 0, PlainEdge.SERVING);
   }
 
-  public NodeWithoutShards(Path root, int raftPort, NodeEdge edge) throws IOException {
+  public NodeWithoutShards(Path root, int raftPort, RaftNodeHooks edge) throws IOException {
     this(root, raftPort, edge, new DiskFileSystem());
   }
 
@@ -67,7 +67,7 @@ public final class NodeWithoutShards implements AutoCloseable {
     this(root, 0, PlainEdge.SERVING, files);
   }
 
-  private NodeWithoutShards(Path root, int raftPort, NodeEdge edge, FileSystem files)
+  private NodeWithoutShards(Path root, int raftPort, RaftNodeHooks edge, FileSystem files)
       throws IOException {
     this.root = root;
     this.engine =
@@ -98,22 +98,27 @@ public final class NodeWithoutShards implements AutoCloseable {
     Member self = States.member("a", "");
     var available =
         new AvailableNode(
-            self, root, view, disk, new ReplicaCalls(self.storeId(), view, peers, peerCalls));
+            self,
+            root,
+            view,
+            disk,
+            new AvailableReplicaCalls(self.storeId(), view, peers, peerCalls));
     var shards =
-        new ShardCalls(
+        new ShardDispatcher(
             "a", new Router("a", view, raft), new GrpcForwarding(peers), disk, Time.SYSTEM);
-    var leaders = new LeaderCalls(shards, Time.SYSTEM);
-    var keyspaces = new Keyspaces("a", view::state, _ -> false);
+    var leaders = new LeaderDispatcher(shards, Time.SYSTEM);
+    var keyspaces = new KeyspaceResolver("a", view::state, _ -> false);
     var requests =
         new Requests(
             keyspaces,
-            new Gate(view::state, new AuditLog(() -> 0), Time.SYSTEM),
-            new StrongKeys(shards, leaders, new Pins("a", raft::replica, Time.SYSTEM, 0)),
-            new AvailableKeys(available, self.storeId(), shards::noRoom),
-            new Histories(
+            new RequestAuthorizer(view::state, new AuditLog(() -> 0), Time.SYSTEM),
+            new StrongBackend(
+                shards, leaders, new SnapshotPins("a", raft::replica, Time.SYSTEM, 0)),
+            new AvailableBackend(available, self.storeId(), shards::noRoom),
+            new ChangeHistoryReader(
                 keyspaces,
                 leaders,
-                new History.Bounds(1, 1),
+                new ChangeHistory.Bounds(1, 1),
                 Time.SYSTEM,
                 () -> 0,
                 new SimpleMeterRegistry()),
@@ -124,18 +129,23 @@ public final class NodeWithoutShards implements AutoCloseable {
         view,
         raft,
         requests,
-        new Statements(requests),
+        new SqlRunner(requests),
         peers,
         disk,
         meta,
-        new Mover(
-            meta, view.state(), peerCalls, InstantSource.system(), raft.timing(), Mover.Seam.NONE),
+        new ClusterController(
+            meta,
+            view.state(),
+            peerCalls,
+            InstantSource.system(),
+            raft.timing(),
+            ClusterController.Seam.NONE),
         new NodeReconciler(self, view, meta, raft, ReplicaManifest.under(root), peerCalls, _ -> {}),
         peerCalls,
         available);
   }
 
-  public Requests requests(Keyspaces keyspaces, Gate gate) throws Exception {
+  public Requests requests(KeyspaceResolver keyspaces, RequestAuthorizer gate) throws Exception {
     Requests its = serving().requests();
     return new Requests(
         keyspaces, gate, its.strong(), its.available(), its.histories(), its.time(), its.nowMs());

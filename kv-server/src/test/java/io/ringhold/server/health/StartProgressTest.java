@@ -2,7 +2,7 @@ package io.ringhold.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.server.membership.Founding;
+import io.ringhold.server.membership.ClusterBootstrap;
 import io.ringhold.server.node.NodeHolder;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +27,7 @@ class StartProgressTest {
   @Test
   void otherNodesMayBeWaitedForWithoutEnd() {
     nodes.introduce(
-        new Founding.Introduction("c", "node-0", "disk", "", false, Optional.empty(), ""));
+        new ClusterBootstrap.Introduction("c", "node-0", "disk", "", false, Optional.empty(), ""));
 
     assertThat(afterItsTime.call().getStatus()).isEqualTo(Status.UP);
   }

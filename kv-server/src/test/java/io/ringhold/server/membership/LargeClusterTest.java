@@ -74,7 +74,7 @@ class LargeClusterTest {
 
   @Test
   void aShardIsCheckedAtOnceWhenItIsNewOrConcernsTheNodeAndOnceMoreAfterwards() {
-    var checks = new ShardChecks();
+    var checks = new ShardCheckSchedule();
     assertThat(checks.next(500, _ -> false)).hasSize(501);
     assertThat(checks.next(501, shard -> shard == 300)).contains(300, 500);
     assertThat(checks.next(501, _ -> false)).contains(300).doesNotContain(500);
@@ -116,20 +116,20 @@ class LargeClusterTest {
     ClusterState two = States.even(3, 2);
     Arc arc = two.sharding().arcOf(1);
     Duration age = Duration.ofSeconds(1);
-    var first = new PeerCalls.Count(1, 0, two.sharding().arcOf(0), ONE_KEY, true, age);
+    var first = new ControlPlaneClient.Count(1, 0, two.sharding().arcOf(0), ONE_KEY, true, age);
     var missing = new KeyspaceQuotas.Sum(ONE_KEY, false);
     Map.of(
             first,
             missing,
-            new PeerCalls.Count(1, 1, Arc.ALL, ONE_KEY, true, age),
+            new ControlPlaneClient.Count(1, 1, Arc.ALL, ONE_KEY, true, age),
             missing,
-            new PeerCalls.Count(1, 2, arc, ONE_KEY, true, age),
+            new ControlPlaneClient.Count(1, 2, arc, ONE_KEY, true, age),
             missing,
-            new PeerCalls.Count(1, 1, arc, ONE_KEY, true, age.plus(age)),
+            new ControlPlaneClient.Count(1, 1, arc, ONE_KEY, true, age.plus(age)),
             missing,
-            new PeerCalls.Count(1, 1, arc, KeyspaceSize.NONE, false, age),
+            new ControlPlaneClient.Count(1, 1, arc, KeyspaceSize.NONE, false, age),
             missing,
-            new PeerCalls.Count(1, 1, arc, KeyspaceSize.NONE, true, age),
+            new ControlPlaneClient.Count(1, 1, arc, KeyspaceSize.NONE, true, age),
             new KeyspaceQuotas.Sum(ONE_KEY, true))
         .forEach((second, sum) ->
             assertThat(KeyspaceQuotas.Sum.of(two, List.of(first, second), age)).isEqualTo(sum));
@@ -164,14 +164,14 @@ class LargeClusterTest {
     }
   }
 
-  private Mover mover(NodeWithoutShards fixture) throws Exception {
-    return new Mover(
+  private ClusterController mover(NodeWithoutShards fixture) throws Exception {
+    return new ClusterController(
         fixture.serving().meta(),
         STATE,
         nodes,
         () -> Instant.EPOCH,
         Timing.PRODUCTION,
-        Mover.Seam.NONE);
+        ClusterController.Seam.NONE);
   }
 
   private FileSystem countingFiles() {
@@ -221,7 +221,7 @@ class LargeClusterTest {
       List<String> voters =
           STATE.storesOf(shard).stream()
               .limit(lacksAVoter.contains(shard) ? 2 : 3)
-              .map(store -> Groups.peerId(STATE, store))
+              .map(store -> RaftIds.peerId(STATE, store))
               .toList();
       return new GroupReport.Confirmed(voters, false, voters, OptionalLong.of(1));
     }
@@ -242,12 +242,13 @@ class LargeClusterTest {
     }
 
     @Override
-    public List<PeerCalls.Count> counts(Member at, List<Integer> keyspaceIds) {
+    public List<ControlPlaneClient.Count> counts(Member at, List<Integer> keyspaceIds) {
       calls.incrementAndGet();
       return ledBy(at).stream()
           .filter(shard -> shard != ClusterState.META)
           .map(shard ->
-              new PeerCalls.Count(1, shard, STATE.sharding().arcOf(shard), ONE_KEY, true, age))
+              new ControlPlaneClient.Count(
+                  1, shard, STATE.sharding().arcOf(shard), ONE_KEY, true, age))
           .toList();
     }
 

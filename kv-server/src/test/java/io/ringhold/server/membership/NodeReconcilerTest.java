@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.ring.Arc;
+import io.ringhold.server.cluster.AdminCommands;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.NextMoveStep;
 import io.ringhold.server.cluster.States;
-import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.group.GroupReport;
@@ -73,7 +73,7 @@ class NodeReconcilerTest {
       ClusterView view = ClusterView.under(Files.createDirectory(root.resolve("view")));
       view.offer(States.with(state, before));
       Asked asked = new Asked();
-      asked.welcome = new PeerCalls.Welcome.Refused("too old");
+      asked.welcome = new ControlPlaneClient.Welcome.Refused("too old");
       List<String> refusals = new CopyOnWriteArrayList<>();
       try (NodeReconciler reconciler = reconciler(node, view, asked, refusals::add)) {
         reconciler.start();
@@ -97,7 +97,7 @@ class NodeReconcilerTest {
       view.offer(state);
       Asked asked = new Asked();
       ClusterState before = States.with(state, States.member("a", "before"));
-      asked.welcome = new PeerCalls.Welcome.Heard(States.with(before, node.self()));
+      asked.welcome = new ControlPlaneClient.Welcome.Heard(States.with(before, node.self()));
       try (NodeReconciler reconciler = reconciler(node, view, asked, _ -> {})) {
         reconciler.start();
         await().atMost(Duration.ofSeconds(30)).until(() -> !asked.names.isEmpty());
@@ -143,7 +143,7 @@ class NodeReconcilerTest {
   void aPartialCopyIsDeletedUnlessAMoveStillBringsIt() throws Exception {
     List<String> others = List.of("b", "c", "d");
     ClusterState state = States.of(3, List.of("b", "c", "d", "a"), List.of(others, others));
-    var planned = (Decision.Accepted) Verbs.on(state, 0).moveShard(1, "b", "a");
+    var planned = (ClusterDecision.Accepted) AdminCommands.on(state, 0).moveShard(1, "b", "a");
     for (String store : List.of("meta", "shard-000", "shard-001")) {
       Path arrived = Files.createDirectories(root.resolve("transfers/" + store + "/arrived"));
       Files.writeString(arrived.resolve("table"), "copied");
@@ -179,13 +179,13 @@ class NodeReconcilerTest {
         refused);
   }
 
-  static class Asked implements PeerCalls {
+  static class Asked implements ControlPlaneClient {
     final Set<String> names = ConcurrentHashMap.newKeySet();
     final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
     volatile Function<Member, GroupReport> group =
         _ -> new GroupReport.Unconfirmed("nobody is there");
-    volatile Supplier<NextStep.Replica> replica =
-        () -> new NextStep.Replica.Unknown("nobody is there");
+    volatile Supplier<NextMoveStep.Replica> replica =
+        () -> new NextMoveStep.Replica.Unknown("nobody is there");
     final AtomicInteger introductions = new AtomicInteger();
     volatile Runnable then = () -> {};
     volatile Welcome welcome = new Welcome.Silent("nobody is there");
@@ -210,7 +210,7 @@ class NodeReconcilerTest {
     }
 
     @Override
-    public NextStep.Replica replica(Member at, int shard, long epoch) {
+    public NextMoveStep.Replica replica(Member at, int shard, long epoch) {
       return replica.get();
     }
 
@@ -230,7 +230,7 @@ class NodeReconcilerTest {
     }
 
     @Override
-    public List<PeerCalls.Count> counts(Member at, List<Integer> keyspaceIds) {
+    public List<ControlPlaneClient.Count> counts(Member at, List<Integer> keyspaceIds) {
       return List.of();
     }
 

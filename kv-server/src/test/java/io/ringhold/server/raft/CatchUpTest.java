@@ -3,11 +3,11 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.server.raft.log.Digests;
+import io.ringhold.server.raft.log.StateDigests;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.storage.ForgedCheckpoint;
 import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
@@ -43,7 +43,7 @@ public class CatchUpTest {
   @Test
   void itFetchesTheStateAndTheOthersGoOn() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String away = fallBehind(cluster);
       String leader = cluster.awaitLeader(TestCluster.othersThan(away));
       CountDownLatch begun = new CountDownLatch(1);
@@ -77,7 +77,7 @@ public class CatchUpTest {
   @Test
   void aTransferThatBreaksGoesOnWithWhatHasArrived() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String away = fallBehind(cluster);
       AtomicLong pieces = new AtomicLong();
       cluster.sabotage =
@@ -97,7 +97,7 @@ public class CatchUpTest {
   @Test
   void theSenderAndThenTheReceiverDieOnTheWay() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String away = fallBehind(cluster);
       List<String> others = TestCluster.othersThan(away);
       AtomicLong pieces = new AtomicLong();
@@ -140,7 +140,7 @@ public class CatchUpTest {
   @Test
   void aTransferForAReplicaThatWasClosedGivesWayToThatOfTheNextOne() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String away = fallBehind(cluster);
       CompletableFuture<Thread> first = new CompletableFuture<>();
       AtomicBoolean together = new AtomicBoolean();
@@ -169,7 +169,7 @@ public class CatchUpTest {
       String away = fallBehind(cluster);
       cluster.start(away);
       awaitCaughtUp(cluster, away);
-      List<Digests.Digest> digests = digests(cluster);
+      List<StateDigests.Digest> digests = digests(cluster);
       assertThat(digests.stream().distinct()).hasSizeGreaterThan(1);
     }
   }
@@ -186,7 +186,7 @@ public class CatchUpTest {
   @Test
   void aHealthyFollowerThatItsLeaderTakesForFarBehindGoesOn() throws Exception {
     assertGoesOn(
-        TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST),
+        TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST),
         40,
         appender -> appender.getFollower().setNextIndex(1));
   }
@@ -311,13 +311,14 @@ public class CatchUpTest {
   }
 
   public static void assertEqualReplicas(TestCluster cluster) throws InterruptedException {
-    List<Digests.Digest> digests = digests(cluster);
+    List<StateDigests.Digest> digests = digests(cluster);
     assertThat(digests).hasSize(3).containsOnly(digests.getFirst());
   }
 
-  private static List<Digests.Digest> digests(TestCluster cluster) throws InterruptedException {
+  private static List<StateDigests.Digest> digests(TestCluster cluster)
+      throws InterruptedException {
     long index = cluster.markDigest(NODES);
-    List<Digests.Digest> digests = new ArrayList<>();
+    List<StateDigests.Digest> digests = new ArrayList<>();
     for (String node : NODES) {
       digests.add(
           Objects.requireNonNull(

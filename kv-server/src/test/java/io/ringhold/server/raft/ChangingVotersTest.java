@@ -3,11 +3,11 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.server.raft.group.Seat;
-import io.ringhold.server.raft.group.VotersOf;
-import io.ringhold.server.raft.leadership.Leaderships;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.group.RaftVoters;
+import io.ringhold.server.raft.leadership.LeadershipTransfer;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
@@ -154,7 +154,7 @@ class ChangingVotersTest {
       List<String> two = List.of(leader, returning);
       cluster.vote(leader, two);
       cluster.vote(leader, List.of(leader));
-      new Leaderships(cluster.server(leader), cluster.peersOf(leader), TestCluster.TIMING)
+      new LeadershipTransfer(cluster.server(leader), cluster.peersOf(leader), TestCluster.TIMING)
           .transfer(cluster.replica(leader), null);
       cluster.raft(returning).local(cluster.group()).drop();
       Path log = cluster.home(returning).resolve("raft-parked/" + cluster.group().id());
@@ -188,7 +188,7 @@ class ChangingVotersTest {
       cluster.stop(NEW);
       cluster.firewall().heal();
       List<String> old = List.of(voters.staying(), voters.leaving());
-      Answer answer =
+      QueryResult answer =
           await()
               .atMost(TestCluster.TIMEOUT)
               .until(
@@ -198,7 +198,7 @@ class ChangingVotersTest {
                           "after",
                           new ReadLevel.Linearizable(),
                           TestCluster.TIMEOUT),
-                  Answer.Value.class::isInstance);
+                  QueryResult.Value.class::isInstance);
       assertThat(TestCluster.text(answer)).isNull();
     }
   }
@@ -207,7 +207,7 @@ class ChangingVotersTest {
   void ofAnOrderToExchangeVotersOnlyTheFirstStepIsTaken() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       Voters voters = threeAndACopy(cluster);
-      Seat seat = cluster.replica(voters.leader()).seat();
+      RaftMemberView seat = cluster.replica(voters.leader()).seat();
       var goal =
           Stream.of(voters.leader(), voters.staying(), NEW)
               .map(node -> cluster.member("", node))
@@ -218,7 +218,8 @@ class ChangingVotersTest {
       assertThat(leader.admin().changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline))
           .isEqualTo("one voter changes at a time");
       assertThat(seat.voters()).hasSize(4);
-      assertThat(leader.admin().changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline)).isNull();
+      assertThat(leader.admin().changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline))
+          .isNull();
       assertThat(seat.voters()).hasSize(3);
     }
   }
@@ -271,7 +272,7 @@ class ChangingVotersTest {
   }
 
   private static boolean isChanging(TestCluster cluster, String node) throws IOException {
-    return VotersOf.isJoint(cluster.replica(node).seat().division().getRaftConf());
+    return RaftVoters.isJoint(cluster.replica(node).seat().division().getRaftConf());
   }
 
   private static void assertTheOthersGoOn(TestCluster cluster, Voters voters) {

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
-import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
@@ -50,7 +50,7 @@ class DeletedSpaceTest {
   @Test
   void aFullDiskLosesTheLogTheHistoryAndWhatHasExpiredWhileNobodyWrites() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      var bounds = new History.Bounds(Duration.ofDays(1).toMillis(), 1L << 30);
+      var bounds = new ChangeHistory.Bounds(Duration.ofDays(1).toMillis(), 1L << 30);
       write(cluster, new Command.KeepHistory(Long.MAX_VALUE, 0, bounds.ageMs(), bounds.bytes()));
       byte[] value = new byte[1 << 20];
       new Random(1).nextBytes(value);

@@ -4,37 +4,37 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
+import io.ringhold.server.cluster.AdminCommands;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Decision;
-import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
-import io.ringhold.server.cluster.Moves;
-import io.ringhold.server.cluster.NextStep;
-import io.ringhold.server.cluster.Sizes;
-import io.ringhold.server.cluster.Verbs;
+import io.ringhold.server.cluster.MoveQueue;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.NodeRegistration;
+import io.ringhold.server.cluster.SizeSplitPolicy;
+import io.ringhold.server.membership.ClusterController;
 import io.ringhold.server.membership.ClusterView;
-import io.ringhold.server.membership.Groups;
 import io.ringhold.server.membership.MetaGroup;
-import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NodeReconciler;
+import io.ringhold.server.membership.RaftIds;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.raft.log.LogKeeping;
+import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -89,7 +89,7 @@ final class ElasticCluster implements AutoCloseable {
       ClusterView view,
       ReplicaManifest manifest,
       MetaGroup meta,
-      Mover mover,
+      ClusterController mover,
       NodeReconciler reconciler,
       CountDownLatch end) {}
 
@@ -107,7 +107,7 @@ final class ElasticCluster implements AutoCloseable {
   volatile String hidesTerms = "";
 
   /// A shard that is larger is split.
-  volatile long shardBytesMax = Sizes.MAX;
+  volatile long shardBytesMax = SizeSplitPolicy.MAX;
 
   volatile LongSupplier diskFreeBytes = () -> Long.MAX_VALUE;
 
@@ -128,8 +128,8 @@ final class ElasticCluster implements AutoCloseable {
             Sharding.equal(shards),
             stores,
             List.of(new Keyspace(Keyspace.DEFAULT, 1, 4096, 1 << 20, false)),
-            Access.NONE,
-            Moves.NONE,
+            AccessPolicy.NONE,
+            MoveQueue.NONE,
             null,
             2);
     for (String name : FOUNDERS) {
@@ -148,7 +148,7 @@ final class ElasticCluster implements AutoCloseable {
   void join(String name, String storeId) throws Exception {
     Member self = member(name, storeId);
     members.put(name, self);
-    change(state -> Joining.introduce(state, self));
+    change(state -> NodeRegistration.introduce(state, self));
     start(name);
   }
 
@@ -198,20 +198,20 @@ final class ElasticCluster implements AutoCloseable {
                       return outcomes;
                     },
                 true,
-                Checkpoints.Maker.HONEST,
-                LogKeeping.BYTES_FOR_LATE_MAX,
+                CheckpointProvider.Maker.HONEST,
+                LogRetention.BYTES_FOR_LATE_MAX,
                 protection.fences()));
     manifest
         .held()
         .forEach((shard, origin) ->
             raft.addShard(
                 origin == ReplicaManifest.Origin.JOINED
-                    ? Groups.joined(founding.clusterId(), shard)
+                    ? RaftIds.joined(founding.clusterId(), shard)
                     : founders(shard)));
     MetaGroup meta = new MetaGroup(raft, view);
     InProcess.Calls peerCalls = new InProcess.Calls(this);
-    Mover mover =
-        new Mover(
+    ClusterController mover =
+        new ClusterController(
             meta, founding, peerCalls, InstantSource.system(), raft.timing(), new Death(name, end));
     NodeReconciler reconciler =
         new NodeReconciler(self, view, meta, raft, manifest, peerCalls, _ -> {});
@@ -223,7 +223,7 @@ final class ElasticCluster implements AutoCloseable {
   private ShardGroup founders(int shard) {
     return new ShardGroup(
         shard,
-        Groups.idOf(founding.clusterId(), shard),
+        RaftIds.idOf(founding.clusterId(), shard),
         founding.members().stream()
             .filter(member -> founding.storesOf(shard).contains(member.storeId()))
             .map(one -> new ShardGroup.Member(one.name(), one.storeId(), one.raftAddress()))
@@ -324,7 +324,7 @@ final class ElasticCluster implements AutoCloseable {
             });
   }
 
-  private final class Death implements Mover.Seam {
+  private final class Death implements ClusterController.Seam {
     private final String name;
     private final CountDownLatch end;
 
@@ -334,12 +334,12 @@ final class ElasticCluster implements AutoCloseable {
     }
 
     @Override
-    public void before(NextStep step) {
+    public void before(NextMoveStep step) {
       var _ = reached(name, end, new Moment(true, nameOf(step)));
     }
 
     @Override
-    public void after(NextStep step) {
+    public void after(NextMoveStep step) {
       var _ = reached(name, end, new Moment(false, nameOf(step)));
     }
 
@@ -349,12 +349,12 @@ final class ElasticCluster implements AutoCloseable {
     }
   }
 
-  private static String nameOf(NextStep step) {
+  private static String nameOf(NextMoveStep step) {
     return switch (step) {
-      case NextStep.Wait _ -> "wait";
-      case NextStep.PassLeadership _ -> "pass leadership";
-      case NextStep.Swap _ -> "swap";
-      case NextStep.Write(var next) -> {
+      case NextMoveStep.Wait _ -> "wait";
+      case NextMoveStep.PassLeadership _ -> "pass leadership";
+      case NextMoveStep.Swap _ -> "swap";
+      case NextMoveStep.Write(var next) -> {
         List<Move> open = next.moves().open();
         yield "write " + (open.isEmpty() ? "the end" : open.getFirst().phase());
       }
@@ -363,21 +363,21 @@ final class ElasticCluster implements AutoCloseable {
 
   /// The document, from the leader of the meta group, confirmed.
   ClusterState state() {
-    return change(Decision.Accepted::new);
+    return change(ClusterDecision.Accepted::new);
   }
 
   /// A refusal after a try whose answer was lost means that this try has made the change.
-  ClusterState verb(Function<Verbs, Decision> verb) {
+  ClusterState verb(Function<AdminCommands, ClusterDecision> verb) {
     var tried = new AtomicBoolean();
     return change(state -> {
-      Decision decision = verb.apply(Verbs.on(state, System.currentTimeMillis()));
-      return tried.getAndSet(true) && !(decision instanceof Decision.Accepted)
-          ? new Decision.Accepted(state)
+      ClusterDecision decision = verb.apply(AdminCommands.on(state, System.currentTimeMillis()));
+      return tried.getAndSet(true) && !(decision instanceof ClusterDecision.Accepted)
+          ? new ClusterDecision.Accepted(state)
           : decision;
     });
   }
 
-  private ClusterState change(Function<ClusterState, Decision> decide) {
+  private ClusterState change(Function<ClusterState, ClusterDecision> decide) {
     return await()
         .pollDelay(Duration.ZERO)
         .atMost(TIMEOUT)
@@ -385,7 +385,7 @@ final class ElasticCluster implements AutoCloseable {
         .orElseThrow();
   }
 
-  Optional<ClusterState> tryToChange(Function<ClusterState, Decision> decide)
+  Optional<ClusterState> tryToChange(Function<ClusterState, ClusterDecision> decide)
       throws InterruptedException {
     for (Node node : running.values()) {
       if (node.meta().isLedHere()) {
@@ -450,7 +450,7 @@ final class ElasticCluster implements AutoCloseable {
         new Query.Get(Bytes.utf8(key)),
         new ReadLevel.Linearizable(),
         Deadline.in(Duration.ofSeconds(2)))) {
-      case Answer.Value(var _, var value, var _) ->
+      case QueryResult.Value(var _, var value, var _) ->
           Optional.of(
               value == null ? "" : new String(value.value().toArray(), StandardCharsets.UTF_8));
       default -> Optional.empty();

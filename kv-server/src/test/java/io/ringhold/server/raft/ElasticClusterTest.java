@@ -3,18 +3,18 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.cluster.AdminCommands;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
-import io.ringhold.server.cluster.NextStep;
-import io.ringhold.server.cluster.Verbs;
+import io.ringhold.server.cluster.NextMoveStep;
 import io.ringhold.server.membership.ClusterView;
-import io.ringhold.server.membership.Groups;
 import io.ringhold.server.membership.NodeReconciler;
+import io.ringhold.server.membership.RaftIds;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.log.Digests;
-import io.ringhold.server.raft.reads.Confirmation;
+import io.ringhold.server.raft.log.StateDigests;
+import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
@@ -113,7 +113,7 @@ class ElasticClusterTest {
       Replica replica =
           Objects.requireNonNull(
               Objects.requireNonNull(cluster.withDisk(store)).raft().replica(SHARD));
-      Digests.Digest digest = replica.digest(index, Deadline.in(TIMEOUT));
+      StateDigests.Digest digest = replica.digest(index, Deadline.in(TIMEOUT));
       digests.add(digest == null ? "none of " + store : digest.sha256().toString());
     }
     assertThat(digests).hasSize(3).containsOnly(digests.getFirst());
@@ -124,7 +124,7 @@ class ElasticClusterTest {
     try (ElasticCluster cluster = new ElasticCluster(root, 2, ElasticCluster.Protection.ALL)) {
       write(cluster, 20);
       cluster.join("d", "disk-d");
-      cluster.verb(Verbs::rebalance);
+      cluster.verb(AdminCommands::rebalance);
       ClusterState four = cluster.awaitNoMoves();
       assertThat(four.shardsOf("disk-d")).isNotEmpty();
       assertSettled(cluster, four);
@@ -157,10 +157,10 @@ class ElasticClusterTest {
     }
   }
 
-  private static Verbs.Facts facts(ElasticCluster cluster) {
+  private static AdminCommands.Facts facts(ElasticCluster cluster) {
     List<String> stores =
         cluster.names().stream().map(name -> cluster.up(name).self().storeId()).toList();
-    return new Verbs.Facts(
+    return new AdminCommands.Facts(
         stores,
         Map.of(),
         stores.stream().collect(Collectors.toMap(store -> store, _ -> 1L << 30)),
@@ -336,9 +336,10 @@ class ElasticClusterTest {
     try (ElasticCluster cluster = new ElasticCluster(root, 1, ElasticCluster.Protection.ALL)) {
       long epoch = cluster.state().epoch();
       NodeReconciler reconciler = cluster.up("a").reconciler();
-      assertThat(reconciler.replica(SHARD, epoch)).isEqualTo(new NextStep.Replica.Open());
+      assertThat(reconciler.replica(SHARD, epoch)).isEqualTo(new NextMoveStep.Replica.Open());
       assertThat(reconciler.replica(SHARD, epoch + 1))
-          .isEqualTo(new NextStep.Replica.Failed("the node has not heard of epoch " + (epoch + 1)));
+          .isEqualTo(
+              new NextMoveStep.Replica.Failed("the node has not heard of epoch " + (epoch + 1)));
     }
   }
 
@@ -348,15 +349,17 @@ class ElasticClusterTest {
     try (ElasticCluster cluster = new ElasticCluster(root, 1, ElasticCluster.Protection.ALL)) {
       Path inTheWay = cluster.home("a").resolve("cluster.new").resolve("file");
       Files.createDirectories(inTheWay);
-      long epoch = cluster.verb(Verbs::pause).epoch();
+      long epoch = cluster.verb(AdminCommands::pause).epoch();
       ElasticCluster.Node node = cluster.up("a");
       await().atMost(TIMEOUT).until(() -> node.view().state().epoch() == epoch);
       assertThat(node.reconciler().replica(SHARD, epoch))
-          .isEqualTo(new NextStep.Replica.Failed("the node's disk has not kept epoch " + epoch));
+          .isEqualTo(
+              new NextMoveStep.Replica.Failed("the node's disk has not kept epoch " + epoch));
       Files.delete(inTheWay);
       await()
           .atMost(TIMEOUT)
-          .until(() -> node.reconciler().replica(SHARD, epoch).equals(new NextStep.Replica.Open()));
+          .until(() ->
+              node.reconciler().replica(SHARD, epoch).equals(new NextMoveStep.Replica.Open()));
       assertThat(ClusterView.under(cluster.home("a")).state().epoch()).isEqualTo(epoch);
     }
   }
@@ -408,7 +411,7 @@ class ElasticClusterTest {
         cluster.dieAt(new ElasticCluster.Moment(true, "write SWAPPING"));
     cluster.verb(verbs -> verbs.moveShard(SHARD, from, "d"));
     copied.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    cluster.verb(Verbs::pause);
+    cluster.verb(AdminCommands::pause);
     // Said again while leaderships are on their way back, as a mover would.
     return await()
         .atMost(TIMEOUT)
@@ -417,7 +420,8 @@ class ElasticClusterTest {
                 String.valueOf(
                     leader(cluster)
                         .raft()
-                        .admin().changeVoters(
+                        .admin()
+                        .changeVoters(
                             SHARD, fence, before, after, Deadline.in(Duration.ofSeconds(5)))),
             answer ->
                 answer.equals("one voter changes at a time")
@@ -434,7 +438,7 @@ class ElasticClusterTest {
 
   private static List<String> voterIds(ElasticCluster cluster) {
     ClusterState state = cluster.state();
-    return voters(cluster, SHARD).stream().map(store -> Groups.peerId(state, store)).toList();
+    return voters(cluster, SHARD).stream().map(store -> RaftIds.peerId(state, store)).toList();
   }
 
   private static String peerId(ElasticCluster cluster, String name) {
@@ -442,7 +446,7 @@ class ElasticClusterTest {
   }
 
   private static List<ShardGroup.Member> peers(ClusterState state) {
-    return state.storesOf(SHARD).stream().map(store -> Groups.peer(state, store)).toList();
+    return state.storesOf(SHARD).stream().map(store -> RaftIds.peer(state, store)).toList();
   }
 
   /// Copies the shard to a node to which the document does not assign it. The node's reconciler
@@ -450,7 +454,7 @@ class ElasticClusterTest {
   /// until one is finished.
   private static void copy(ElasticCluster cluster, String name) throws IOException {
     RaftNode raft = cluster.up(name).raft();
-    var group = Groups.joined(cluster.state().clusterId(), SHARD);
+    var group = RaftIds.joined(cluster.state().clusterId(), SHARD);
     while (raft.replica(SHARD) == null) {
       try {
         raft.copyShard(group, () -> leader(cluster).self().name());
@@ -494,7 +498,7 @@ class ElasticClusterTest {
       await().atMost(TIMEOUT).until(replica::leads);
       // Not stopped: the leader would step down, and deny the read for that reason.
       cluster.hidesTerms = third;
-      return replica.reader().confirmation().join() instanceof Confirmation.Confirmed;
+      return replica.reader().confirmation().join() instanceof ReadIndexResult.Confirmed;
     }
   }
 }

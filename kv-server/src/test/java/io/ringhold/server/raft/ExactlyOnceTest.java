@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
@@ -110,7 +110,7 @@ class ExactlyOnceTest {
     return outcomes;
   }
 
-  private static CommandLane.Proposer forgetIdentities(CommandLane.Proposer real) {
+  private static GroupCommitQueue.Proposer forgetIdentities(GroupCommitQueue.Proposer real) {
     return entry ->
         real.propose(
             new LogEntry(

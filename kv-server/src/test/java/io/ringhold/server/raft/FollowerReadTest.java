@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
@@ -35,13 +35,13 @@ class FollowerReadTest {
         put(cluster, leader, "value " + i);
         for (String follower : TestCluster.othersThan(leader)) {
           // It may refuse, while it is behind.
-          Answer answer =
+          QueryResult answer =
               await()
                   .pollDelay(Duration.ZERO)
                   .atMost(TIMEOUT)
                   .until(
                       () -> cluster.get(follower, "key", LINEARIZABLE, TIMEOUT),
-                      Answer.Value.class::isInstance);
+                      QueryResult.Value.class::isInstance);
           assertThat(TestCluster.text(answer)).isEqualTo("value " + i);
         }
       }
@@ -52,7 +52,7 @@ class FollowerReadTest {
   void aFollowerThatIsCutOffServesNothing() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       for (int round = 0; round < 3; round++) {
-        assertThat(readFromCutFollower(cluster)).isInstanceOf(Answer.Refused.class);
+        assertThat(readFromCutFollower(cluster)).isInstanceOf(QueryResult.Refused.class);
       }
     }
   }
@@ -68,7 +68,7 @@ class FollowerReadTest {
     }
   }
 
-  private static Answer readFromCutFollower(TestCluster cluster) throws Exception {
+  private static QueryResult readFromCutFollower(TestCluster cluster) throws Exception {
     String leader = awaitFollowers(cluster);
     String follower = TestCluster.othersThan(leader).getFirst();
     put(cluster, leader, "old");
@@ -103,7 +103,7 @@ class FollowerReadTest {
             .satisfiesAnyOf(
                 answer -> assertThat(TestCluster.text(answer)).isEqualTo("new"),
                 answer ->
-                    assertThat(((Answer.Refused) answer).refusal().reason())
+                    assertThat(((QueryResult.Refused) answer).refusal().reason())
                         .isIn(Refusal.Reason.NOT_LEADER, Refusal.Reason.NO_LEADER));
       }
     }
@@ -124,7 +124,7 @@ class FollowerReadTest {
       for (String follower : TestCluster.othersThan(leader)) {
         assertThat(cluster.get(follower, "key", LINEARIZABLE, TIMEOUT))
             .isInstanceOfSatisfying(
-                Answer.Refused.class,
+                QueryResult.Refused.class,
                 refused -> {
                   assertThat(refused.refusal().reason()).isEqualTo(Refusal.Reason.NOT_LEADER);
                   assertThat(refused.refusal().leader()).isEqualTo(leader);

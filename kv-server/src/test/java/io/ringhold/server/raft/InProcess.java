@@ -4,22 +4,22 @@ import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextStep;
-import io.ringhold.server.cluster.Rebuilding;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.RebuildPlanner;
+import io.ringhold.server.membership.ControlPlaneClient;
 import io.ringhold.server.membership.LeaderReport;
-import io.ringhold.server.membership.PeerCalls;
-import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.ElectionCandidate;
 import io.ringhold.server.raft.group.GroupReport;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFile;
-import io.ringhold.server.transfer.CheckpointList;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.transfer.CheckpointSource;
-import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.storage.Checkpoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class InProcess {
     return new IllegalStateException(e);
   }
 
-  record Calls(ElasticCluster cluster) implements PeerCalls {
+  record Calls(ElasticCluster cluster) implements ControlPlaneClient {
     @Override
     public Welcome introduce(String address, Member self, String clusterId) {
       return new Welcome.Silent("builds do not differ here");
@@ -53,7 +53,8 @@ final class InProcess {
     @Override
     public void reportDamage(Member self, int shard) {
       try {
-        var _ = cluster.tryToChange(state -> Rebuilding.rebuild(state, self.storeId(), shard, 0));
+        var _ =
+            cluster.tryToChange(state -> RebuildPlanner.rebuild(state, self.storeId(), shard, 0));
       } catch (InterruptedException e) {
         throw interrupted(e);
       }
@@ -67,10 +68,10 @@ final class InProcess {
     }
 
     @Override
-    public NextStep.Replica replica(Member at, int shard, long epoch) {
+    public NextMoveStep.Replica replica(Member at, int shard, long epoch) {
       ElasticCluster.Node node = cluster.withDisk(at.storeId());
       return node == null
-          ? new NextStep.Replica.Unknown("down")
+          ? new NextMoveStep.Replica.Unknown("down")
           : node.reconciler().replica(shard, epoch);
     }
 
@@ -104,7 +105,7 @@ final class InProcess {
     }
 
     @Override
-    public List<PeerCalls.Count> counts(Member at, List<Integer> keyspaceIds) {
+    public List<ControlPlaneClient.Count> counts(Member at, List<Integer> keyspaceIds) {
       return List.of();
     }
 
@@ -125,7 +126,8 @@ final class InProcess {
         return node == null
             ? "down"
             : node.raft()
-                .admin().changeVoters(shard, fence, beforePeerIds, after, Deadline.in(CATCHING_UP));
+                .admin()
+                .changeVoters(shard, fence, beforePeerIds, after, Deadline.in(CATCHING_UP));
       } catch (InterruptedException e) {
         throw interrupted(e);
       }
@@ -137,7 +139,9 @@ final class InProcess {
       ElasticCluster.Node node = cluster.withDisk(leader.storeId());
       try {
         String problem =
-            node == null ? "down" : node.raft().admin().split(shard, order, Deadline.in(CATCHING_UP));
+            node == null
+                ? "down"
+                : node.raft().admin().split(shard, order, Deadline.in(CATCHING_UP));
         if (problem == null) {
           reached(cluster.leaderOf(ClusterState.META), false);
         }
@@ -175,7 +179,7 @@ final class InProcess {
   }
 
   /// @param addressed a node answers only for its own disk
-  record Asking(ElasticCluster cluster, String self, boolean addressed) implements Peers {
+  record Asking(ElasticCluster cluster, String self, boolean addressed) implements RaftPeerClient {
     private ElasticCluster.@Nullable Node node(String peerId) {
       return addressed
           ? cluster.withDisk(ShardGroup.storeIdOf(peerId))
@@ -199,7 +203,7 @@ final class InProcess {
     }
 
     @Override
-    public CompletableFuture<Candidate> candidate(String peerId, int shard) {
+    public CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
       ElasticCluster.Node node = node(peerId);
       return TestCluster.candidateAt(node == null ? null : node.raft(), shard);
     }
@@ -232,16 +236,17 @@ final class InProcess {
     }
 
     @Override
-    public CheckpointList open(String node, int shard, UUID group, long indexMin)
+    public CheckpointDescriptor open(String node, int shard, UUID group, long indexMin)
         throws IOException {
       ReplicaTransfers transfers = transfers(node);
-      Checkpoints checkpoints = transfers.checkpoints();
+      CheckpointProvider checkpoints = transfers.checkpoints();
       String id = transfers.open(shard, group, indexMin, self);
       List<CheckpointFile> files = new ArrayList<>();
       for (Checkpoint.File file : checkpoints.use(id).files()) {
         files.add(checkpoints.describe(id, file));
       }
-      return new CheckpointList(id, checkpoints.use(id).position(), transfers.voters(shard), files);
+      return new CheckpointDescriptor(
+          id, checkpoints.use(id).position(), transfers.voters(shard), files);
     }
 
     @Override

@@ -8,8 +8,8 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Uploads;
-import io.ringhold.server.transfer.UploadsTest;
+import io.ringhold.server.transfer.RestoreUploads;
+import io.ringhold.server.transfer.RestoreUploadsTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,12 +28,12 @@ class InstallTest {
       List<String> holders = TestCluster.othersThan(without);
       write(cluster, new Command.Fence(7));
       write(cluster, new Command.Reserve(Arc.ALL, 0));
-      List<Uploads> uploads =
+      List<RestoreUploads> uploads =
           holders.stream()
               .map(node -> cluster.raft(node).transfers().uploads(TestCluster.SHARD))
               .toList();
-      UploadsTest.send(root, 1, 50, uploads);
-      for (Uploads upload : uploads) {
+      RestoreUploadsTest.send(root, 1, 50, uploads);
+      for (RestoreUploads upload : uploads) {
         upload.seal(1);
       }
       cluster.stop(holders.getFirst());

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.ringhold.server.raft.log.Digests;
+import io.ringhold.server.raft.log.StateDigests;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaState;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.transfer.TransferProgress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class JoinTest {
   @Test
   void aReplicaIsCopiedVotesInPlaceOfAnotherAndIsGivenBack() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String leader = cluster.awaitLeader();
       CatchUpTest.fillAll(cluster, leader, "before", 40);
       RaftNode joining = cluster.startEmpty(NEW);
@@ -119,7 +119,7 @@ class JoinTest {
   @Test
   void aCopyThatFallsBehindBeforeItGetsItsVoteCatchesUp() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String leader = cluster.awaitLeader();
       CatchUpTest.fill(cluster, leader, "before", 4);
       RaftNode joining = cluster.startEmpty(NEW);
@@ -164,7 +164,9 @@ class JoinTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
             Replica now = cluster.raft(leaving).replica(TestCluster.SHARD);
-            return now != null && now != before && cluster.raft(leaving).locals().quarantined().isEmpty();
+            return now != null
+                && now != before
+                && cluster.raft(leaving).locals().quarantined().isEmpty();
           });
       // Whoever comes late to have the old one closed must not take the log from under the new one.
       before.incarnation().failed(new IOException("late"));
@@ -197,7 +199,7 @@ class JoinTest {
   @Test
   void aCopyThatIsCancelledLeavesOnlyWhatTheNextOneUses() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String leader = cluster.awaitLeader();
       CatchUpTest.fillAll(cluster, leader, "before", 72);
       RaftNode joining = cluster.startEmpty(NEW);
@@ -275,7 +277,7 @@ class JoinTest {
     long applied = cluster.highestAppliedIndex();
     nodes.forEach(node -> awaitApplied(cluster, node, applied));
     long index = cluster.markDigest(nodes);
-    List<Digests.Digest> digests = new ArrayList<>();
+    List<StateDigests.Digest> digests = new ArrayList<>();
     for (String node : nodes) {
       awaitApplied(cluster, node, index);
       digests.add(

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -164,7 +164,7 @@ class JoiningReplicaTest {
   }
 
   private TestCluster withShortLogs() throws IOException {
-    return new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST));
+    return new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST));
   }
 
   /// The leader's log then begins behind the new replica's tables, and before what it has applied.
@@ -228,7 +228,8 @@ class JoiningReplicaTest {
     String leader = cluster.awaitLeader();
     return cluster
         .raft(leader)
-        .admin().changeVoters(
+        .admin()
+        .changeVoters(
             TestCluster.SHARD,
             1,
             cluster.replica(leader).seat().voters(),

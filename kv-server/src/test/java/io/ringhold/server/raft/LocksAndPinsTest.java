@@ -9,44 +9,46 @@ import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.PinnedShard;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.DispatchContext;
 import io.ringhold.server.routing.GrpcForwarding;
-import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.PinStep;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.Routes;
-import io.ringhold.server.routing.ShardCalls;
-import io.ringhold.server.routing.Trip;
+import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.routing.UnreachableNodes;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.transaction.Coordinators;
-import io.ringhold.server.transaction.Pins;
+import io.ringhold.server.transaction.SnapshotPins;
+import io.ringhold.server.transaction.TxnCoordinators;
 import io.ringhold.storage.Direction;
-import io.ringhold.txn.Answer.Committed;
 import io.ringhold.txn.Attempt;
-import io.ringhold.txn.Command.Abort;
-import io.ringhold.txn.Command.Decide;
-import io.ringhold.txn.Command.Prepare;
-import io.ringhold.txn.Command.Resolve;
-import io.ringhold.txn.Fate;
-import io.ringhold.txn.Reply;
+import io.ringhold.txn.IntentResolution;
 import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnAnswer.Committed;
 import io.ringhold.txn.TxnId;
-import io.ringhold.txn.Write.Put;
+import io.ringhold.txn.TxnLogCommand;
+import io.ringhold.txn.TxnLogCommand.Abort;
+import io.ringhold.txn.TxnLogCommand.Decide;
+import io.ringhold.txn.TxnLogCommand.Prepare;
+import io.ringhold.txn.TxnLogCommand.Resolve;
+import io.ringhold.txn.TxnReply;
+import io.ringhold.txn.TxnWrite.Put;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,16 +82,17 @@ class LocksAndPinsTest {
     var id = new TxnId(System.currentTimeMillis(), Bytes.utf8(value), 1);
     var attempt = new Attempt(id, KEY, value.hashCode(), 0);
     var part = new Txn(List.of(), List.of(), List.of(new Put(KEY, Bytes.utf8(value), 0)));
-    assertThat(step(leader, new Prepare(attempt, part))).isInstanceOf(Reply.Voted.class);
+    assertThat(step(leader, new Prepare(attempt, part))).isInstanceOf(TxnReply.Voted.class);
     return attempt;
   }
 
   private static void commit(Replica leader, Attempt attempt) throws InterruptedException {
-    step(leader, new Resolve(attempt, List.of(KEY), new Fate.Committed(leader.writtenAtMs())));
+    step(
+        leader,
+        new Resolve(attempt, List.of(KEY), new IntentResolution.Committed(leader.writtenAtMs())));
   }
 
-  private static Reply step(Replica leader, io.ringhold.txn.Command step)
-      throws InterruptedException {
+  private static TxnReply step(Replica leader, TxnLogCommand step) throws InterruptedException {
     return Errors.replied(leader.write(new Command.Transact(step), soon())).reply();
   }
 
@@ -107,16 +110,22 @@ class LocksAndPinsTest {
       Attempt attempt = prepare(leader, "staged");
       var get = new Query.Get(KEY);
       for (String other : TestCluster.NAMES) {
-        Answer answer =
+        QueryResult answer =
             cluster.replica(other).read(get, LINEARIZABLE, Deadline.in(Duration.ofMillis(300)));
-        assertThat(answer).as("on %s", other).isInstanceOf(Answer.Refused.class);
+        assertThat(answer).as("on %s", other).isInstanceOf(QueryResult.Refused.class);
       }
       assertThat(leader.tryReadAsLeader(get)).isEmpty();
       var read = threads.submit(() -> leader.read(get, LINEARIZABLE, soon()));
       commit(leader, attempt);
-      await().atMost(TestCluster.TIMEOUT).untilAsserted(() ->
-          assertThat(TestCluster.NAMES.stream().flatMap(one -> cluster.replica(one).tryReadAsLeader(get).stream()))
-              .as("only the leader answers").map(TestCluster::text).containsExactly("staged"));
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .untilAsserted(() ->
+              assertThat(
+                      TestCluster.NAMES.stream()
+                          .flatMap(one -> cluster.replica(one).tryReadAsLeader(get).stream()))
+                  .as("only the leader answers")
+                  .map(TestCluster::text)
+                  .containsExactly("staged"));
       assertThat(TestCluster.text(read.get())).isEqualTo("staged");
 
       attempt = prepare(leader, "second");
@@ -137,7 +146,7 @@ class LocksAndPinsTest {
       Replica leader = cluster.replica(name);
       cluster.raft(name).use(Feature.TRANSACTIONS.level());
       Attempt attempt = prepare(leader, "abandoned");
-      Coordinators coordinators = coordinatorsBeside(leader);
+      TxnCoordinators coordinators = coordinatorsBeside(leader);
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
@@ -146,7 +155,7 @@ class LocksAndPinsTest {
           });
 
       var late = new Decide(attempt, new Committed(1, Map.of()), List.of(KEY));
-      assertThat(step(leader, late)).isEqualTo(new Reply.Aborted());
+      assertThat(step(leader, late)).isEqualTo(new TxnReply.Aborted());
       assertThat(TestCluster.text(leader.read(new Query.Get(KEY), LINEARIZABLE, soon()))).isNull();
     }
   }
@@ -211,12 +220,18 @@ class LocksAndPinsTest {
   void aNodeWhoseClockWasSetBackNamesItsTransactionsByTheTimeOfItsShards() throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       Replica leader = cluster.replica(cluster.awaitLeader());
-      Coordinators coordinators = coordinatorsBeside(leader);
+      TxnCoordinators coordinators = coordinatorsBeside(leader);
       long behindMs = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
       var txn = new Txn(List.of(), List.of(KEY), List.of());
-      Callable<Coordinators.Answered> commit =
+      Callable<TxnCoordinators.Answered> commit =
           () ->
-              io.ringhold.server.failure.Attempt.await(coordinators.commit(coordinators.newId(txn, behindMs), txn, true, new Trip(soon(), false), _ -> true));
+              BlockingTask.await(
+                  coordinators.commit(
+                      coordinators.newId(txn, behindMs),
+                      txn,
+                      true,
+                      new DispatchContext(soon(), false),
+                      _ -> true));
       assertThatExceptionOfType(Failure.class)
           .as("before it has looked at them")
           .isThrownBy(commit::call)
@@ -228,15 +243,15 @@ class LocksAndPinsTest {
     }
   }
 
-  private Coordinators coordinatorsBeside(Replica leader) throws Exception {
+  private TxnCoordinators coordinatorsBeside(Replica leader) throws Exception {
     var shards =
-        new ShardCalls(
+        new ShardDispatcher(
             leader.seat().node(),
             new OneShard(leader),
             new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty())),
             new DiskGuard(root, 0),
             Time.SYSTEM);
-    return new Coordinators(shards, new LeaderCalls(shards, Time.SYSTEM));
+    return new TxnCoordinators(shards, new LeaderDispatcher(shards, Time.SYSTEM));
   }
 
   private record OneShard(Replica leader) implements Routes {
@@ -292,7 +307,8 @@ class LocksAndPinsTest {
   void aReplicaThatWasOpenedAfterTheFirstStepIsNotPinned() throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String name = cluster.awaitLeader();
-      try (var pins = new Pins(name, _ -> cluster.replica(name), Time.SYSTEM, Long.MAX_VALUE)) {
+      try (var pins =
+          new SnapshotPins(name, _ -> cluster.replica(name), Time.SYSTEM, Long.MAX_VALUE)) {
         pins.step("pin", 0, new PinStep.Ready(), soon());
         cluster.stop(name);
         cluster.start(name);
@@ -319,7 +335,7 @@ class LocksAndPinsTest {
         };
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       Replica leader = cluster.replica(cluster.awaitLeader());
-      var pins = new Pins("node", _ -> leader, time, Long.MAX_VALUE);
+      var pins = new SnapshotPins("node", _ -> leader, time, Long.MAX_VALUE);
       Attempt attempt = prepare(leader, "staged");
       pins.step("decided", 0, new PinStep.Ready(), soon());
       long hash = StorageKeys.hash(KEY);
@@ -344,7 +360,7 @@ class LocksAndPinsTest {
 
       now.set(Duration.ofMinutes(4).toNanos());
       assertThat(pins.page("decided", 0, ALL).rows())
-          .isEqualTo(((Answer.Page) leader.read(ALL, LINEARIZABLE, soon())).rows())
+          .isEqualTo(((QueryResult.Page) leader.read(ALL, LINEARIZABLE, soon())).rows())
           .hasSize(1);
       now.set(Duration.ofMinutes(6).toNanos());
       pins.sweep();
@@ -375,7 +391,7 @@ class LocksAndPinsTest {
           .as("at the limit, the part that has gone unread the longest ends")
           .isThrownBy(() -> pins.page("p1", 0, ALL));
 
-      var small = new Pins("node", _ -> leader, time, 1);
+      var small = new SnapshotPins("node", _ -> leader, time, 1);
       small.step("large", 0, new PinStep.Ready(), soon());
       small.step("large", 0, new PinStep.Take(Arc.ALL, false), soon());
       assertThat(small.count()).as("its memtable is above the limit").isZero();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.Standing;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import java.io.IOException;
@@ -88,7 +88,7 @@ class OpeningGroupTest {
         // For this reason, and not for that of a closed one, the node asks again by itself.
         assertThat(waiting.seat().standing())
             .isInstanceOfSatisfying(
-                Standing.NotLeading.class,
+                LeadershipStatus.NotLeading.class,
                 standing ->
                     assertThat(standing.refusal().reason()).isEqualTo(Refusal.Reason.NO_LEADER));
       }
@@ -109,7 +109,9 @@ class OpeningGroupTest {
           });
       try {
         raft.storeFailed("shard-000", new IOException("on purpose"));
-        await().atMost(TestCluster.TIMEOUT).until(() -> raft.locals().damaged().contains(TestCluster.SHARD));
+        await()
+            .atMost(TestCluster.TIMEOUT)
+            .until(() -> raft.locals().damaged().contains(TestCluster.SHARD));
       } finally {
         CodeInjectionForTesting.remove("RaftServerImpl.startComplete");
       }
@@ -122,7 +124,7 @@ class OpeningGroupTest {
   @Test
   void aVoterThatIsReadingItsLogConfirmsNoDeposedLeader() throws Exception {
     assertThat(readWhileAVoterReadsItsLog(LongUnaryOperator.identity()))
-        .isInstanceOf(Answer.Refused.class);
+        .isInstanceOf(QueryResult.Refused.class);
   }
 
   @Test
@@ -131,7 +133,7 @@ class OpeningGroupTest {
         .isEqualTo("old");
   }
 
-  private Answer readWhileAVoterReadsItsLog(LongUnaryOperator heardTerm) throws Exception {
+  private QueryResult readWhileAVoterReadsItsLog(LongUnaryOperator heardTerm) throws Exception {
     var weakness =
         new TestCluster.Weakness(UnaryOperator.identity(), false, PartitionTest.NO_WATCHDOG);
     try (TestCluster cluster = new TestCluster(root, weakness)) {

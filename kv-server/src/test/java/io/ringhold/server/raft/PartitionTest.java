@@ -3,12 +3,12 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.server.raft.group.Standing;
-import io.ringhold.server.raft.log.CommandLane;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ class PartitionTest {
   @Test
   void aDeposedLeaderServesNoLinearizableRead() throws Exception {
     var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, NO_WATCHDOG);
-    assertThat(readFromDeposedLeader(weakness)).isInstanceOf(Answer.Refused.class);
+    assertThat(readFromDeposedLeader(weakness)).isInstanceOf(QueryResult.Refused.class);
   }
 
   @Test
@@ -45,7 +45,7 @@ class PartitionTest {
     assertThat(TestCluster.text(readFromDeposedLeader(weakness))).isEqualTo("old");
   }
 
-  private Answer readFromDeposedLeader(TestCluster.Weakness weakness) throws Exception {
+  private QueryResult readFromDeposedLeader(TestCluster.Weakness weakness) throws Exception {
     try (TestCluster cluster = new TestCluster(root, weakness)) {
       String old = cluster.awaitLeader();
       assertThat(cluster.put(old, "key", "old", TestCluster.TIMEOUT))
@@ -58,7 +58,8 @@ class PartitionTest {
         String next = cluster.awaitLeader(TestCluster.othersThan(old));
         assertThat(cluster.put(next, "key", "new", TestCluster.TIMEOUT))
             .isInstanceOf(Outcome.Written.class);
-        Answer answer = cluster.get(old, "key", new ReadLevel.Linearizable(), TestCluster.TIMEOUT);
+        QueryResult answer =
+            cluster.get(old, "key", new ReadLevel.Linearizable(), TestCluster.TIMEOUT);
         assertThat(
                 TestCluster.text(
                     cluster.get(next, "key", new ReadLevel.Linearizable(), TestCluster.TIMEOUT)))
@@ -131,7 +132,7 @@ class PartitionTest {
     }
   }
 
-  private static CommandLane.Proposer acknowledgeAtOnce(CommandLane.Proposer real) {
+  private static GroupCommitQueue.Proposer acknowledgeAtOnce(GroupCommitQueue.Proposer real) {
     return (LogEntry entry) -> {
       var _ = real.propose(entry);
       Outcome written = new Outcome.Written(new Receipt(0, 1, 1), 1, List.of(false));
@@ -148,7 +149,8 @@ class PartitionTest {
       try (var _ = keepBusy(cluster, old)) {
         await()
             .atMost(TestCluster.TIMEOUT)
-            .until(() -> cluster.replica(old).seat().standing() instanceof Standing.NotLeading);
+            .until(() ->
+                cluster.replica(old).seat().standing() instanceof LeadershipStatus.NotLeading);
       }
     }
   }
@@ -180,7 +182,7 @@ class PartitionTest {
                   "key",
                   new ReadLevel.Session(new Receipt(0, receipt.term(), receipt.index() + 1_000)),
                   SHORT))
-          .isInstanceOf(Answer.Refused.class);
+          .isInstanceOf(QueryResult.Refused.class);
     }
   }
 }

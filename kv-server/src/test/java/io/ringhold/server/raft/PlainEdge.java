@@ -1,13 +1,13 @@
 package io.ringhold.server.raft;
 
-import io.ringhold.server.raft.ratis.NodeEdge;
+import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /// Of a node that is asked nothing over the network.
-public record PlainEdge(BooleanSupplier serves) implements NodeEdge {
+public record PlainEdge(BooleanSupplier serves) implements RaftNodeHooks {
   public static final PlainEdge SERVING = new PlainEdge(() -> true);
 
   @Override

@@ -3,11 +3,11 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.Standing;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ class QueuedFetchTest {
   void aReplicaThatItsMajorityNeedsWaitsForNeitherATurnNorTheSpeedLimit(@TempDir Path root)
       throws Exception {
     try (var cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String away = CatchUpTest.fallBehind(cluster);
       var end = new CountDownLatch(1);
       try {
@@ -67,7 +67,7 @@ class QueuedFetchTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() ->
               giving.replica(shard) instanceof Replica replica
-                  && replica.seat().standing() instanceof Standing.Claim);
+                  && replica.seat().standing() instanceof LeadershipStatus.Claim);
       var _ =
           Caller.of(() -> {
             taker.copyShard(new ShardGroup(shard, id, List.of()), () -> giver);

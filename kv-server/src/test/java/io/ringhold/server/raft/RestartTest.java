@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.raft.log.Digests;
 import io.ringhold.server.raft.log.LogRecords;
+import io.ringhold.server.raft.log.StateDigests;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -116,7 +116,7 @@ class RestartTest {
           .atMost(TestCluster.TIMEOUT)
           .until(
               () -> cluster.replica(away).appliedIndex() >= cluster.replica(next).appliedIndex());
-      List<Digests.Digest> digests = digests(cluster);
+      List<StateDigests.Digest> digests = digests(cluster);
       assertThat(digests).hasSize(3).containsOnly(digests.getFirst());
     }
   }
@@ -242,9 +242,10 @@ class RestartTest {
     }
   }
 
-  private static List<Digests.Digest> digests(TestCluster cluster) throws InterruptedException {
+  private static List<StateDigests.Digest> digests(TestCluster cluster)
+      throws InterruptedException {
     long index = cluster.markDigest(NODES);
-    List<Digests.Digest> digests = new ArrayList<>();
+    List<StateDigests.Digest> digests = new ArrayList<>();
     for (String node : NODES) {
       digests.add(
           Objects.requireNonNull(

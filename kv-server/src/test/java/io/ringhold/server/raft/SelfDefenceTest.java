@@ -3,12 +3,12 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,9 @@ class SelfDefenceTest {
                   "raft/%s/current/rewritten/file".formatted(closed.seat().groupId().getUuid()));
       Files.createDirectories(inTheWay);
       raft.storeFailed("shard-000", new IOException("on purpose"));
-      await().atMost(TestCluster.TIMEOUT).until(() -> raft.locals().damaged().contains(TestCluster.SHARD));
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> raft.locals().damaged().contains(TestCluster.SHARD));
       Path parked = Path.of(inTheWay.toString().replace("/raft/", "/raft-parked/"));
       Files.delete(parked);
       Files.delete(parked.getParent());
@@ -91,7 +93,9 @@ class SelfDefenceTest {
       CatchUpTest.awaitCaughtUp(cluster, full);
       Replica replica = cluster.replica(full);
       cluster.fullDisks.add(full);
-      assertThat(cluster.raft(full).flusher().flush()).as("not flushed").containsExactly(TestCluster.SHARD);
+      assertThat(cluster.raft(full).flusher().flush())
+          .as("not flushed")
+          .containsExactly(TestCluster.SHARD);
       CatchUpTest.fill(cluster, cluster.awaitLeader(), "after", 3);
       CatchUpTest.awaitCaughtUp(cluster, full);
       assertThat(cluster.replica(full)).isSameAs(replica);
@@ -150,7 +154,7 @@ class SelfDefenceTest {
   @Test
   void aLeaderThatFailsDuringAChangeOfVotersIsClosedAtOnce() throws Exception {
     CountDownLatch fenced = new CountDownLatch(1);
-    UnaryOperator<CommandLane.Proposer> losesFences =
+    UnaryOperator<GroupCommitQueue.Proposer> losesFences =
         real ->
             entry -> {
               if (entry.commands().getFirst() instanceof Command.Fence) {
@@ -170,8 +174,13 @@ class SelfDefenceTest {
       try {
         var _ =
             threads.submit(() ->
-                raft.admin().changeVoters(
-                    TestCluster.SHARD, 1, List.of(), List.of(), Deadline.in(Duration.ofDays(1))));
+                raft.admin()
+                    .changeVoters(
+                        TestCluster.SHARD,
+                        1,
+                        List.of(),
+                        List.of(),
+                        Deadline.in(Duration.ofDays(1))));
         fenced.await();
         Future<?> told =
             threads.submit(() -> raft.storeFailed("shard-000", new IOException("on purpose")));
@@ -250,7 +259,7 @@ class SelfDefenceTest {
   @Test
   void aTornTailIsCutAtStartAndAFlippedBitIsNot() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
+        new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String leader = cluster.awaitLeader();
       CatchUpTest.fill(cluster, leader, "key", 3);
       String victim = TestCluster.othersThan(leader).getFirst();
@@ -320,7 +329,9 @@ class SelfDefenceTest {
         .atMost(TestCluster.TIMEOUT)
         .until(() -> {
           Replica now = cluster.raft(node).replica(TestCluster.SHARD);
-          return now != null && now != closed && cluster.raft(node).locals().quarantined().isEmpty();
+          return now != null
+              && now != closed
+              && cluster.raft(node).locals().quarantined().isEmpty();
         });
   }
 }

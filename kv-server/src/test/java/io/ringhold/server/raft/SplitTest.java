@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.AdminCommands;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Move;
-import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaState;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
@@ -93,7 +93,7 @@ class SplitTest {
       write(cluster, values, "first");
       cluster.stop("c");
       split(cluster, 0);
-      cluster.verb(Verbs::pause);
+      cluster.verb(AdminCommands::pause);
       Move move = cluster.verb(verbs -> verbs.moveShard(1, "c", "d")).moves().open().getFirst();
       await("a move that has not begun says why")
           .atMost(TIMEOUT)
@@ -101,7 +101,7 @@ class SplitTest {
               cluster.names().stream()
                   .anyMatch(
                       name -> cluster.up(name).mover().note(move).equals("moves are paused")));
-      cluster.verb(Verbs::resume);
+      cluster.verb(AdminCommands::resume);
       cluster.awaitNoMoves();
       cluster.start("c");
       ElasticCluster.Node late = cluster.up("c");
@@ -172,8 +172,8 @@ class SplitTest {
         .atMost(TIMEOUT)
         .until(() ->
             cluster
-                .tryToChange(
-                    state -> new Decision.Accepted(state.withFeatureLevel(Feature.SPLITS.level())))
+                .tryToChange(state ->
+                    new ClusterDecision.Accepted(state.withFeatureLevel(Feature.SPLITS.level())))
                 .isPresent());
   }
 
@@ -215,7 +215,7 @@ class SplitTest {
         for (String name : cluster.names()) {
           Replica replica = Objects.requireNonNull(cluster.up(name).raft().replica(shard));
           // The leader can change at any moment, and a client would then retry.
-          Answer answer =
+          QueryResult answer =
               await()
                   .atMost(TIMEOUT)
                   .pollDelay(Duration.ZERO)
@@ -226,15 +226,15 @@ class SplitTest {
                               new ReadLevel.Linearizable(),
                               Deadline.in(TIMEOUT)),
                       read ->
-                          !(read instanceof Answer.Refused(var refusal)
+                          !(read instanceof QueryResult.Refused(var refusal)
                               && Set.of(Refusal.Reason.NO_LEADER, Refusal.Reason.NOT_LEADER)
                                   .contains(refusal.reason())));
           if (shard == shardOf(cluster, key)) {
-            assertThat(answer).isInstanceOf(Answer.Value.class);
+            assertThat(answer).isInstanceOf(QueryResult.Value.class);
           } else {
             assertThat(answer)
                 .isInstanceOfSatisfying(
-                    Answer.Refused.class,
+                    QueryResult.Refused.class,
                     refused ->
                         assertThat(refused.refusal().reason())
                             .isEqualTo(Refusal.Reason.SHARD_SPLIT));

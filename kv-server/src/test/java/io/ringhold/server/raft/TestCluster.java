@@ -3,30 +3,30 @@ package io.ringhold.server.raft;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.raft.group.Candidate;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.Standing;
-import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.raft.log.LogKeeping;
-import io.ringhold.server.raft.reads.Confirmation;
+import io.ringhold.server.raft.log.LogRetention;
+import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFile;
-import io.ringhold.server.transfer.CheckpointList;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.transfer.CheckpointSource;
-import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
@@ -78,19 +78,21 @@ public final class TestCluster implements AutoCloseable {
 
   /// Takes protections away. @param confirmsAlways peers confirm any leader, even through a cut
   public record Weakness(
-      UnaryOperator<CommandLane.Proposer> proposers,
+      UnaryOperator<GroupCommitQueue.Proposer> proposers,
       boolean confirmsAlways,
       boolean watchdog,
-      Checkpoints.Maker checkpoints,
+      CheckpointProvider.Maker checkpoints,
       long logBytesForLate) {
     public Weakness(
-        UnaryOperator<CommandLane.Proposer> proposers, boolean confirmsAlways, boolean watchdog) {
+        UnaryOperator<GroupCommitQueue.Proposer> proposers,
+        boolean confirmsAlways,
+        boolean watchdog) {
       this(
           proposers,
           confirmsAlways,
           watchdog,
-          Checkpoints.Maker.HONEST,
-          LogKeeping.BYTES_FOR_LATE_MAX);
+          CheckpointProvider.Maker.HONEST,
+          LogRetention.BYTES_FOR_LATE_MAX);
     }
 
     public static Weakness none() {
@@ -98,7 +100,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// The log is cut behind each flush, so that whoever was away needs a checkpoint.
-    static Weakness shortLogs(Checkpoints.Maker maker) {
+    static Weakness shortLogs(CheckpointProvider.Maker maker) {
       return new Weakness(UnaryOperator.identity(), false, true, maker, 0);
     }
   }
@@ -111,7 +113,7 @@ public final class TestCluster implements AutoCloseable {
   private final Firewall firewall = new Firewall();
   private final Map<String, Integer> ports = new TreeMap<>();
   private final Map<String, Running> running = new ConcurrentSkipListMap<>();
-  private final Map<String, CommandLane.Proposer> proposers = new ConcurrentSkipListMap<>();
+  private final Map<String, GroupCommitQueue.Proposer> proposers = new ConcurrentSkipListMap<>();
 
   /// How far the nodes' clocks are ahead of the machine's.
   public volatile Duration clockAhead = Duration.ZERO;
@@ -269,7 +271,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /// A node's way into the log, without the bound that its lane keeps.
-  CommandLane.Proposer proposer(String node) {
+  GroupCommitQueue.Proposer proposer(String node) {
     return Objects.requireNonNull(proposers.get(node));
   }
 
@@ -319,7 +321,7 @@ public final class TestCluster implements AutoCloseable {
                     .filter(running::containsKey)
                     .filter(name ->
                         raft(name).replica(SHARD) instanceof Replica replica
-                            && replica.seat().standing() instanceof Standing.Claim)
+                            && replica.seat().standing() instanceof LeadershipStatus.Claim)
                     .findFirst()
                     .orElse(""),
             leader -> !leader.isEmpty());
@@ -393,14 +395,14 @@ public final class TestCluster implements AutoCloseable {
             Deadline.in(deadline));
   }
 
-  public Answer get(String node, String key, ReadLevel level, Duration deadline)
+  public QueryResult get(String node, String key, ReadLevel level, Duration deadline)
       throws InterruptedException {
     return replica(node).read(new Query.Get(Bytes.utf8(key)), level, Deadline.in(deadline));
   }
 
   /// What an answer holds, as text; null when it holds nothing or was refused.
-  public static @Nullable String text(Answer answer) {
-    return answer instanceof Answer.Value(var _, var value, var _) && value != null
+  public static @Nullable String text(QueryResult answer) {
+    return answer instanceof QueryResult.Value(var _, var value, var _) && value != null
         ? new String(value.value().toArray(), StandardCharsets.UTF_8)
         : null;
   }
@@ -435,16 +437,17 @@ public final class TestCluster implements AutoCloseable {
     }
 
     @Override
-    public CheckpointList open(String node, int shard, UUID group, long indexMin)
+    public CheckpointDescriptor open(String node, int shard, UUID group, long indexMin)
         throws IOException {
       ReplicaTransfers transfers = transfers(node);
-      Checkpoints checkpoints = transfers.checkpoints();
+      CheckpointProvider checkpoints = transfers.checkpoints();
       String id = transfers.open(shard, group, indexMin, self);
       List<CheckpointFile> files = new ArrayList<>();
       for (Checkpoint.File file : checkpoints.use(id).files()) {
         files.add(checkpoints.describe(id, file));
       }
-      return new CheckpointList(id, checkpoints.use(id).position(), transfers.voters(shard), files);
+      return new CheckpointDescriptor(
+          id, checkpoints.use(id).position(), transfers.voters(shard), files);
     }
 
     @Override
@@ -473,7 +476,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /// @param node null when it cannot be reached
-  static CompletableFuture<Candidate> candidateAt(@Nullable RaftNode node, int shard) {
+  static CompletableFuture<ElectionCandidate> candidateAt(@Nullable RaftNode node, int shard) {
     try {
       return node == null
           ? CompletableFuture.failedFuture(new IOException("cut"))
@@ -486,20 +489,21 @@ public final class TestCluster implements AutoCloseable {
   /// As a follower hears it.
   static CompletableFuture<Long> indexOf(Replica leader) {
     return leader
-        .reader().confirmation()
+        .reader()
+        .confirmation()
         .thenCompose(confirmation ->
             switch (confirmation) {
-              case Confirmation.Confirmed(var index) -> CompletableFuture.completedFuture(index);
-              case Confirmation.Denied(var refusal) ->
+              case ReadIndexResult.Confirmed(var index) -> CompletableFuture.completedFuture(index);
+              case ReadIndexResult.Denied(var refusal) ->
                   CompletableFuture.failedFuture(new IOException(refusal.message()));
             });
   }
 
-  public Peers peersOf(String node) {
+  public RaftPeerClient peersOf(String node) {
     return new LocalPeers(node);
   }
 
-  private final class LocalPeers implements Peers {
+  private final class LocalPeers implements RaftPeerClient {
     private final String self;
 
     LocalPeers(String self) {
@@ -520,7 +524,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Candidate> candidate(String peerId, int shard) {
+    public CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
       String node = ShardGroup.nodeOf(peerId);
       return candidateAt(
           firewall.passes(self, node) && running.get(node) instanceof Running there

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ class TimeToLiveTest {
             .atMost(TIMEOUT)
             .until(
                 () -> cluster.get(cluster.awaitLeader(), "k", level, Duration.ofSeconds(5)),
-                Answer.Value.class::isInstance);
+                QueryResult.Value.class::isInstance);
     return TestCluster.text(answer);
   }
 }

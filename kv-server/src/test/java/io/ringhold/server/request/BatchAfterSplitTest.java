@@ -9,24 +9,24 @@ import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.raft.reads.Cohort;
+import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.routing.KeysOnly;
-import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.Routes;
-import io.ringhold.server.routing.ShardCalls;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.transaction.Pins;
+import io.ringhold.server.transaction.SnapshotPins;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,19 +88,23 @@ class BatchAfterSplitTest {
   }
 
   /// Four puts, by turns in the lower and the upper half.
-  private Write.Done batch(Outcome lower, Outcome upper) throws IOException, InterruptedException {
+  private StrongWrite.Done batch(Outcome lower, Outcome upper)
+      throws IOException, InterruptedException {
     List<Operation> puts = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       puts.add(new Operation.Put(keyIn(i % 2, i + "-"), Bytes.EMPTY, new Condition.None()));
     }
     var halves = new Halves(lower, upper);
-    var shards = new ShardCalls("a", halves, halves, new DiskGuard(root, 0), halves);
+    var shards = new ShardDispatcher("a", halves, halves, new DiskGuard(root, 0), halves);
     var strong =
-        new StrongKeys(
-            shards, new LeaderCalls(shards, halves), new Pins("a", _ -> null, halves, 0));
-    return new Batches(
+        new StrongBackend(
             shards,
-            (part, caller) -> Result.of(() -> Write.Done.of(strong.write(caller, KEYSPACE, part))))
+            new LeaderDispatcher(shards, halves),
+            new SnapshotPins("a", _ -> null, halves, 0));
+    return new PerShardWriter(
+            shards,
+            (part, caller) ->
+                Result.of(() -> StrongWrite.Done.of(strong.write(caller, KEYSPACE, part))))
         .write(new Command.Write(null, puts), new Caller(Identity.NODE, true, new PatientLine()));
   }
 
@@ -163,17 +167,19 @@ class BatchAfterSplitTest {
     public void couldNotAnswer(int shard, String node) {}
 
     @Override
-    public Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline) {
+    public QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public Answer get(String node, Keyspace keyspace, Bytes key, ReadLevel level, Deadline until) {
+    public QueryResult get(
+        String node, Keyspace keyspace, Bytes key, ReadLevel level, Deadline until) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public Answer scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline until) {
+    public QueryResult scan(
+        String node, int shard, Query.Scan page, ReadLevel level, Deadline until) {
       throw new UnsupportedOperationException();
     }
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.server.shard.Change;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ChangeEvent;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +31,8 @@ class ChangeCacheTest {
   private final ChangeCacheBudget budget = new ChangeCacheBudget(100_000, () -> caches);
   private final ChangeCache cache = new ChangeCache(time, budget, OptionalLong.of(5));
 
-  private static History.Page page(long after, long version) {
-    return new History.Page(after, List.of(), version, 0, false);
+  private static ChangeHistory.Page page(long after, long version) {
+    return new ChangeHistory.Page(after, List.of(), version, 0, false);
   }
 
   private ChangeCache cacheWithValueOf(int bytes) {
@@ -40,8 +40,8 @@ class ChangeCacheTest {
     filled.want(EARLY);
     var _ = filled.rangesOfNextPage();
     var change =
-        new Change(EARLY.from(), Bytes.wrap(new byte[bytes]), 6, 0, 0, false, false, null, "");
-    var _ = filled.add(new History.Page(5, List.of(change), 6, 0, false));
+        new ChangeEvent(EARLY.from(), Bytes.wrap(new byte[bytes]), 6, 0, 0, false, false, null, "");
+    var _ = filled.add(new ChangeHistory.Page(5, List.of(change), 6, 0, false));
     return filled;
   }
 

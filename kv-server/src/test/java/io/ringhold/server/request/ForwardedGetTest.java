@@ -3,7 +3,7 @@ package io.ringhold.server.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Identity;
@@ -16,11 +16,11 @@ import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.routing.KeysOnly;
-import io.ringhold.server.routing.ShardCalls;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
@@ -39,12 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// A get that is forwarded without a thread passes the same checks as any other.
 class ForwardedGetTest {
   private static final int VALUE_BYTES = 100_000;
-  private static final Answer FOUND =
-      new Answer.Value(
+  private static final QueryResult FOUND =
+      new QueryResult.Value(
           new Receipt(0, 1, 1),
           new Versioned(Bytes.wrap(new byte[VALUE_BYTES]), 1, Versioned.NEVER));
 
-  private final CompletableFuture<Answer> firstAnswer = new CompletableFuture<>();
+  private final CompletableFuture<QueryResult> firstAnswer = new CompletableFuture<>();
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private WithCallMemory.OneCall call = WithCallMemory.oneCall();
   private NodeWithoutShards node;
@@ -52,14 +52,14 @@ class ForwardedGetTest {
 
   private final class Others implements KeysOnly.Nodes {
     @Override
-    public CompletableFuture<Answer> offerGet(
+    public CompletableFuture<QueryResult> offerGet(
         String node, Keyspace keyspace, Bytes key, ReadLevel level, Deadline deadline) {
       asked.add(node);
       return firstAnswer;
     }
 
     @Override
-    public Answer get(
+    public QueryResult get(
         String node, Keyspace keyspace, Bytes key, ReadLevel level, Deadline deadline) {
       asked.add(node);
       return FOUND;
@@ -71,7 +71,7 @@ class ForwardedGetTest {
     }
 
     @Override
-    public Answer scan(
+    public QueryResult scan(
         String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
@@ -80,20 +80,20 @@ class ForwardedGetTest {
   @BeforeEach
   void start(@TempDir Path root) throws Exception {
     var access =
-        new Access(
+        new AccessPolicy(
             Map.of("r", List.of(Grant.forCluster(Permission.ADMIN))),
-            Map.of("alice", new Access.User(List.of("r"), List.of(), new Quota(0, 10))));
+            Map.of("alice", new AccessPolicy.User(List.of("r"), List.of(), new Quota(0, 10))));
     ClusterState state = States.with(States.of(1, List.of("a"), List.of(List.of("a"))), access);
     node = new NodeWithoutShards(root);
     Requests its = node.serving().requests();
     var shards =
-        new ShardCalls("a", node.router(), new Others(), new DiskGuard(root, 0), its.time());
-    StrongKeys strong = its.strong();
+        new ShardDispatcher("a", node.router(), new Others(), new DiskGuard(root, 0), its.time());
+    StrongBackend strong = its.strong();
     requests =
         new Requests(
             its.keyspaces(),
-            new Gate(() -> state, new AuditLog(() -> 0), its.time()),
-            new StrongKeys(shards, strong.leaders(), strong.coordinators(), strong.snapshots()),
+            new RequestAuthorizer(() -> state, new AuditLog(() -> 0), its.time()),
+            new StrongBackend(shards, strong.leaders(), strong.coordinators(), strong.snapshots()),
             its.available(),
             its.histories(),
             its.time(),
@@ -132,14 +132,14 @@ class ForwardedGetTest {
   @Test
   void aNamedLeaderIsAskedNext() {
     firstAnswer.complete(
-        new Answer.Refused(new Refusal(Refusal.Reason.NOT_LEADER, "d leads", "d")));
+        new QueryResult.Refused(new Refusal(Refusal.Reason.NOT_LEADER, "d leads", "d")));
     assertThat(get("alice").join()).isEqualTo("OK");
     assertThat(asked).containsExactly("b", "d");
   }
 
   @Test
   void anOverloadedNodeIsNotAskedAgain() {
-    firstAnswer.complete(new Answer.Refused(Refusal.of(Refusal.Reason.OVERLOADED, "busy")));
+    firstAnswer.complete(new QueryResult.Refused(Refusal.of(Refusal.Reason.OVERLOADED, "busy")));
     assertThat(get("alice")).isCompletedWithValue("OVERLOADED");
   }
 

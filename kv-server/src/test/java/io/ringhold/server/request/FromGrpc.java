@@ -7,7 +7,7 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.edge.kv.Questions;
+import io.ringhold.server.edge.kv.RequestMapper;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.wire.RequestReader;
@@ -18,22 +18,25 @@ public final class FromGrpc {
   private FromGrpc() {}
 
   public static Command.Write put(PutRequest request) {
-    return Limits.command(Keyspaces.DEFAULT, Questions.write(request));
+    return RequestLimits.command(KeyspaceResolver.DEFAULT, RequestMapper.write(request));
   }
 
   static Command.Write delete(DeleteRequest request) {
-    return Limits.command(Keyspaces.DEFAULT, Questions.write(request));
+    return RequestLimits.command(KeyspaceResolver.DEFAULT, RequestMapper.write(request));
   }
 
   public static List<Operation> operations(BatchRequest request) {
-    return Limits.command(Keyspaces.DEFAULT, Questions.write(request)).operations();
+    return RequestLimits.command(KeyspaceResolver.DEFAULT, RequestMapper.write(request))
+        .operations();
   }
 
   public static Bytes key(ByteString key) {
-    return Keyspace.userKey(Limits.storageKey(Keyspaces.DEFAULT, RequestReader.bytes(key)));
+    return Keyspace.userKey(
+        RequestLimits.storageKey(KeyspaceResolver.DEFAULT, RequestReader.bytes(key)));
   }
 
   public static KeyRange range(ByteString from, ByteString to) {
-    return Limits.range(Keyspaces.DEFAULT, RequestReader.bytes(from), RequestReader.bytes(to));
+    return RequestLimits.range(
+        KeyspaceResolver.DEFAULT, RequestReader.bytes(from), RequestReader.bytes(to));
   }
 }

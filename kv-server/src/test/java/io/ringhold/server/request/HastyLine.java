@@ -1,11 +1,11 @@
 package io.ringhold.server.request;
 
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 
 /// Of a caller who waits for 100 ms.
-public record HastyLine(Deadline deadline, Memory memory) implements Line {
+public record HastyLine(Deadline deadline, ResponseMemory memory) implements CallContext {
   public HastyLine() {
     this(Deadline.in(Duration.ofMillis(100)), new PatientLine().memory());
   }
@@ -16,7 +16,7 @@ public record HastyLine(Deadline deadline, Memory memory) implements Line {
   }
 
   @Override
-  public <T> T within(Attempt<T> work) throws InterruptedException {
+  public <T> T within(BlockingTask<T> work) throws InterruptedException {
     return work.make();
   }
 }

@@ -9,28 +9,28 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.NodeWithoutShards;
-import io.ringhold.server.raft.reads.Cohort;
+import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.routing.GrpcForwarding;
 import io.ringhold.server.routing.KeysOnly;
-import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.Routes;
-import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.routing.UnreachableNodes;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.transaction.Pins;
-import io.ringhold.txn.Answer.Committed;
-import io.ringhold.txn.Command.Abort;
-import io.ringhold.txn.Reply;
+import io.ringhold.server.transaction.SnapshotPins;
+import io.ringhold.txn.TxnAnswer.Committed;
+import io.ringhold.txn.TxnLogCommand.Abort;
+import io.ringhold.txn.TxnReply;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +44,11 @@ public record LockedShards(boolean showsLocks) implements Routes, KeysOnly.Repli
 
   private static final Receipt RECEIPT = new Receipt(0, 1, 1);
 
-  public StrongKeys strong(Path root, Time time) throws Exception {
+  public StrongBackend strong(Path root, Time time) throws Exception {
     var nobody = new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty()));
-    var shards = new ShardCalls("a", this, nobody, new DiskGuard(root, 0), time);
-    return new StrongKeys(shards, new LeaderCalls(shards, time), new Pins("a", _ -> null, time, 0));
+    var shards = new ShardDispatcher("a", this, nobody, new DiskGuard(root, 0), time);
+    return new StrongBackend(
+        shards, new LeaderDispatcher(shards, time), new SnapshotPins("a", _ -> null, time, 0));
   }
 
   public Requests requests(Path root) throws Exception {
@@ -57,8 +58,8 @@ public record LockedShards(boolean showsLocks) implements Routes, KeysOnly.Repli
     try (var node = new NodeWithoutShards(root)) {
       Requests its = node.serving().requests();
       return new Requests(
-          new Keyspaces("a", () -> state, _ -> true),
-          new Gate(() -> state, new AuditLog(() -> 0), its.time()),
+          new KeyspaceResolver("a", () -> state, _ -> true),
+          new RequestAuthorizer(() -> state, new AuditLog(() -> 0), its.time()),
           strong(root, its.time()),
           its.available(),
           its.histories(),
@@ -82,20 +83,22 @@ public record LockedShards(boolean showsLocks) implements Routes, KeysOnly.Repli
       return new Outcome.Refused(Refusal.locked(0, write.operations().getFirst().key()));
     }
     var transact = (Command.Transact) command;
-    Reply reply = transact.step() instanceof Abort ? new Reply.Aborted() : new Reply.Done(Map.of());
+    TxnReply reply =
+        transact.step() instanceof Abort ? new TxnReply.Aborted() : new TxnReply.Done(Map.of());
     if (transact.work() != null) {
       reply =
           transact.step().target().stream().anyMatch(LockedShards::isHeld)
-              ? new Reply.Blocked(List.of())
-              : new Reply.Voted(new Committed(1, Map.of()));
+              ? new TxnReply.Blocked(List.of())
+              : new TxnReply.Voted(new Committed(1, Map.of()));
     }
     return new Outcome.Replied(RECEIPT, reply);
   }
 
   @Override
-  public Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline) {
+  public QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline) {
     Bytes key = query.range().from().slice(0, Integer.BYTES).concat(HELD);
-    return new Answer.Page(RECEIPT, List.of(new Answer.Row(key, Bytes.EMPTY, 1, 0, false)), false);
+    return new QueryResult.Page(
+        RECEIPT, List.of(new QueryResult.Row(key, Bytes.EMPTY, 1, 0, false)), false);
   }
 
   @Override

@@ -1,12 +1,12 @@
 package io.ringhold.server.request;
 
 import io.ringhold.server.edge.load.WithCallMemory;
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 
 /// A caller that waits a minute for each answer.
-public record PatientLine(Memory memory) implements Line {
+public record PatientLine(ResponseMemory memory) implements CallContext {
   public PatientLine() {
     this(WithCallMemory.oneCall().memory());
   }
@@ -22,7 +22,7 @@ public record PatientLine(Memory memory) implements Line {
   }
 
   @Override
-  public <T> T within(Attempt<T> work) throws InterruptedException {
+  public <T> T within(BlockingTask<T> work) throws InterruptedException {
     return work.make();
   }
 }

@@ -7,7 +7,7 @@ public final class PositionFuzz {
   private PositionFuzz() {}
 
   public static void read(String text) {
-    var position = new Position("cluster/1");
+    var position = new WatchResumeToken("cluster/1");
     position.decode(text);
     assertThat(position.encode()).isEqualTo(text);
   }

@@ -41,7 +41,7 @@ class WriteWithoutBlockingTest {
 
   private String refusal(Identity who) throws Exception {
     var keyspaces =
-        new Keyspaces(
+        new KeyspaceResolver(
             "a",
             () -> {
               lookUps.incrementAndGet();
@@ -53,13 +53,13 @@ class WriteWithoutBlockingTest {
           loggers.add(Thread.currentThread());
           return 0;
         });
-    var gate = new Gate(() -> STATE, audit, Time.SYSTEM);
+    var gate = new RequestAuthorizer(() -> STATE, audit, Time.SYSTEM);
     try (var node = new NodeWithoutShards(root)) {
       Requests requests = node.requests(keyspaces, gate);
       var put = new Operation.Put(Bytes.utf8("k"), Bytes.EMPTY, new Condition.None());
       var result =
-          requests.write(new Caller(who, true, new PatientLine()), new Write("", put, null));
-      return ((Result.Failed<Write.Done>) result.get()).why().facts().reason();
+          requests.write(new Caller(who, true, new PatientLine()), new StrongWrite("", put, null));
+      return ((Result.Failed<StrongWrite.Done>) result.get()).why().facts().reason();
     }
   }
 }

@@ -1,7 +1,5 @@
 package io.ringhold.server.request;
 
-import io.ringhold.server.failure.Attempt;
-import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -9,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Identity;
@@ -22,43 +20,43 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.NodeWithoutShards;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.KeysOnly;
-import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.PinStep;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.Routes;
-import io.ringhold.server.routing.ShardCalls;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.transaction.Cut;
+import io.ringhold.server.transaction.SnapshotToken;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.io.DiskFileSystem;
-import io.ringhold.txn.Reply;
 import io.ringhold.txn.Txn;
-import io.ringhold.txn.Write.Put;
+import io.ringhold.txn.TxnWrite.Put;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -98,9 +96,9 @@ class WrongShardTimeTest {
     }
     apply(1, Command.Write.NOTHING, AHEAD_MS);
     var access =
-        new Access(
+        new AccessPolicy(
             Map.of("r", List.of(Grant.forCluster(Permission.ADMIN))),
-            Map.of("alice", new Access.User(List.of("r"), List.of(), new Quota(0, 0))));
+            Map.of("alice", new AccessPolicy.User(List.of("r"), List.of(), new Quota(0, 0))));
     ClusterState state =
         States.with(States.of(1, List.of("a"), List.of(List.of("a"))), access)
             .withFeatureLevel(Feature.TRANSACTIONS.level());
@@ -108,13 +106,13 @@ class WrongShardTimeTest {
     Time time = new Frozen(System.nanoTime());
     Requests its =
         node.requests(
-            new Keyspaces("a", () -> state, _ -> true),
-            new Gate(() -> state, new AuditLog(() -> 0), time));
+            new KeyspaceResolver("a", () -> state, _ -> true),
+            new RequestAuthorizer(() -> state, new AuditLog(() -> 0), time));
     var other = new OtherNode();
-    var shards = new ShardCalls("a", other, other, new DiskGuard(root, 0), time);
+    var shards = new ShardDispatcher("a", other, other, new DiskGuard(root, 0), time);
     var strong =
-        new StrongKeys(
-            shards, new LeaderCalls(shards, time), its.strong().snapshots().calls().here());
+        new StrongBackend(
+            shards, new LeaderDispatcher(shards, time), its.strong().snapshots().calls().here());
     requests =
         new Requests(
             its.keyspaces(),
@@ -169,9 +167,9 @@ class WrongShardTimeTest {
 
   private void readLaterPage(String pin, String keyspace, Failure failure) {
     pageFailures.put(pin, failure);
-    String snapshot = new Cut(pin, SHARDING, List.of("b", "b"), 100).text();
+    String snapshot = new SnapshotToken(pin, SHARDING, List.of("b", "b"), 100).text();
     var options =
-        new Scan.Options(keyspace, Bytes.EMPTY, Bytes.EMPTY, false, 0, null, false, snapshot);
+        new PagedScan.Options(keyspace, Bytes.EMPTY, Bytes.EMPTY, false, 0, null, false, snapshot);
     assertThatExceptionOfType(Failure.class)
         .isThrownBy(() -> requests.scan(caller, options).orThrow().next().orThrow());
   }
@@ -182,7 +180,10 @@ class WrongShardTimeTest {
 
   private List<Long> commit(@Nullable RequestIdentity identity) throws InterruptedException {
     var txn = new Txn(List.of(), List.of(), List.of(putIn(0), putIn(1)));
-    return Attempt.await(new Commit(requests, txn, identity).start(caller, at -> at, at -> at)).writes().versions();
+    return BlockingTask.await(
+            new TxnCommit(requests, txn, identity).start(caller, at -> at, at -> at))
+        .writes()
+        .versions();
   }
 
   private static Put putIn(int shard) {
@@ -235,7 +236,7 @@ class WrongShardTimeTest {
     }
 
     @Override
-    public Answer.Page pinnedPage(
+    public QueryResult.Page pinnedPage(
         String node, String pin, int shard, Query.Scan page, Deadline deadline) {
       throw requireNonNull(pageFailures.get(pin));
     }
@@ -267,13 +268,13 @@ class WrongShardTimeTest {
     }
 
     @Override
-    public Answer get(
+    public QueryResult get(
         String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public Answer scan(
+    public QueryResult scan(
         String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) {
       throw new UnsupportedOperationException();
     }

@@ -2,10 +2,10 @@ package io.ringhold.server.routing;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.util.ArrayDeque;
@@ -48,17 +48,17 @@ final class FakeNodes implements KeysOnly.Nodes {
   }
 
   @Override
-  public Answer get(
+  public QueryResult get(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
       throws NoAnswer {
     levels.add(level);
-    return (Answer) ask(node);
+    return (QueryResult) ask(node);
   }
 
   @Override
-  public Answer scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
-      throws NoAnswer {
+  public QueryResult scan(
+      String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) throws NoAnswer {
     levels.add(level);
-    return (Answer) ask(node);
+    return (QueryResult) ask(node);
   }
 }

@@ -6,11 +6,11 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.NodeWithoutShards;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
@@ -38,7 +38,7 @@ class ForwardingTest {
 
   private final FakeNodes others = new FakeNodes();
   private Router router;
-  private ShardCalls calls;
+  private ShardDispatcher calls;
 
   @BeforeAll
   static void aNodeWithoutShards() throws IOException {
@@ -53,7 +53,7 @@ class ForwardingTest {
   @BeforeEach
   void thatHasHeardOfNoLeaders() throws Exception {
     router = fixture.router();
-    calls = new ShardCalls("a", router, others, new DiskGuard(root, 0), new NoTime());
+    calls = new ShardDispatcher("a", router, others, new DiskGuard(root, 0), new NoTime());
   }
 
   private static final class NoTime implements Time {
@@ -119,7 +119,7 @@ class ForwardingTest {
     others.isSilent(false);
     assertThat(calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), inAHurry()))
         .isInstanceOfSatisfying(
-            Answer.Refused.class,
+            QueryResult.Refused.class,
             refused -> assertThat(refused.refusal().reason()).isEqualTo(Refusal.Reason.NO_LEADER));
     assertAskedNext("c");
   }
@@ -134,8 +134,8 @@ class ForwardingTest {
     return calls.write(KEYSPACE, new Command.Write(null, List.of(delete)), inAHurry());
   }
 
-  private static Trip inAHurry() {
-    return new Trip(new Deadline(0), false);
+  private static DispatchContext inAHurry() {
+    return new DispatchContext(new Deadline(0), false);
   }
 
   private void assertAskedNext(String name) {

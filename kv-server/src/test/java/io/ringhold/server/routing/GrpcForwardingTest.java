@@ -31,27 +31,28 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.edge.kv.Answers;
-import io.ringhold.server.edge.kv.Questions;
+import io.ringhold.server.edge.kv.RequestMapper;
+import io.ringhold.server.edge.kv.ResponseMapper;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.request.Limits;
-import io.ringhold.server.request.Write;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.request.RequestLimits;
+import io.ringhold.server.request.StrongWrite;
+import io.ringhold.server.request.UserEntry;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.ReadModifyWrite;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.GrpcErrors;
 import io.ringhold.server.wire.RequestReader;
-import io.ringhold.server.wire.ShardPages;
+import io.ringhold.server.wire.ShardScanMessages;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Versioned;
 import java.net.InetAddress;
@@ -76,7 +77,7 @@ class GrpcForwardingTest {
   private final List<Object> heard = new ArrayList<>();
   private @Nullable StatusRuntimeException error;
   private Outcome outcome = new Outcome.Written(RECEIPT, 4, List.of(true));
-  private Answer answer = new Answer.Value(RECEIPT, null);
+  private QueryResult answer = new QueryResult.Value(RECEIPT, null);
   private Server server;
   private PeerClients peers;
   private GrpcForwarding forwarding;
@@ -130,8 +131,8 @@ class GrpcForwardingTest {
     }
   }
 
-  private Write.Done done() {
-    return Write.Done.of(Errors.written(outcome));
+  private StrongWrite.Done done() {
+    return StrongWrite.Done.of(Errors.written(outcome));
   }
 
   private final class Leader extends KvGrpc.KvImplBase {
@@ -139,35 +140,41 @@ class GrpcForwardingTest {
     public void acquireLease(AcquireLeaseRequest request, StreamObserver<PutResponse> observer) {
       heard.add(request.getWaitMs());
       reply(
-          observer, Limits.command(KEYSPACE, Questions.write(request)), () -> Answers.put(done()));
+          observer,
+          RequestLimits.command(KEYSPACE, RequestMapper.write(request)),
+          () -> ResponseMapper.put(done()));
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
       reply(
-          observer, Limits.command(KEYSPACE, Questions.write(request)), () -> Answers.put(done()));
+          observer,
+          RequestLimits.command(KEYSPACE, RequestMapper.write(request)),
+          () -> ResponseMapper.put(done()));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<DeleteResponse> observer) {
       reply(
           observer,
-          Limits.command(KEYSPACE, Questions.write(request)),
-          () -> Answers.delete(done()));
+          RequestLimits.command(KEYSPACE, RequestMapper.write(request)),
+          () -> ResponseMapper.delete(done()));
     }
 
     @Override
     public void edit(EditRequest request, StreamObserver<EditResponse> observer) {
       reply(
-          observer, Limits.command(KEYSPACE, Questions.write(request)), () -> Answers.edit(done()));
+          observer,
+          RequestLimits.command(KEYSPACE, RequestMapper.write(request)),
+          () -> ResponseMapper.edit(done()));
     }
 
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> observer) {
       reply(
           observer,
-          Limits.command(KEYSPACE, Questions.write(request)),
-          () -> Answers.batch(done()));
+          RequestLimits.command(KEYSPACE, RequestMapper.write(request)),
+          () -> ResponseMapper.batch(done()));
     }
 
     @Override
@@ -178,10 +185,10 @@ class GrpcForwardingTest {
           observer,
           RequestReader.level(request.getLevel()),
           () ->
-              Answers.get(
-                  io.ringhold.server.request.Entry.Found.of(
+              ResponseMapper.get(
+                  UserEntry.Found.of(
                       RequestReader.bytes(request.getKey()),
-                      Errors.answered(answer, Answer.Value.class)),
+                      Errors.answered(answer, QueryResult.Value.class)),
                   _ -> 0));
     }
   }
@@ -189,11 +196,11 @@ class GrpcForwardingTest {
   private final class Peer extends PeerGrpc.PeerImplBase {
     @Override
     public void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> observer) {
-      heard.add(ShardPages.query(request));
+      heard.add(ShardScanMessages.query(request));
       reply(
           observer,
           RequestReader.level(request.getLevel()),
-          () -> ShardPages.response(Errors.answered(answer, Answer.Page.class)));
+          () -> ShardScanMessages.response(Errors.answered(answer, QueryResult.Page.class)));
     }
   }
 
@@ -202,7 +209,7 @@ class GrpcForwardingTest {
         "b", KEYSPACE, new Command.Write(IDENTITY, List.of(operations)), soon());
   }
 
-  private Answer get(ReadLevel level) throws Forwarding.NoAnswer {
+  private QueryResult get(ReadLevel level) throws Forwarding.NoAnswer {
     return forwarding.get("b", KEYSPACE, Bytes.utf8("k"), level, soon());
   }
 
@@ -230,8 +237,11 @@ class GrpcForwardingTest {
   @Test
   void anEditArrivesAsItWas() throws Exception {
     outcome = new Outcome.Written(RECEIPT, 4, List.of(false), -7);
-    for (Rewrite rewrite :
-        List.of(new Rewrite.Increment(-1, 5), new Rewrite.Ttl(0), new Rewrite.Value(Bytes.EMPTY))) {
+    for (ReadModifyWrite rewrite :
+        List.of(
+            new ReadModifyWrite.Increment(-1, 5),
+            new ReadModifyWrite.Ttl(0),
+            new ReadModifyWrite.Value(Bytes.EMPTY))) {
       Operation edit = new Operation.Edit(KEY, rewrite, new Condition.IfVersion(8));
       assertThat(write(edit)).isEqualTo(outcome);
       assertThat(heard.getLast()).isEqualTo(new Command.Write(IDENTITY, List.of(edit)));
@@ -251,20 +261,20 @@ class GrpcForwardingTest {
       assertThat(heard).containsExactly(KEY, level);
       heard.clear();
     }
-    answer = new Answer.Value(RECEIPT, new Versioned(Bytes.utf8("v"), 4, Versioned.NEVER));
+    answer = new QueryResult.Value(RECEIPT, new Versioned(Bytes.utf8("v"), 4, Versioned.NEVER));
     assertThat(get(levels.getFirst())).isEqualTo(answer);
-    answer = new Answer.Value(RECEIPT, new Versioned(Bytes.utf8("v"), 4, 99));
+    answer = new QueryResult.Value(RECEIPT, new Versioned(Bytes.utf8("v"), 4, 99));
     assertThat(get(levels.getFirst())).isEqualTo(answer);
   }
 
   @Test
   void aPageArrivesAsItWas() throws Exception {
     answer =
-        new Answer.Page(
+        new QueryResult.Page(
             RECEIPT,
             List.of(
-                new Answer.Row(KEY, Bytes.utf8("v"), 4, Versioned.NEVER, false),
-                new Answer.Row(KEY, KEY, 5, 99, false).withoutValues()),
+                new QueryResult.Row(KEY, Bytes.utf8("v"), 4, Versioned.NEVER, false),
+                new QueryResult.Row(KEY, KEY, 5, 99, false).withoutValues()),
             true);
     for (KeyRange range : List.of(KEYSPACE.range(), new KeyRange(KEY, null))) {
       for (Direction direction : Direction.values()) {
@@ -280,7 +290,7 @@ class GrpcForwardingTest {
   void aRefusalComesBackAsItWas() throws Exception {
     Refusal refusal = new Refusal(Refusal.Reason.NOT_LEADER, "c leads", "c");
     outcome = new Outcome.Refused(refusal);
-    answer = new Answer.Refused(refusal);
+    answer = new QueryResult.Refused(refusal);
     assertThat(write(new Operation.Delete(KEY, new Condition.None()))).isEqualTo(outcome);
     assertThat(get(new ReadLevel.Linearizable())).isEqualTo(answer);
   }

@@ -4,13 +4,13 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.raft.replica.ShardReplica;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 public interface KeysOnly {
   interface Replica extends ShardReplica {
     @Override
-    default CompletableFuture<Boolean> take(Turn turn) {
+    default CompletableFuture<Boolean> take(ContentionRequest turn) {
       throw new UnsupportedOperationException();
     }
 
@@ -50,7 +50,7 @@ public interface KeysOnly {
     }
 
     @Override
-    default Optional<Answer> tryReadAsLeader(Query.Get get) {
+    default Optional<QueryResult> tryReadAsLeader(Query.Get get) {
       return Optional.empty();
     }
 
@@ -61,9 +61,9 @@ public interface KeysOnly {
     }
 
     @Override
-    default History.Page history(
-        History.Query query,
-        History.Bounds bounds,
+    default ChangeHistory.Page history(
+        ChangeHistory.Query query,
+        ChangeHistory.Bounds bounds,
         OptionalInt recorded,
         long nowMs,
         Deadline deadline) {
@@ -73,7 +73,8 @@ public interface KeysOnly {
 
   interface Nodes extends Forwarding {
     @Override
-    default boolean take(String node, Keyspace keyspace, Turn turn, Deadline deadline) {
+    default boolean take(
+        String node, Keyspace keyspace, ContentionRequest turn, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
 
@@ -88,7 +89,7 @@ public interface KeysOnly {
     }
 
     @Override
-    default CompletableFuture<Answer> offerGet(
+    default CompletableFuture<QueryResult> offerGet(
         String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
       try {
         return CompletableFuture.completedFuture(get(node, keyspace, userKey, level, deadline));
@@ -114,7 +115,7 @@ public interface KeysOnly {
     }
 
     @Override
-    default Answer.Page pinnedPage(
+    default QueryResult.Page pinnedPage(
         String node, String pin, int shard, Query.Scan page, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
@@ -132,7 +133,7 @@ public interface KeysOnly {
     }
 
     @Override
-    default History.Page history(String node, History.Query query, Deadline deadline) {
+    default ChangeHistory.Page history(String node, ChangeHistory.Query query, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
   }

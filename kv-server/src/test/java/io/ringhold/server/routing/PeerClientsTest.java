@@ -15,7 +15,7 @@ import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
-import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.ElectionCandidate;
 import io.ringhold.server.time.Deadline;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,7 +66,7 @@ class PeerClientsTest {
           .untilAsserted(() -> {
             assertThat(clients.terms("a@disk", new int[] {0}).get()).containsExactly(7);
             assertThat(clients.candidate("a@disk", 0).get())
-                .isEqualTo(new Candidate("a@disk", 0, -1, true, false));
+                .isEqualTo(new ElectionCandidate("a@disk", 0, -1, true, false));
           });
     } finally {
       raft.shutdownNow().awaitTermination();

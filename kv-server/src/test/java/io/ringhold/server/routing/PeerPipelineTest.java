@@ -23,7 +23,7 @@ import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.time.Burst;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.GrpcErrors;
 import java.net.InetAddress;
@@ -96,7 +96,7 @@ class PeerPipelineTest {
   }
 
   private void putThree() {
-    Burst.of(() -> IntStream.range(0, 3).forEach(_ -> put()));
+    BatchingScope.of(() -> IntStream.range(0, 3).forEach(_ -> put()));
   }
 
   private static PipelineResponse.One.Builder written(int request) {
@@ -162,7 +162,7 @@ class PeerPipelineTest {
   void aClientThatHasGoneTakesOnlyItsOwnWriteWithIt() throws Exception {
     var gone = Context.current().withCancellation();
     gone.run(() ->
-        Burst.of(() -> {
+        BatchingScope.of(() -> {
           put();
           Context.ROOT.run(this::put);
           Context.ROOT.run(this::put);

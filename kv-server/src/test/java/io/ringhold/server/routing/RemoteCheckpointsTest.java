@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class RemoteCheckpointsTest {
   @Test
   void anAnswerOrAPieceEndsASilence() {
-    var silence = new SourceSilence();
+    var silence = new DownloadStallDetector();
     BooleanSupplier fails = () -> true;
     BooleanSupplier answers = () -> false;
     BooleanSupplier sendsInstead =

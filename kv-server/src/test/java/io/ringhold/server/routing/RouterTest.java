@@ -6,7 +6,7 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
@@ -81,7 +81,7 @@ class RouterTest {
     router = new Router("a", view, raft);
   }
 
-  private static final class NoPeers implements Peers {
+  private static final class NoPeers implements RaftPeerClient {
     @Override
     public CompletableFuture<long[]> terms(String node, int[] shards) {
       return CompletableFuture.failedFuture(new IOException("nobody there"));

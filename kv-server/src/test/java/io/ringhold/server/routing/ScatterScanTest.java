@@ -8,10 +8,10 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.request.Keyspaces;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.request.KeyspaceResolver;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.storage.Direction;
@@ -52,21 +52,21 @@ class ScatterScanTest {
     }
 
     @Override
-    public Answer.Page read(int shard, Query.Scan scan) {
+    public QueryResult.Page read(int shard, Query.Scan scan) {
       asked.add(shard);
-      List<Answer.Row> all = rows(shards.get(shard), scan.range(), scan.direction());
-      List<Answer.Row> page = new ArrayList<>();
+      List<QueryResult.Row> all = rows(shards.get(shard), scan.range(), scan.direction());
+      List<QueryResult.Row> page = new ArrayList<>();
       long bytes = 0;
       while (page.size() < all.size() && page.size() < scan.rows() && bytes < scan.bytes()) {
-        Answer.Row row = all.get(page.size());
+        QueryResult.Row row = all.get(page.size());
         page.add(row);
         bytes += row.key().length() + row.value().length();
       }
-      return new Answer.Page(new Receipt(shard, 1, 1), page, page.size() < all.size());
+      return new QueryResult.Page(new Receipt(shard, 1, 1), page, page.size() < all.size());
     }
   }
 
-  private static List<Answer.Row> rows(
+  private static List<QueryResult.Row> rows(
       NavigableMap<Bytes, Bytes> map, KeyRange range, Direction direction) {
     Comparator<Bytes> order =
         direction == Direction.FORWARD ? Comparator.naturalOrder() : Comparator.reverseOrder();
@@ -75,7 +75,7 @@ class ScatterScanTest {
         .filter(e -> e.getKey().compareTo(range.from()) >= 0)
         .filter(e -> to == null || e.getKey().compareTo(to) < 0)
         .sorted(Map.Entry.comparingByKey(order))
-        .map(e -> new Answer.Row(e.getKey(), e.getValue(), 1, Versioned.NEVER, false))
+        .map(e -> new QueryResult.Row(e.getKey(), e.getValue(), 1, Versioned.NEVER, false))
         .toList();
   }
 
@@ -107,10 +107,10 @@ class ScatterScanTest {
       KeyRange range,
       Direction direction)
       throws InterruptedException {
-    List<Answer.Row> expected = rows(model, range, direction);
+    List<QueryResult.Row> expected = rows(model, range, direction);
     ScatterScan scan =
         new ScatterScan(Sharding.equal(shards.shards.size()), range, direction, shards);
-    List<Answer.Row> found = new ArrayList<>();
+    List<QueryResult.Row> found = new ArrayList<>();
     boolean more = true;
     while (more) {
       long rows = random.nextInt(1, 300);
@@ -140,7 +140,7 @@ class ScatterScanTest {
         : new KeyRange(range.from(), key);
   }
 
-  private static long bytes(List<Answer.Row> rows) {
+  private static long bytes(List<QueryResult.Row> rows) {
     return rows.stream().mapToLong(row -> row.key().length() + row.value().length()).sum();
   }
 
@@ -191,7 +191,7 @@ class ScatterScanTest {
               if (shard == 1) {
                 throw Errors.refused(refusal);
               }
-              return new Answer.Page(new Receipt(shard, 1, 1), List.of(), false);
+              return new QueryResult.Page(new Receipt(shard, 1, 1), List.of(), false);
             });
     assertThatExceptionOfType(Failure.class)
         .isThrownBy(() -> scan.next(10, 1_000))
@@ -213,7 +213,7 @@ class ScatterScanTest {
       throws InterruptedException {
     FakeShards shards = new FakeShards(3);
     Sharding sharding = Sharding.equal(3);
-    KeyRange range = Keyspaces.DEFAULT.range(Bytes.utf8(start), Bytes.utf8(end));
+    KeyRange range = KeyspaceResolver.DEFAULT.range(Bytes.utf8(start), Bytes.utf8(end));
     new ScatterScan(sharding, range, Direction.FORWARD, shards).next(10, 1_000);
     assertThat(shards.asked)
         .containsExactlyInAnyOrderElementsOf(

@@ -34,7 +34,10 @@ class DeterminismTest {
 
   /// @param outcomes of each log index; what a replay answered replaces what was answered before
   private record Fate(
-      LogPosition applied, Map<Long, List<Outcome>> outcomes, List<Answer.Row> rows, Bytes kept) {}
+      LogPosition applied,
+      Map<Long, List<Outcome>> outcomes,
+      List<QueryResult.Row> rows,
+      Bytes kept) {}
 
   @BeforeAll
   static void sayTheSeed() {
@@ -125,10 +128,10 @@ class DeterminismTest {
     }
   }
 
-  private static List<Answer.Row> rows(ShardMachine machine) {
+  private static List<QueryResult.Row> rows(ShardMachine machine) {
     var all =
         new Query.Scan(
             KeyRange.all(), Direction.FORWARD, Integer.MAX_VALUE, Integer.MAX_VALUE, Arc.ALL);
-    return ((Answer.Page) machine.answer(all)).rows();
+    return ((QueryResult.Page) machine.answer(all)).rows();
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EditsTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final Condition NONE = new Condition.None();
-  private static final Rewrite ADD_ONE = new Rewrite.Increment(1, 0);
+  private static final ReadModifyWrite ADD_ONE = new ReadModifyWrite.Increment(1, 0);
 
   private Engine engine;
   private Shard store;
@@ -97,13 +97,13 @@ class EditsTest {
 
   private void assertImpossible(String value, long by, long cause) {
     put(value);
-    assertThat(cause(edit(new Rewrite.Increment(by, 0)))).as(value).isEqualTo(cause);
+    assertThat(cause(edit(new ReadModifyWrite.Increment(by, 0)))).as(value).isEqualTo(cause);
     assertHolds(value, Versioned.NEVER);
   }
 
   @Test
   void aCounterKeepsItsFirstExpiryAndThenBeginsAgain() {
-    var increment = new Rewrite.Increment(5, 100);
+    var increment = new ReadModifyWrite.Increment(5, 100);
     edit(increment);
     nowMs = 1_099;
     edit(increment);
@@ -116,23 +116,23 @@ class EditsTest {
   @Test
   void aTimeToLiveIsSetKeptAndClearedButRevivesNothing() {
     put("a");
-    edit(new Rewrite.Ttl(100));
+    edit(new ReadModifyWrite.Ttl(100));
     nowMs = 1_050;
-    edit(new Rewrite.Value(Bytes.utf8("b")));
+    edit(new ReadModifyWrite.Value(Bytes.utf8("b")));
     assertHolds("b", 1_100);
-    edit(new Rewrite.Ttl(0));
+    edit(new ReadModifyWrite.Ttl(0));
     assertHolds("b", Versioned.NEVER);
-    edit(new Rewrite.Ttl(1));
+    edit(new ReadModifyWrite.Ttl(1));
     nowMs++;
-    assertThat(cause(edit(new Rewrite.Ttl(0)))).isEqualTo(NO_SUCH_KEY);
+    assertThat(cause(edit(new ReadModifyWrite.Ttl(0)))).isEqualTo(NO_SUCH_KEY);
   }
 
   @Test
   void whileClocksDifferOnlyWhatDependsOnThemIsRefused() {
     doubtMs = 5_000;
-    assertThat(edit(new Rewrite.Increment(1, 100))).isInstanceOf(Outcome.Refused.class);
+    assertThat(edit(new ReadModifyWrite.Increment(1, 100))).isInstanceOf(Outcome.Refused.class);
     assertThat(number(edit(ADD_ONE))).isOne();
-    assertThat(edit(new Rewrite.Ttl(100))).isInstanceOf(Outcome.Refused.class);
+    assertThat(edit(new ReadModifyWrite.Ttl(100))).isInstanceOf(Outcome.Refused.class);
   }
 
   @Test
@@ -142,7 +142,8 @@ class EditsTest {
     var attached = new Operation.Edit(KEY, ADD_ONE, new Condition.IfHeld(lease, 1, true, NONE));
     write(attached);
     assertThat(cause(edit(ADD_ONE))).isEqualTo(LEASED);
-    assertThat(cause(write(new Operation.Edit(lease, new Rewrite.Ttl(0), NONE)))).isEqualTo(LEASED);
+    assertThat(cause(write(new Operation.Edit(lease, new ReadModifyWrite.Ttl(0), NONE))))
+        .isEqualTo(LEASED);
     assertThat(number(write(attached))).isEqualTo(2);
     write(new Operation.Delete(lease, NONE));
     assertThat(store.get(KEY)).isNull();
@@ -151,16 +152,16 @@ class EditsTest {
   @Test
   void oneEntryCopiesALimitedAmountOfValues() {
     put("x".repeat(1 << 20));
-    assertThat(apply(Collections.nCopies(20, command(new Rewrite.Ttl(0)))))
+    assertThat(apply(Collections.nCopies(20, command(new ReadModifyWrite.Ttl(0)))))
         .filteredOn(Outcome.Refused.class::isInstance)
         .hasSize(12);
-    assertThat(edit(new Rewrite.Ttl(0))).isInstanceOf(Outcome.Written.class);
+    assertThat(edit(new ReadModifyWrite.Ttl(0))).isInstanceOf(Outcome.Written.class);
   }
 
   @Test
   void largeEditsDoNotHoldUpACounter() {
     put("x".repeat(1 << 20));
-    var commands = new ArrayList<>(Collections.nCopies(9, command(new Rewrite.Ttl(0))));
+    var commands = new ArrayList<>(Collections.nCopies(9, command(new ReadModifyWrite.Ttl(0))));
     commands.add(
         new Command.Write(null, List.of(new Operation.Edit(Bytes.utf8("n"), ADD_ONE, NONE))));
     assertThat(number(apply(commands).getLast())).isOne();
@@ -168,13 +169,14 @@ class EditsTest {
 
   @Test
   void theBytesAreThoseOfTheManual() {
-    assertThat(hex(new Rewrite.Increment(-1, 2)))
+    assertThat(hex(new ReadModifyWrite.Increment(-1, 2)))
         .endsWith("20000000016b" + "ffffffffffffffff" + "0000000000000002");
-    assertThat(hex(new Rewrite.Ttl(3))).endsWith("28000000016b" + "0000000000000003");
-    assertThat(hex(new Rewrite.Value(Bytes.utf8("v")))).endsWith("30000000016b" + "0000000176");
+    assertThat(hex(new ReadModifyWrite.Ttl(3))).endsWith("28000000016b" + "0000000000000003");
+    assertThat(hex(new ReadModifyWrite.Value(Bytes.utf8("v"))))
+        .endsWith("30000000016b" + "0000000176");
   }
 
-  private static String hex(Rewrite rewrite) {
+  private static String hex(ReadModifyWrite rewrite) {
     return HexFormat.of()
         .formatHex(LogEntryCodec.encode(new LogEntry(0, List.of(command(rewrite)), true)));
   }
@@ -192,7 +194,7 @@ class EditsTest {
     return ((Outcome.ConditionFailed) outcome).currentVersion();
   }
 
-  private static Command command(Rewrite rewrite) {
+  private static Command command(ReadModifyWrite rewrite) {
     return new Command.Write(null, List.of(new Operation.Edit(KEY, rewrite, NONE)));
   }
 
@@ -200,7 +202,7 @@ class EditsTest {
     write(new Operation.Put(KEY, Bytes.utf8(value), NONE));
   }
 
-  private Outcome edit(Rewrite rewrite) {
+  private Outcome edit(ReadModifyWrite rewrite) {
     return write(new Operation.Edit(KEY, rewrite, NONE));
   }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
-import io.ringhold.server.wire.ShardPages;
+import io.ringhold.server.wire.ShardScanMessages;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Engine;
@@ -48,7 +48,7 @@ class HistoryAndLeasesTest {
   }
 
   private void openShard(int shard) {
-    store = engine.openShard("s" + shard, new Retention(shard));
+    store = engine.openShard("s" + shard, new ShardCompactionFilter(shard));
     machine = new ShardMachine(shard, store);
   }
 
@@ -124,7 +124,7 @@ class HistoryAndLeasesTest {
           .history()
           .read(
               snapshot,
-              new History.Source(0, machine.arc(), true, filter),
+              new ChangeHistory.Source(0, machine.arc(), true, filter),
               after,
               machine.completeAtMs())
           .map(page ->
@@ -292,12 +292,12 @@ class HistoryAndLeasesTest {
     write(put("{jobs}/b", "stays"));
 
     var page =
-        (Answer.Page)
+        (QueryResult.Page)
             machine.answer(
                 new Query.Scan(KeyRange.prefix(key("")), Direction.FORWARD, 10, 1_000, Arc.ALL));
 
-    assertThat(page.rows()).extracting(Answer.Row::leased).containsExactly(true, true, false);
-    assertThat(ShardPages.page(ShardPages.response(page))).isEqualTo(page);
+    assertThat(page.rows()).extracting(QueryResult.Row::leased).containsExactly(true, true, false);
+    assertThat(ShardScanMessages.page(ShardScanMessages.response(page))).isEqualTo(page);
   }
 
   @Test

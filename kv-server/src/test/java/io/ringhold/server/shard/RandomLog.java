@@ -28,7 +28,7 @@ final class RandomLog {
 
   LogEntry next() {
     boolean pause = random.nextInt(40) == 0;
-    clockMs += pause ? Sessions.IDLE_MS + 1 : random.nextInt(-500, 2_000);
+    clockMs += pause ? ClientSessions.IDLE_MS + 1 : random.nextInt(-500, 2_000);
     List<Command> commands = Stream.generate(this::command).limit(random.nextInt(1, 6)).toList();
     if (random.nextBoolean()) {
       return new LogEntry(clockMs, commands, random.nextBoolean());
@@ -69,11 +69,11 @@ final class RandomLog {
           new Operation.Put(lease, Bytes.EMPTY, new Condition.Acquire(random.nextInt(1, 20_000))));
     }
     if (random.nextInt(5) == 0) {
-      Rewrite rewrite =
+      ReadModifyWrite rewrite =
           switch (random.nextInt(4)) {
-            case 0 -> new Rewrite.Ttl(random.nextInt(3) * 2_000L);
-            case 1 -> new Rewrite.Value(Bytes.utf8(Long.toString(random.nextLong())));
-            default -> new Rewrite.Increment(random.nextLong(), random.nextInt(3) * 2_000L);
+            case 0 -> new ReadModifyWrite.Ttl(random.nextInt(3) * 2_000L);
+            case 1 -> new ReadModifyWrite.Value(Bytes.utf8(Long.toString(random.nextLong())));
+            default -> new ReadModifyWrite.Increment(random.nextLong(), random.nextInt(3) * 2_000L);
           };
       return List.of(
           new Operation.Edit(Bytes.utf8("key-" + random.nextInt(KEYS)), rewrite, condition()));

@@ -214,14 +214,14 @@ class ShardMachineTest {
   void answersAreLimitedOnceTheLeaderSaysThatAllNodesDo() {
     List<Operation> batch =
         Collections.nCopies(1_000, new Operation.Delete(Bytes.utf8("none"), NONE));
-    for (int id = 1; id <= Sessions.ANSWERS_PER_CLIENT_MAX; id++) {
+    for (int id = 1; id <= ClientSessions.ANSWERS_PER_CLIENT_MAX; id++) {
       var write = new Command.Write(new RequestIdentity(client(), id, 0, NOW), batch);
       machine.apply(new LogEntry(NOW, List.of(write), false), TERM, ++index);
     }
-    assertThat(machine.attachment().length()).isGreaterThan((int) Sessions.ANSWER_BYTES_MAX);
+    assertThat(machine.attachment().length()).isGreaterThan((int) ClientSessions.ANSWER_BYTES_MAX);
 
     machine.apply(new LogEntry(NOW, List.of(), true), TERM, ++index);
-    assertThat(machine.attachment().length()).isLessThan((int) Sessions.ANSWER_BYTES_MAX);
+    assertThat(machine.attachment().length()).isLessThan((int) ClientSessions.ANSWER_BYTES_MAX);
     assertThat(write(1, put("a", "again"))).isInstanceOf(Outcome.SessionExpired.class);
     assertThat(value("a")).isNull();
   }
@@ -256,7 +256,7 @@ class ShardMachineTest {
   void answersSayWhichStateTheyCameFrom() {
     write(put("a", "1"));
     assertThat(machine.answer(new Query.Get(Bytes.utf8("none"))))
-        .isEqualTo(new Answer.Value(receipt(), null));
+        .isEqualTo(new QueryResult.Value(receipt(), null));
     assertThat(scan(KeyRange.all(), Direction.FORWARD, 1, 1).receipt()).isEqualTo(receipt());
   }
 
@@ -291,7 +291,7 @@ class ShardMachineTest {
   /// The version that a reader gets; 0 = none.
   private long seen(String key) {
     return machine.answer(new Query.Get(Bytes.utf8(key)))
-                instanceof Answer.Value(var _, var value, var _)
+                instanceof QueryResult.Value(var _, var value, var _)
             && value != null
         ? value.version()
         : 0;
@@ -323,11 +323,12 @@ class ShardMachineTest {
     return Objects.requireNonNull(store.get(Bytes.utf8(key))).version();
   }
 
-  private Answer.Page scan(KeyRange range, Direction direction, int rows, int bytes) {
-    return (Answer.Page) machine.answer(new Query.Scan(range, direction, rows, bytes, Arc.ALL));
+  private QueryResult.Page scan(KeyRange range, Direction direction, int rows, int bytes) {
+    return (QueryResult.Page)
+        machine.answer(new Query.Scan(range, direction, rows, bytes, Arc.ALL));
   }
 
-  private static List<String> keys(Answer.Page page) {
+  private static List<String> keys(QueryResult.Page page) {
     return page.rows().stream().map(row -> row.key().toString()).toList();
   }
 }

@@ -1,6 +1,6 @@
 package io.ringhold.server.transaction;
 
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,7 +18,8 @@ final class SimulatedTime implements Time {
   private record Event(long atNanos, long number, FutureTask<?> task) {}
 
   private final Queue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
+      new PriorityQueue<>(
+          Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
   private final CompletableFuture<Boolean> hasEvents = new CompletableFuture<>();
   private long scheduled;
   private long nanos;
@@ -64,7 +65,7 @@ final class SimulatedTime implements Time {
 
   /// Runs all events, also those of the resolvers that outlive a call, and returns its result.
   <T> T run(CompletableFuture<T> call) throws InterruptedException {
-    Attempt.await(CompletableFuture.anyOf(hasEvents, call));
+    BlockingTask.await(CompletableFuture.anyOf(hasEvents, call));
     synchronized (this) {
       for (Event next = events.poll(); next != null; next = events.poll()) {
         if (!next.task().isCancelled()) {
@@ -73,6 +74,6 @@ final class SimulatedTime implements Time {
         }
       }
     }
-    return Attempt.await(call);
+    return BlockingTask.await(call);
   }
 }

@@ -27,7 +27,7 @@ final class LinearizabilitySearch {
 
   /// @param stuckAt of the best attempt, the operation that could not be explained; null when there
   ///   is no violation
-  record Result(Verdict verdict, @Nullable Access stuckAt) {}
+  record Result(Verdict verdict, @Nullable KeyOperation stuckAt) {}
 
   /// What has been taken, and the state in which that ended.
   private record Configuration(BitSet taken, int state) {}
@@ -71,26 +71,26 @@ final class LinearizabilitySearch {
   /// A write that was chosen, and how much had been taken before it.
   private record Choice(Moment call, int takenBefore) {}
 
-  private final List<KeyModel.Step> steps;
+  private final List<RegisterModel.Step> steps;
   private final long configurationsMax;
   private final Moment head = new Moment(-1, Long.MIN_VALUE, null);
   private final Set<Configuration> tried = new HashSet<>();
   private final List<Taken> taken = new ArrayList<>();
   private final List<Choice> choices = new ArrayList<>();
   private final BitSet takenSteps = new BitSet();
-  private int state = KeyModel.ABSENT;
+  private int state = RegisterModel.ABSENT;
   private int open;
   private int best = -1;
-  private @Nullable Access stuckAt;
+  private @Nullable KeyOperation stuckAt;
 
-  private LinearizabilitySearch(List<KeyModel.Step> steps, long configurationsMax) {
+  private LinearizabilitySearch(List<RegisterModel.Step> steps, long configurationsMax) {
     this.steps = steps;
     this.configurationsMax = configurationsMax;
     link();
   }
 
   /// @param configurationsMax how many combinations may be tried
-  static Result of(List<KeyModel.Step> steps, long configurationsMax) {
+  static Result of(List<RegisterModel.Step> steps, long configurationsMax) {
     return new LinearizabilitySearch(steps, configurationsMax).search();
   }
 
@@ -98,7 +98,7 @@ final class LinearizabilitySearch {
   private void link() {
     List<Moment> moments = new ArrayList<>();
     for (int i = 0; i < steps.size(); i++) {
-      KeyModel.Step step = steps.get(i);
+      RegisterModel.Step step = steps.get(i);
       var call = new Moment(i, step.start(), null);
       moments.add(call);
       if (step.mustTakePlace()) {
@@ -139,7 +139,7 @@ final class LinearizabilitySearch {
   }
 
   private boolean choose(Moment call) {
-    KeyModel.Step step = steps.get(call.step);
+    RegisterModel.Step step = steps.get(call.step);
     if (step.isRead() || !step.isPossibleIn(state)) {
       return false;
     }
@@ -156,7 +156,7 @@ final class LinearizabilitySearch {
   private void takeReads() {
     Moment at = head.after;
     while (at != null && at.call == null) {
-      KeyModel.Step step = steps.get(at.step);
+      RegisterModel.Step step = steps.get(at.step);
       if (step.isRead() && step.isPossibleIn(state)) {
         take(at, state);
         at = head.after; // what returned first is perhaps not in the way any more

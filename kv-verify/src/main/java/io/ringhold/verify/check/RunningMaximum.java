@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The highest of all marks before a place, for marks that are set in any order.
+/// Answers prefix-maximum queries: the highest item before a position. Items may come in any order.
 final class RunningMaximum<T> {
   private final ToLongFunction<T> height;
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A history during which shards were split.
+/// Detects shard splits in a history, and breaks its cross-shard batches into single-key writes.
 public final class SplitHistory {
   private SplitHistory() {}
 

@@ -2,7 +2,7 @@ package io.ringhold.verify.check;
 
 import io.ringhold.client.Condition;
 import io.ringhold.client.Receipt;
-import io.ringhold.verify.check.ShardLog.Gap;
+import io.ringhold.verify.check.ShardVersions.Gap;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Verb;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/// Writes of unknown outcome that nobody has read: which versions each may have taken, if any.
+/// Works out which shard versions each write of unknown outcome may have taken, if nobody read it.
 final class UnknownWrites {
   /// No node is frozen for so long, and no packet is under way for so long.
   private static final long LATE_NANOS = Duration.ofMinutes(2).toNanos();
@@ -39,27 +39,29 @@ final class UnknownWrites {
     }
   }
 
-  private final Map<String, Key> keys;
+  private final Map<String, KeyHistory> keys;
   private final RunningMaximum<Operation> underWay = new RunningMaximum<>(Operation::endNanos);
-  private final Map<Session, NavigableMap<Long, Change>> answered = new HashMap<>();
-  private final Map<Integer, List<Change>> unknown = new HashMap<>();
+  private final Map<Session, NavigableMap<Long, VersionedWrite>> answered = new HashMap<>();
+  private final Map<Integer, List<VersionedWrite>> unknown = new HashMap<>();
   private final NavigableSet<Long> perhaps = new TreeSet<>();
 
-  UnknownWrites(List<Operation> history, Collection<Change> changes, Map<String, Key> keys) {
+  UnknownWrites(
+      List<Operation> history, Collection<VersionedWrite> changes, Map<String, KeyHistory> keys) {
     this.keys = keys;
     history.forEach(operation -> underWay.mark(operation.startNanos(), operation));
     Map<String, Integer> verbShards = verbShards(changes);
-    for (Change change : changes) {
+    for (VersionedWrite change : changes) {
       int shard = change.shard(keys);
       if (!change.isKnown() && change.source().action() instanceof Verb verb) {
         for (String key : verb.writes()) {
           unknown
-              .computeIfAbsent(verbShards.getOrDefault(key, Key.NOBODY), _ -> new ArrayList<>())
+              .computeIfAbsent(
+                  verbShards.getOrDefault(key, KeyHistory.NOBODY), _ -> new ArrayList<>())
               .add(change);
         }
       } else if (!change.isKnown()) {
         unknown.computeIfAbsent(shard, _ -> new ArrayList<>()).add(change);
-      } else if (shard == Key.NOBODY) {
+      } else if (shard == KeyHistory.NOBODY) {
         LongStream.rangeClosed(change.first(), change.last()).forEach(perhaps::add);
       } else if (change.receipt() != null
           && change.source().action() instanceof Action.Write write) {
@@ -71,9 +73,9 @@ final class UnknownWrites {
   }
 
   /// The shards of the keys that verbs have written.
-  private static Map<String, Integer> verbShards(Collection<Change> changes) {
+  private static Map<String, Integer> verbShards(Collection<VersionedWrite> changes) {
     Map<String, Integer> shards = new HashMap<>();
-    for (Change change : changes) {
+    for (VersionedWrite change : changes) {
       if (change.source().action() instanceof Verb verb
           && change.receipt() instanceof Receipt receipt) {
         verb.writes().forEach(key -> shards.put(key, receipt.shard()));
@@ -84,9 +86,9 @@ final class UnknownWrites {
 
   /// Those that a shard may have applied. A write to a key that no shard has answered for may have
   /// gone to any.
-  List<Change> in(ShardLog log) {
-    List<Change> here = new ArrayList<>(unknown.getOrDefault(log.shard(), List.of()));
-    here.addAll(unknown.getOrDefault(Key.NOBODY, List.of()));
+  List<VersionedWrite> in(ShardVersions log) {
+    List<VersionedWrite> here = new ArrayList<>(unknown.getOrDefault(log.shard(), List.of()));
+    here.addAll(unknown.getOrDefault(KeyHistory.NOBODY, List.of()));
     return here;
   }
 
@@ -97,28 +99,28 @@ final class UnknownWrites {
   }
 
   /// Whether a write may have taken a version between these two.
-  boolean mayHaveTaken(Change doubt, ShardLog log, long above, long below) {
-    States before = before(doubt, log);
+  boolean mayHaveTaken(VersionedWrite doubt, ShardVersions log, long above, long below) {
+    VersionRange before = before(doubt, log);
     return log.hasGap(Math.max(above, before.from()), Math.min(below, before.to()));
   }
 
   /// States of a shard in which it may have applied a write.
-  States before(Change doubt, ShardLog log) {
+  VersionRange before(VersionedWrite doubt, ShardVersions log) {
     Operation write = doubt.source();
     long latest = write.endNanos() + (write.isOk() ? 0 : LATE_NANOS);
     var states =
-        new States(
+        new VersionRange(
             log.answeredBefore(write.startNanos()),
             Math.min(log.begunAfter(latest), givenUp(write, log)));
-    for (Action.Write part : Change.writes(write.action())) {
-      Key key = key(part);
+    for (Action.Write part : VersionedWrite.writes(write.action())) {
+      KeyHistory key = key(part);
       if (key.shard() == log.shard()) {
         states =
             states.and(
                 switch (part.condition()) {
-                  case Condition.None() -> States.ALL;
-                  case Condition.IfVersion(long version) -> States.showing(key, version);
-                  case Condition.IfAbsent() -> States.without(key, states.from());
+                  case Condition.None() -> VersionRange.ALL;
+                  case Condition.IfVersion(long version) -> VersionRange.showing(key, version);
+                  case Condition.IfAbsent() -> VersionRange.without(key, states.from());
                 });
       }
     }
@@ -129,12 +131,12 @@ final class UnknownWrites {
   /// write that says that the client will not retry this one. Such a later write began after all
   /// had ended that was under way together with this one. Not every client says so of batches,
   /// because nodes may split them.
-  private long givenUp(Operation source, ShardLog log) {
+  private long givenUp(Operation source, ShardVersions log) {
     Operation last = underWay.before(source.endNanos() + 1);
     if (last == null || !(source.action() instanceof Action.Write write)) {
       return Long.MAX_VALUE;
     }
-    NavigableMap<Long, Change> later = answered.get(Session.of(log.shard(), source, write));
+    NavigableMap<Long, VersionedWrite> later = answered.get(Session.of(log.shard(), source, write));
     if (later == null) {
       return Long.MAX_VALUE;
     }
@@ -142,22 +144,22 @@ final class UnknownWrites {
     LongSummaryStatistics versions =
         later.tailMap(last.endNanos(), false).values().stream()
             .limit(needed)
-            .mapToLong(Change::first)
+            .mapToLong(VersionedWrite::first)
             .summaryStatistics();
     return versions.getCount() < needed ? Long.MAX_VALUE : versions.getMax();
   }
 
   /// The first version that a write cannot have had, as its keys were read later: what was there
   /// then had replaced it, or it has never been.
-  long unseenFrom(Change doubt, ShardLog log) {
-    return Change.writes(doubt.source().action()).stream()
+  long unseenFrom(VersionedWrite doubt, ShardVersions log) {
+    return VersionedWrite.writes(doubt.source().action()).stream()
         .mapToLong(write -> unseenFrom(key(write), log))
         .min()
         .orElse(Long.MAX_VALUE);
   }
 
-  private static long unseenFrom(Key key, ShardLog log) {
-    Access.Read last = key.lastRead();
+  private static long unseenFrom(KeyHistory key, ShardVersions log) {
+    KeyOperation.Read last = key.lastRead();
     if (last == null || log.answeredBefore(last.start()) < log.lastMissing()) {
       return Long.MAX_VALUE;
     }
@@ -167,7 +169,7 @@ final class UnknownWrites {
     return key.mayVanish() ? Long.MAX_VALUE : key.writes().isEmpty() ? 0 : key.writes().lastKey();
   }
 
-  private Key key(Action.Write write) {
+  private KeyHistory key(Action.Write write) {
     return Objects.requireNonNull(keys.get(write.key()));
   }
 }

@@ -3,7 +3,7 @@ package io.ringhold.verify.check;
 import io.ringhold.verify.history.Operation;
 import java.util.List;
 
-/// Something that no correct store could have answered.
+/// A broken guarantee that a checker of `kv verify` has found, with its evidence.
 ///
 /// @param checker who found it
 /// @param subject the key, prefix, shard or request that it is about

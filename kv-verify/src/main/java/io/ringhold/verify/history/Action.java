@@ -4,7 +4,7 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.ReadLevel;
 import java.util.List;
 
-/// What a client asked for.
+/// The request of a recorded [Operation], such as a put, get, batch or scan.
 public sealed interface Action
     permits Action.Write, Action.Get, Action.Batch, Action.Scan, Action.Filler, Verb {
   /// One key changes.

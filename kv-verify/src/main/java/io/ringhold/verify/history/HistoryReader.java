@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads what a [HistoryWriter] has written.
+/// Reads the operations of a history file, the JSON lines that [HistoryWriter] has written.
 public final class HistoryReader {
   private HistoryReader() {}
 
@@ -29,7 +29,7 @@ public final class HistoryReader {
     try (BufferedReader lines = Files.newBufferedReader(file)) {
       for (String line; (line = lines.readLine()) != null; ) {
         try {
-          operations.add(OperationForm.parse(line));
+          operations.add(OperationJson.parse(line));
         } catch (IllegalArgumentException e) {
           if (line.startsWith("{") && lines.readLine() == null && !endsWithLineFeed(file)) {
             return new Read(operations, true);

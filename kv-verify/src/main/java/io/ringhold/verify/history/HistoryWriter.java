@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Appends operations to a file as they end, in whole lines. For many threads.
+/// Appends each operation to a history file when it ends, as one whole JSON line. Thread-safe.
 public final class HistoryWriter implements AutoCloseable {
   private final OutputStream file;
   private final ReentrantLock lock = new ReentrantLock();

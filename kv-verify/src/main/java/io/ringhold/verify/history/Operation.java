@@ -2,7 +2,7 @@ package io.ringhold.verify.history;
 
 import org.jspecify.annotations.Nullable;
 
-/// One thing that a client did, from the moment it began to ask until it was told or gave up.
+/// One entry of a `kv verify` history: a client's request, its start and end time, and its outcome.
 ///
 /// @param process the client; it has one operation under way at a time
 /// @param request the identity under which a write was sent, when that was done on purpose more
@@ -39,6 +39,6 @@ public record Operation(
 
   @Override
   public String toString() {
-    return OperationForm.json(this).toString();
+    return OperationJson.json(this).toString();
   }
 }

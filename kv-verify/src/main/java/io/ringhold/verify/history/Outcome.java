@@ -4,7 +4,7 @@ import io.ringhold.client.Receipt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a client was told.
+/// The result of a recorded [Operation]: it succeeded, it certainly failed, or nobody knows.
 public sealed interface Outcome {
   /// It took place.
   ///

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// An action on a folder of keys whose values are numbers. Such values do not name their writes, so
-/// these keys have judges of their own. The answer is the value of the outcome's only entry.
+/// A recorded increment, TTL, range or multi-key request on numbers under one key prefix (folder).
+/// Numbers do not identify their writes, so these keys have their own checkers. The response is the
+/// value of the outcome's only entry.
 ///
 /// @param folder begins with [#PREFIX], and ends with a slash
 /// @param keys within the folder; of a verb for a range, its prefix

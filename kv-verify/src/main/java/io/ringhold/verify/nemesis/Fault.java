@@ -2,10 +2,10 @@ package io.ringhold.verify.nemesis;
 
 import java.util.Random;
 
-/// Something that goes wrong once: it harms, waits and heals.
+/// One fault that the [Nemesis] can inject, with the code that causes it, waits and heals it.
 ///
 /// @param weight how often it is drawn, compared with the others of its lane
-record Fault(Kind kind, String name, int weight, Course course) {
+record Fault(FaultKind kind, String name, int weight, Course course) {
   interface Course {
     /// Returns without a trace in the log when it cannot happen now. Heals also when interrupted.
     void run(Fault fault, Random random) throws Exception;

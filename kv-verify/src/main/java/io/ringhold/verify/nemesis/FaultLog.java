@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// When what went wrong, as JSON lines: one when a fault begins and one when it has been healed.
+/// Records when each injected fault begins and is healed, in memory and as JSON lines.
 public final class FaultLog implements AutoCloseable {
-  /// @param kind one of [Kind], in words
+  /// @param kind one of [FaultKind], in words
   /// @param fault which of its kind
   /// @param what for a person: who is hit, and how hard
   /// @param members nodes that it lets join, drains, replaces or removes
@@ -36,7 +36,7 @@ public final class FaultLog implements AutoCloseable {
     }
 
     public boolean losesDisk() {
-      return kind.equals(Kind.WIPE.word()) || kind.equals(Kind.SETBACK.word());
+      return kind.equals(FaultKind.WIPE.word()) || kind.equals(FaultKind.SETBACK.word());
     }
 
     private Event endingAt(long nanos) {

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// In which order the faults of a lane come: each once before any comes again, one of each kind
-/// first, so that also a short run meets every kind; after that as often as their weights say.
+/// Picks the next fault for one lane (thread) of the [Nemesis]: first one of each kind, so that a
+/// short run meets every kind, then the others once each, then at random by weight.
 final class FaultOrder {
   private final List<Fault> faults;
   private final Predicate<Fault> took;
@@ -49,7 +49,7 @@ final class FaultOrder {
       Fault fault, List<Fault> ofAllLanes, Predicate<Fault> took, boolean isOvertime) {
     return isOvertime
         ? !isOfNewKind(fault, ofAllLanes, took)
-        : fault.kind() == Kind.REOPEN && took.test(fault) && lacksAKind(ofAllLanes, took);
+        : fault.kind() == FaultKind.REOPEN && took.test(fault) && lacksAKind(ofAllLanes, took);
   }
 
   static boolean lacksAKind(List<Fault> faults, Predicate<Fault> took) {
@@ -64,10 +64,10 @@ final class FaultOrder {
     List<Fault> missing = new ArrayList<>(faults);
     missing.removeIf(took);
     Collections.shuffle(missing, random);
-    Set<Kind> met = EnumSet.noneOf(Kind.class);
+    Set<FaultKind> met = EnumSet.noneOf(FaultKind.class);
     List<Fault> ofEachKind = missing.stream().filter(fault -> met.add(fault.kind())).toList();
     missing.removeAll(ofEachKind);
-    missing.addAll(0, met.contains(Kind.SPLIT) ? splitFirst(ofEachKind) : ofEachKind);
+    missing.addAll(0, met.contains(FaultKind.SPLIT) ? splitFirst(ofEachKind) : ofEachKind);
     return missing;
   }
 
@@ -76,8 +76,8 @@ final class FaultOrder {
   private static List<Fault> splitFirst(List<Fault> faults) {
     return faults.stream()
         .sorted(
-            Comparator.<Fault, Boolean>comparing(fault -> fault.kind() != Kind.SPLIT)
-                .thenComparing(fault -> fault.kind() == Kind.WIPE))
+            Comparator.<Fault, Boolean>comparing(fault -> fault.kind() != FaultKind.SPLIT)
+                .thenComparing(fault -> fault.kind() == FaultKind.WIPE))
         .toList();
   }
 

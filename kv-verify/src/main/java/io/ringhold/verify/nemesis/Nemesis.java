@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Lets go wrong what can, until it is stopped; then nothing is wrong any more.
+/// Injects random faults into a test cluster from parallel lanes, and heals them all when stopped.
 public final class Nemesis implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
   private static final Duration CHANGE_DEADLINE = Duration.ofSeconds(10);
@@ -57,15 +57,15 @@ public final class Nemesis implements AutoCloseable {
 
   /// A fault that a run has in mind.
   ///
-  /// @param kind one of [Kind], in words
+  /// @param kind one of [FaultKind], in words
   /// @param due the run is long enough for it
   public record Intended(String kind, String fault, boolean due) {}
 
   private final ProcessCluster cluster;
   private final FaultLog log;
   private final Duration length;
-  private final @Nullable Namespaces network;
-  private final @Nullable Clocks clocks;
+  private final @Nullable NetworkNamespaces network;
+  private final @Nullable FaketimeClocks clocks;
   private final KvClient client;
   private final KvClient patient;
   private final List<Thread> lanes = new ArrayList<>();
@@ -76,10 +76,10 @@ public final class Nemesis implements AutoCloseable {
 
   private final List<Intended> intended = new ArrayList<>();
   private final List<Fault> ofAllLanes = new ArrayList<>();
-  private final Patience patience;
-  private final Operator operator;
-  private final Victims victims;
-  private final Placements placements;
+  private final FaultWaiter patience;
+  private final RetryingAdmin operator;
+  private final VictimPicker victims;
+  private final PlacementRecorder placements;
   private final Lock newFaults = new ReentrantLock();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final List<String> failures = new CopyOnWriteArrayList<>();
@@ -96,13 +96,13 @@ public final class Nemesis implements AutoCloseable {
   /// @param length of the run; short ones have no time for long faults
   public Nemesis(
       ProcessCluster cluster,
-      @Nullable Namespaces network,
-      @Nullable Disks disks,
-      @Nullable Clocks clocks,
+      @Nullable NetworkNamespaces network,
+      @Nullable PowerCutDisks disks,
+      @Nullable FaketimeClocks clocks,
       FaultLog log,
       Consumer<Operation> history,
       Consumer<String> progress,
-      Set<Kind> kinds,
+      Set<FaultKind> kinds,
       int clients,
       Duration length,
       long seed) {
@@ -113,13 +113,13 @@ public final class Nemesis implements AutoCloseable {
     this.clocks = clocks;
     this.client = KvClient.connect(cluster.options().withDeadline(DEADLINE));
     this.patient = KvClient.connect(cluster.options().withDeadline(CHANGE_DEADLINE));
-    this.patience = new Patience(System::nanoTime, Thread::sleep, progress);
-    this.operator = new Operator(client.admin(), patient.admin(), patience);
-    this.victims = new Victims(cluster, client);
-    var freezes = new Freezes(victims, log);
-    List<Fault> processes = new ArrayList<>(Kills.bySignal(victims, log).faults());
+    this.patience = new FaultWaiter(System::nanoTime, Thread::sleep, progress);
+    this.operator = new RetryingAdmin(client.admin(), patient.admin(), patience);
+    this.victims = new VictimPicker(cluster, client);
+    var freezes = new PauseFaults(victims, log);
+    List<Fault> processes = new ArrayList<>(CrashFaults.bySignal(victims, log).faults());
     if (disks != null) {
-      processes.addAll(Kills.byPowerCut(disks, victims, log).faults());
+      processes.addAll(CrashFaults.byPowerCut(disks, victims, log).faults());
     }
     processes.addAll(freezes.shortOnes());
     addStormy(processes, kinds, PROCESS_REST_MILLIS_MAX, seed);
@@ -132,45 +132,45 @@ public final class Nemesis implements AutoCloseable {
           seed + 3);
     }
     if (network != null) {
-      List<Fault> cuts = new Cuts(cluster, network, victims, log).faults();
+      List<Fault> cuts = new NetworkFaults(cluster, network, victims, log).faults();
       addStormy(cuts, kinds, NETWORK_REST_MILLIS_MAX, seed + 1);
     }
     if (clocks != null) {
       add(
           lanes,
-          new ClockJumps(cluster, clocks, victims, log).faults(),
+          new ClockFaults(cluster, clocks, victims, log).faults(),
           kinds,
           random -> random.nextInt(CLOCK_REST_MILLIS_MAX),
           seed + 4);
     }
     add(
         lanes,
-        new EndlessSessions(cluster, log, history).faults(),
+        new SessionFaults(cluster, log, history).faults(),
         kinds,
         random -> random.nextInt(SESSIONS_REST_MILLIS_MAX),
         seed + 5);
     add(
         lanes,
-        new Overloads(cluster, log, history, clients).faults(),
+        new OverloadFaults(cluster, log, history, clients).faults(),
         kinds,
         random -> random.nextInt(OVERLOAD_REST_MILLIS_MIN, OVERLOAD_REST_MILLIS_MAX),
         seed + 7);
-    placements = Placements.watching(operator);
+    placements = PlacementRecorder.watching(operator);
     List<Fault> changes =
-        new ArrayList<>(new Memberships(cluster, operator, victims, log, newFaults).faults());
-    changes.addAll(new LostDisks(cluster, operator, victims, log, violations::add).faults());
+        new ArrayList<>(new MembershipFaults(cluster, operator, victims, log, newFaults).faults());
+    changes.addAll(new DiskLossFaults(cluster, operator, victims, log, violations::add).faults());
     add(uninterruptedLanes, changes, kinds, random -> random.nextInt(REST_MILLIS_MAX), seed + 2);
     if (network != null) {
       add(
           uninterruptedLanes,
-          new Reopenings(cluster, network, operator, victims, log).faults(),
+          new ReopenFaults(cluster, network, operator, victims, log).faults(),
           kinds,
           random -> random.nextInt(REOPEN_REST_MILLIS_MAX),
           seed + 6);
     }
   }
 
-  private void addStormy(List<Fault> faults, Set<Kind> kinds, int restMillisMax, long seed) {
+  private void addStormy(List<Fault> faults, Set<FaultKind> kinds, int restMillisMax, long seed) {
     add(lanes, faults, kinds, random -> untilStorm() + random.nextInt(restMillisMax), seed);
   }
 
@@ -184,7 +184,7 @@ public final class Nemesis implements AutoCloseable {
   private void add(
       List<Thread> lanes,
       List<Fault> faults,
-      Set<Kind> kinds,
+      Set<FaultKind> kinds,
       ToLongFunction<Random> restMillis,
       long seed) {
     List<Fault> wanted = faults.stream().filter(fault -> kinds.contains(fault.kind())).toList();
@@ -205,7 +205,7 @@ public final class Nemesis implements AutoCloseable {
 
   private void run(List<Fault> faults, ToLongFunction<Random> restMillis, Random random) {
     var order = new FaultOrder(faults, log::has, random);
-    Set<Kind> met = EnumSet.noneOf(Kind.class);
+    Set<FaultKind> met = EnumSet.noneOf(FaultKind.class);
     try {
       while (stopping.getCount() > 0) {
         Fault fault = order.draw();
@@ -244,7 +244,7 @@ public final class Nemesis implements AutoCloseable {
   }
 
   private void note(String subject, Exception e) {
-    if (!(e instanceof Patience.GaveUp gaveUp)) {
+    if (!(e instanceof FaultWaiter.GaveUp gaveUp)) {
       failures.add(subject + ": " + e);
       return;
     }
@@ -294,7 +294,7 @@ public final class Nemesis implements AutoCloseable {
   }
 
   /// What the cluster said of itself all the time.
-  public List<Placements.Sight> sights() {
+  public List<PlacementRecorder.Sight> sights() {
     return placements.sights();
   }
 
@@ -325,7 +325,7 @@ public final class Nemesis implements AutoCloseable {
       // One that ends by itself is reported as that.
       operator.untilAll(
           "all nodes to be ready", cluster.nodes(), node -> !node.isRunning() || node.isReady());
-    } catch (Patience.GaveUp e) {
+    } catch (FaultWaiter.GaveUp e) {
       note("the end of the faults", e);
     }
   }
@@ -333,7 +333,7 @@ public final class Nemesis implements AutoCloseable {
   /// But those that a fault has: it starts them itself.
   private void startAll() {
     for (ServerProcess node : cluster.nodes()) {
-      Optional<Victims.Claim> free = victims.of(node);
+      Optional<VictimPicker.Claim> free = victims.of(node);
       if (free.isPresent()) {
         try (var _ = free.get()) {
           if (!node.isRunning()) {

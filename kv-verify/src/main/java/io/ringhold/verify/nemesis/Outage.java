@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/// What a cluster cannot count on while a fault lasts. All else must go on.
+/// The nodes and network links that a fault disables. The rest of the cluster must keep working.
 ///
 /// @param down names of nodes that are killed or frozen, have lost their replicas, or whose packets
 ///   get lost or are slow

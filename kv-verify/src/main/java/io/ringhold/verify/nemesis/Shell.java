@@ -5,7 +5,7 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Runs small programs of the system.
+/// Runs a system command for fault injection, such as `ip` or `iptables`, and returns its output.
 final class Shell {
   private Shell() {}
 

@@ -26,11 +26,11 @@ public record VolumeSnapshot(ServerProcess node, Path copy) {
     return new VolumeSnapshot(node, copy);
   }
 
-  /// One of [Disks] is mounted only for its own server.
+  /// One of [PowerCutDisks] is mounted only for its own server.
   private static Path filesOf(ServerProcess node) {
     Path directory = node.dataDirectory();
     return Files.exists(directory.resolve("disk"))
-        ? Disks.seenBy(node.pid(), directory)
+        ? PowerCutDisks.seenBy(node.pid(), directory)
         : directory;
   }
 

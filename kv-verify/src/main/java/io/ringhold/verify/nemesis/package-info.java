@@ -4,8 +4,9 @@
 /// [io.ringhold.verify.nemesis.Nemesis] draws [io.ringhold.verify.nemesis.Fault]s by a seed, in
 /// lanes side by side (processes, network, members), and writes the begin and end of each into the
 /// [io.ringhold.verify.nemesis.FaultLog]. Every fault is one straight piece of code that harms,
-/// waits and heals. The network can only be harmed in [io.ringhold.verify.nemesis.Namespaces], for
-/// which one must be root; nothing outside of these is ever touched.
+/// waits and heals. The network can only be harmed in
+/// [io.ringhold.verify.nemesis.NetworkNamespaces], for which one must be root; nothing outside of
+/// these is ever touched.
 @NullMarked
 package io.ringhold.verify.nemesis;
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// One page that says what was done, what went wrong on purpose, and what must not be. It needs
-/// nothing but itself, and follows the reader's choice of light or dark.
+/// Renders the operations, faults and violations of a `kv verify` run as one self-contained HTML
+/// page, which follows the reader's light or dark theme.
 public final class HtmlReport {
   private static final int VIOLATIONS_MAX = 50;
 
@@ -36,24 +36,24 @@ public final class HtmlReport {
       .columns { display: flex; flex-wrap: wrap; gap: 0 3rem; }
       """;
 
-  private final Summary summary;
+  private final RunSummary summary;
   private final StringBuilder page = new StringBuilder();
 
-  private HtmlReport(Summary summary) {
+  private HtmlReport(RunSummary summary) {
     this.summary = summary;
   }
 
-  public static String of(Summary summary) {
+  public static String of(RunSummary summary) {
     return of(summary, Map.of());
   }
 
   /// @param transactions the figures of those workloads; empty if there were none
-  public static String of(Summary summary, Map<String, Long> transactions) {
+  public static String of(RunSummary summary, Map<String, Long> transactions) {
     return new HtmlReport(summary).write(transactions);
   }
 
   private String write(Map<String, Long> transactions) {
-    Evidence evidence = summary.evidence();
+    RunEvidence evidence = summary.evidence();
     page.append("<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">")
         .append("<meta name=\"viewport\" content=\"width=device-width\"><title>Ringhold verify: ")
         .append(summary.verdict())
@@ -80,7 +80,7 @@ public final class HtmlReport {
     list("Why it is void", summary.reasons());
     list("Replicas differ", evidence.differences());
     violations();
-    page.append("<h2>Operations and faults over time</h2>").append(Chart.of(summary));
+    page.append("<h2>Operations and faults over time</h2>").append(TimelineChart.of(summary));
     page.append("<div class=\"columns\">");
     operations();
     if (!transactions.isEmpty()) {

@@ -4,7 +4,7 @@ import io.ringhold.verify.history.Operation;
 import java.util.Arrays;
 import java.util.List;
 
-/// A run cut into equal slices of time.
+/// A run's operation counts and latencies in equal slices of time, for the report's chart.
 ///
 /// @param nanosPerSlice how long a slice is
 /// @param ok operations that ended well in each slice

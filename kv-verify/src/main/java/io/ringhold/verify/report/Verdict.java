@@ -1,6 +1,6 @@
 package io.ringhold.verify.report;
 
-/// What a run shows.
+/// The overall result of a `kv verify` run: passed, violated or inconclusive.
 public enum Verdict {
   /// Enough was done, enough went wrong, and no answer contradicts another.
   OK,

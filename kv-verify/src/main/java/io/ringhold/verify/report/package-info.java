@@ -1,4 +1,5 @@
-/// What became of a run: one [io.ringhold.verify.report.Summary] for programs, one page for people.
+/// What became of a run: one [io.ringhold.verify.report.RunSummary] for programs, one page for
+/// people.
 @NullMarked
 package io.ringhold.verify.report;
 

@@ -12,11 +12,11 @@ import io.ringhold.client.NodeStatus.AvailableReplica;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import io.ringhold.verify.ProcessCluster;
-import io.ringhold.verify.available.Clients;
-import io.ringhold.verify.available.KeyCheck;
-import io.ringhold.verify.available.Step;
+import io.ringhold.verify.available.AvailableOperation;
+import io.ringhold.verify.available.AvailableWorkload;
+import io.ringhold.verify.available.SiblingChecker;
+import io.ringhold.verify.nemesis.FaultKind;
 import io.ringhold.verify.nemesis.FaultLog;
-import io.ringhold.verify.nemesis.Kind;
 import io.ringhold.verify.report.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
-/// One run on an AVAILABLE keyspace: load and faults, then the replicas must become equal by
-/// themselves, then every key is read and judged.
+/// Runs `kv verify` on an AVAILABLE keyspace: it applies load and faults, waits for the replicas to
+/// converge by themselves, and then reads and checks every key.
 final class AvailableRun {
   private static final String KEYSPACE = "available";
   private static final Duration HEALING_MAX = Duration.ofSeconds(60);
@@ -74,7 +74,7 @@ final class AvailableRun {
       return Stream.concat(
               mishaps.stream(),
               asked.kinds().stream()
-                  .map(Kind::word)
+                  .map(FaultKind::word)
                   .filter(kind -> !faults.containsKey(kind))
                   .map(kind -> "no fault of the kind " + kind + " took place"))
           .toList();
@@ -114,24 +114,24 @@ final class AvailableRun {
     }
   }
 
-  private final Run.Plan plan;
+  private final StrongRun.Plan plan;
   private final RunProgress progress;
-  private final Halt halt;
-  private final Queue<Step> history = new ConcurrentLinkedQueue<>();
+  private final EarlyStop halt;
+  private final Queue<AvailableOperation> history = new ConcurrentLinkedQueue<>();
   private final List<String> violations = new ArrayList<>();
   private final List<String> mishaps = new ArrayList<>();
 
-  AvailableRun(Run.Plan plan, RunProgress progress, Halt halt) {
+  AvailableRun(StrongRun.Plan plan, RunProgress progress, EarlyStop halt) {
     this.halt = halt;
     this.plan = plan;
     this.progress = progress;
   }
 
   Result carryOut() throws IOException, InterruptedException {
-    return Stage.with(plan, this::on);
+    return Testbed.with(plan, this::on);
   }
 
-  private Result on(Stage stage) throws IOException, InterruptedException {
+  private Result on(Testbed stage) throws IOException, InterruptedException {
     ProcessCluster cluster = stage.cluster();
     progress.phase("starting %d servers".formatted(plan.nodes()));
     cluster.start();
@@ -142,7 +142,7 @@ final class AvailableRun {
             .limit(CONNECTIONS)
             .toList();
     var clients =
-        new Clients(
+        new AvailableWorkload(
             connections.stream().map(one -> one.available(KEYSPACE)).toList(), this::record);
     try (var faults = FaultLog.create(plan.out().resolve("faults.jsonl"));
         var patient = cluster.client();
@@ -150,11 +150,11 @@ final class AvailableRun {
       halt.whenAsked(nemesis::hurry);
       KvAdmin admin = patient.admin();
       create(admin);
-      clients.start(Math.max(plan.clients(), Clients.MIN), plan.seed());
+      clients.start(Math.max(plan.clients(), AvailableWorkload.MIN), plan.seed());
       progress.phase("letting things go wrong");
       nemesis.start();
       if (!halt.sleep(plan.length())) {
-        mishaps.add(Halt.reason(plan.length()));
+        mishaps.add(EarlyStop.reason(plan.length()));
       }
       progress.phase("healing everything");
       nemesis.stop();
@@ -176,13 +176,13 @@ final class AvailableRun {
     }
   }
 
-  private void record(Step step) {
+  private void record(AvailableOperation step) {
     history.add(step);
     progress.ended(step.result().name().toLowerCase(Locale.ROOT));
   }
 
   private static void create(KvAdmin admin) {
-    var quorums = new Keyspace.Quorums(KeyCheck.N, 2, 2);
+    var quorums = new Keyspace.Quorums(SiblingChecker.N, 2, 2);
     await("the keyspace")
         .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(KvException.class)
@@ -235,14 +235,14 @@ final class AvailableRun {
     return !keyspace.changing()
         && digests.size() == keyspace.shards().size()
         && digests.values().stream()
-            .allMatch(all -> all.size() == KeyCheck.N && Set.copyOf(all).size() == 1);
+            .allMatch(all -> all.size() == SiblingChecker.N && Set.copyOf(all).size() == 1);
   }
 
-  private void readEverything(Clients clients, AvailableKeyspace keyspace) {
+  private void readEverything(AvailableWorkload clients, AvailableKeyspace keyspace) {
     progress.phase("reading everything");
     var unread = new AtomicLong();
     try (var readers = Executors.newFixedThreadPool(READERS, Thread.ofVirtual().factory())) {
-      for (String key : history.stream().map(Step::key).distinct().toList()) {
+      for (String key : history.stream().map(AvailableOperation::key).distinct().toList()) {
         readers.execute(() -> {
           if (unread.get() >= READERS || !clients.readAll(keyspace, key)) {
             unread.incrementAndGet();
@@ -266,14 +266,16 @@ final class AvailableRun {
             .mapToLong(FaultLog.Event::endNanos)
             .max()
             .orElse(Long.MIN_VALUE);
-    Map<String, List<Step>> byKey = history.stream().collect(Collectors.groupingBy(Step::key));
-    for (List<Step> steps : byKey.values()) {
-      KeyCheck.violation(steps, write -> write.quorum() == 1 && write.startNanos() < lastWipeNanos)
+    Map<String, List<AvailableOperation>> byKey =
+        history.stream().collect(Collectors.groupingBy(AvailableOperation::key));
+    for (List<AvailableOperation> steps : byKey.values()) {
+      SiblingChecker.violation(
+              steps, write -> write.quorum() == 1 && write.startNanos() < lastWipeNanos)
           .ifPresent(violations::add);
     }
     return new Result(
-        history.stream().filter(step -> step.result() == Step.Result.OK).count(),
-        history.stream().filter(step -> step.result() == Step.Result.UNKNOWN).count(),
+        history.stream().filter(step -> step.result() == AvailableOperation.Result.OK).count(),
+        history.stream().filter(step -> step.result() == AvailableOperation.Result.UNKNOWN).count(),
         byKey.size(),
         history.stream().mapToInt(step -> step.shown().size()).max().orElse(0),
         healing,

@@ -3,47 +3,47 @@ package io.ringhold.verify.run;
 import static java.util.stream.Collectors.joining;
 
 import io.ringhold.tooling.console.Failure;
-import io.ringhold.verify.nemesis.Kind;
-import io.ringhold.verify.nemesis.Need;
+import io.ringhold.verify.nemesis.FaultKind;
+import io.ringhold.verify.nemesis.FaultPrerequisite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// The kinds of faults of a run. Who names a kind insists on it; who names none, or wants all there
-/// is, gets those that are possible.
+/// The kinds of faults selected by `--nemesis`. A kind that is named is required; the default and
+/// `all` leave out the kinds that are not possible here.
 ///
 /// @param kinds each of these must take place, or the run is VOID
 /// @param leftOut the kinds that are not possible and that nobody insists on, with the reason
 /// @param inVain the same for those of `kinds` that are not possible
-record FaultChoice(Set<Kind> kinds, List<String> leftOut, List<String> inVain) {
-  private static final Set<Kind> USUAL =
-      Set.of(Kind.KILL, Kind.PAUSE, Kind.PARTITION, Kind.LOSS, Kind.SLOW);
+record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVain) {
+  private static final Set<FaultKind> USUAL =
+      Set.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.PARTITION, FaultKind.LOSS, FaultKind.SLOW);
 
-  static FaultChoice exactly(Set<Kind> kinds) {
+  static FaultChoice exactly(Set<FaultKind> kinds) {
     return new FaultChoice(kinds, List.of(), List.of());
   }
 
   /// @param words of `--nemesis`; none = the usual kinds
-  static FaultChoice of(List<String> words, List<Need> needs) {
-    Set<Kind> named = EnumSet.noneOf(Kind.class);
-    Set<Kind> possible = EnumSet.noneOf(Kind.class);
+  static FaultChoice of(List<String> words, List<FaultPrerequisite> needs) {
+    Set<FaultKind> named = EnumSet.noneOf(FaultKind.class);
+    Set<FaultKind> possible = EnumSet.noneOf(FaultKind.class);
     if (words.isEmpty()) {
       possible.addAll(USUAL);
     }
     for (String word : words) {
       switch (word) {
         case "none" -> {}
-        case "all" -> possible.addAll(EnumSet.complementOf(EnumSet.copyOf(Kind.SPLITTING)));
+        case "all" -> possible.addAll(EnumSet.complementOf(EnumSet.copyOf(FaultKind.SPLITTING)));
         default -> named.add(kind(word));
       }
     }
     possible.addAll(named);
     List<String> leftOut = new ArrayList<>();
     List<String> inVain = new ArrayList<>();
-    for (Need need : needs) {
-      List<Kind> hit = possible.stream().filter(need.of()::contains).toList();
+    for (FaultPrerequisite need : needs) {
+      List<FaultKind> hit = possible.stream().filter(need.of()::contains).toList();
       if (!hit.isEmpty() && !need.met().getAsBoolean()) {
         possible.removeAll(hit);
         note(hit.stream().filter(kind -> !named.contains(kind)).toList(), need, leftOut);
@@ -54,15 +54,15 @@ record FaultChoice(Set<Kind> kinds, List<String> leftOut, List<String> inVain) {
     return new FaultChoice(possible, leftOut, inVain);
   }
 
-  private static Kind kind(String word) {
-    return Kind.of(word)
+  private static FaultKind kind(String word) {
+    return FaultKind.of(word)
         .orElseThrow(() ->
             Failure.usage(
                 "--nemesis knows %s, all and none, not '%s'"
-                    .formatted(String.join(", ", Kind.words()), word)));
+                    .formatted(String.join(", ", FaultKind.words()), word)));
   }
 
-  private static void note(List<Kind> kinds, Need need, List<String> notes) {
+  private static void note(List<FaultKind> kinds, FaultPrerequisite need, List<String> notes) {
     if (!kinds.isEmpty()) {
       notes.add(words(kinds) + ": " + need.otherwise());
     }
@@ -73,7 +73,7 @@ record FaultChoice(Set<Kind> kinds, List<String> leftOut, List<String> inVain) {
     return kinds.isEmpty() ? "none" : words(kinds);
   }
 
-  private static String words(Collection<Kind> kinds) {
-    return kinds.stream().sorted().map(Kind::word).collect(joining(", "));
+  private static String words(Collection<FaultKind> kinds) {
+    return kinds.stream().sorted().map(FaultKind::word).collect(joining(", "));
   }
 }

@@ -13,7 +13,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 
-/// The process behind `./kv verify`.
+/// The entry point of `kv verify`. It handles signals and turns errors into exit codes.
 public final class Main {
   /// `timeout` and others send one wish twice: to the process, and to its group.
   private static final Duration SAME_SIGNAL = Duration.ofSeconds(1);
@@ -32,8 +32,8 @@ public final class Main {
 
   /// Not by a shutdown hook, beside which those run that kill the servers. A second signal leaves
   /// it to them.
-  private static Halt bySignals() {
-    var halt = new Halt();
+  private static EarlyStop bySignals() {
+    var halt = new EarlyStop();
     onSignal("INT", () -> signalled(halt, INTERRUPTED));
     onSignal("TERM", () -> signalled(halt, TERMINATED));
     return halt;
@@ -59,7 +59,7 @@ public final class Main {
     }
   }
 
-  private static void signalled(Halt halt, int exitCode) {
+  private static void signalled(EarlyStop halt, int exitCode) {
     if (halt.ask(System.nanoTime()).compareTo(SAME_SIGNAL) > 0) {
       System.exit(exitCode);
     }

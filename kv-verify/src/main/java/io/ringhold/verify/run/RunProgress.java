@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// Shows on stderr how far a run is: one line that is redrawn on a terminal, a line now and then
 /// elsewhere.
-final class RunProgress implements Run.Watcher, AutoCloseable {
+final class RunProgress implements StrongRun.Watcher, AutoCloseable {
   private static final Duration REDRAW = Duration.ofMillis(500);
   private static final Duration LINE = Duration.ofSeconds(10);
 

@@ -1,7 +1,5 @@
 package io.ringhold.verify.run;
 
-import io.ringhold.verify.txn.Transactions;
-import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
@@ -14,20 +12,21 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.JsonOption;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
-import io.ringhold.verify.available.KeyCheck;
-import io.ringhold.verify.check.Judgement;
+import io.ringhold.verify.available.SiblingChecker;
+import io.ringhold.verify.check.HistoryCheck;
 import io.ringhold.verify.check.SplitHistory;
 import io.ringhold.verify.check.Violation;
-import io.ringhold.verify.history.CutHistory;
 import io.ringhold.verify.history.HistoryReader;
 import io.ringhold.verify.history.Operation;
-import io.ringhold.verify.nemesis.Kind;
-import io.ringhold.verify.nemesis.Need;
+import io.ringhold.verify.history.TruncatedHistory;
+import io.ringhold.verify.nemesis.FaultKind;
+import io.ringhold.verify.nemesis.FaultPrerequisite;
 import io.ringhold.verify.report.HtmlReport;
-import io.ringhold.verify.report.Summary;
-import io.ringhold.verify.report.SummaryForm;
+import io.ringhold.verify.report.RunSummary;
+import io.ringhold.verify.report.SummaryJson;
 import io.ringhold.verify.report.Verdict;
-import io.ringhold.verify.txn.Findings;
+import io.ringhold.verify.txn.TxnFindings;
+import io.ringhold.verify.txn.TxnWorkloadRunner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -61,7 +61,7 @@ final class VerifyCommand implements Callable<Integer> {
   private static final int VIOLATIONS_SHOWN = 5;
 
   private final Console console;
-  private final Supplier<Halt> halts;
+  private final Supplier<EarlyStop> halts;
 
   @Option(
       names = "--endpoints",
@@ -135,7 +135,11 @@ final class VerifyCommand implements Callable<Integer> {
       })
   private boolean noTransactions;
 
-  @Option(names = "--transaction-clients", paramLabel = "N", description = "Further clients, which run transactions. Default: 2 for each 32 of --clients, and at least 4.")
+  @Option(
+      names = "--transaction-clients",
+      paramLabel = "N",
+      description =
+          "Further clients, which run transactions. Default: 2 for each 32 of --clients, and at least 4.")
   private @Nullable Integer transactionClients;
 
   @Option(
@@ -174,11 +178,11 @@ final class VerifyCommand implements Callable<Integer> {
 
   /// Its runs take no notice of signals.
   VerifyCommand(Console console) {
-    this(console, Halt::new);
+    this(console, EarlyStop::new);
   }
 
   /// @param halts is asked when a run begins
-  VerifyCommand(Console console, Supplier<Halt> halts) {
+  VerifyCommand(Console console, Supplier<EarlyStop> halts) {
     this.halts = halts;
     this.credentials = new CredentialOptions(console);
     this.console = console;
@@ -186,8 +190,13 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (transactionClients != null && (transactionClients < 4 || transactionClients > 256 || noTransactions || mode.equals("available"))) {
-      throw Failure.usage("--transaction-clients is 4 to 256, and takes no --no-transactions or --mode available");
+    if (transactionClients != null
+        && (transactionClients < 4
+            || transactionClients > 256
+            || noTransactions
+            || mode.equals("available"))) {
+      throw Failure.usage(
+          "--transaction-clients is 4 to 256, and takes no --no-transactions or --mode available");
     }
     if (restores < 0 || restores > 1_000) {
       throw Failure.usage("--restores is 0 to 1000, not " + restores);
@@ -214,18 +223,18 @@ final class VerifyCommand implements Callable<Integer> {
       throw Failure.usage(String.valueOf(e.getMessage()));
     }
     List<Operation> history =
-        read.cutOff() ? CutHistory.whole(read.operations()) : read.operations();
+        read.cutOff() ? TruncatedHistory.whole(read.operations()) : read.operations();
     if (read.cutOff()) {
       console.say(
           "note: line %d of %s was cut off, so writes that were under way are missing; it is left out, with %d operations that may have seen them"
               .formatted(
                   read.operations().size() + 1, file, read.operations().size() - history.size()));
     }
-    boolean alone = endpoints.isEmpty() && !Files.exists(file.resolveSibling(Findings.FILE));
-    Judgement judgement =
+    boolean alone = endpoints.isEmpty() && !Files.exists(file.resolveSibling(TxnFindings.FILE));
+    HistoryCheck judgement =
         SplitHistory.is(history, shardsAtFirst()) || hadSplit(file.resolveSibling("faults.jsonl"))
-            ? Judgement.acrossSplits(history)
-            : alone ? Judgement.of(history) : Judgement.amongOthers(history);
+            ? HistoryCheck.acrossSplits(history)
+            : alone ? HistoryCheck.of(history) : HistoryCheck.amongOthers(history);
     if (output.json()) {
       console.line(
           Json.object()
@@ -250,26 +259,26 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private int run() throws IOException, InterruptedException {
-    Run.Plan plan = plan();
+    StrongRun.Plan plan = plan();
     Files.createDirectories(plan.out());
     if (plan.restores() > 0) {
-      Directories.delete(plan.out().resolve(Run.BACKUP));
+      RunCleanup.delete(plan.out().resolve(StrongRun.BACKUP));
     }
-    Summary summary;
+    RunSummary summary;
     Map<String, Long> transactions;
     try (var progress = RunProgress.start(console, plan.length())) {
       announce(plan, progress);
-      var run = new Run(plan, progress, halt(progress));
+      var run = new StrongRun(plan, progress, halt(progress));
       summary = run.carryOut();
       transactions = run.findings().figures();
     }
-    Json.Struct json = SummaryForm.json(summary, transactions);
+    Json.Struct json = SummaryJson.json(summary, transactions);
     Files.writeString(plan.out().resolve("summary.json"), json + "\n");
     Files.writeString(plan.out().resolve("report.html"), HtmlReport.of(summary, transactions));
     if (summary.verdict() == Verdict.OK) {
-      Directories.keepOnlyLogs(plan.out().resolve("servers"));
+      RunCleanup.keepOnlyLogs(plan.out().resolve("servers"));
       if (plan.restores() > 0) {
-        Directories.delete(plan.out().resolve(Run.BACKUP));
+        RunCleanup.delete(plan.out().resolve(StrongRun.BACKUP));
       }
     }
     if (output.json()) {
@@ -281,11 +290,11 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private int runAvailable() throws IOException, InterruptedException {
-    if (check != null || !endpoints.isEmpty() || rate != 0 || nodes < KeyCheck.N) {
+    if (check != null || !endpoints.isEmpty() || rate != 0 || nodes < SiblingChecker.N) {
       throw Failure.usage(
           "--mode available needs 3 nodes or more, and takes no --check, --endpoints or --rate");
     }
-    Run.Plan plan = plan();
+    StrongRun.Plan plan = plan();
     Files.createDirectories(plan.out());
     AvailableRun.Result result;
     try (var progress = RunProgress.start(console, plan.length())) {
@@ -294,21 +303,21 @@ final class VerifyCommand implements Callable<Integer> {
     }
     Files.writeString(plan.out().resolve("summary.json"), result.json() + "\n");
     if (result.verdict() == Verdict.OK) {
-      Directories.delete(plan.out().resolve("servers"));
+      RunCleanup.delete(plan.out().resolve("servers"));
     }
     (output.json() ? List.of(result.json().toString()) : result.lines(VIOLATIONS_SHOWN))
         .forEach(console::line);
     return exitCode(result.verdict());
   }
 
-  private Halt halt(RunProgress progress) {
-    Halt halt = halts.get();
+  private EarlyStop halt(RunProgress progress) {
+    EarlyStop halt = halts.get();
     halt.whenAsked(() ->
         progress.phase("ending early, with a report; a second signal ends at once, without one"));
     return halt;
   }
 
-  private void announce(Run.Plan plan, RunProgress progress) {
+  private void announce(StrongRun.Plan plan, RunProgress progress) {
     FaultChoice faults = plan.faults();
     progress.phase(
         "seed %d; %s minutes; faults: %s; everything goes to %s"
@@ -319,7 +328,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   /// Each further shard is another move when a node joins, and the later faults wait for those.
   private int shardsAtFirst() {
-    return requireNonNullElse(shards, nemesis.contains(Kind.SPLIT.word()) ? 3 : 6);
+    return requireNonNullElse(shards, nemesis.contains(FaultKind.SPLIT.word()) ? 3 : 6);
   }
 
   private static boolean hadSplit(Path faults) throws IOException {
@@ -335,7 +344,7 @@ final class VerifyCommand implements Callable<Integer> {
     };
   }
 
-  private Run.Plan plan() throws IOException, InterruptedException {
+  private StrongRun.Plan plan() throws IOException, InterruptedException {
     if (nodes < 1 || nodes > 9) {
       throw Failure.usage("--nodes is 1 to 9, not " + nodes);
     }
@@ -350,8 +359,8 @@ final class VerifyCommand implements Callable<Integer> {
     }
     long chosen = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
     Path directory = out == null ? console.home().resolve("target/verify/" + chosen) : out;
-    Directories.delete(directory.resolve("servers"));
-    return new Run.Plan(
+    RunCleanup.delete(directory.resolve("servers"));
+    return new StrongRun.Plan(
         commit(),
         endpoints.isEmpty()
             ? null
@@ -362,12 +371,15 @@ final class VerifyCommand implements Callable<Integer> {
         until,
         chosen,
         endpoints.isEmpty()
-            ? FaultChoice.of(nemesis, Need.here(nodes))
+            ? FaultChoice.of(nemesis, FaultPrerequisite.here(nodes))
             : FaultChoice.exactly(Set.of()),
         clients,
         rate,
         staleReads ? ReadLevel.STALE : ReadLevel.LINEARIZABLE,
-        noTransactions ? 0 : Objects.requireNonNullElse(transactionClients, Transactions.clientsBeside(clients)),
+        noTransactions
+            ? 0
+            : Objects.requireNonNullElse(
+                transactionClients, TxnWorkloadRunner.clientsBeside(clients)),
         restores,
         directory.toAbsolutePath().normalize());
   }
@@ -387,7 +399,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private void show(Summary summary, Map<String, Long> transactions, Path directory) {
+  private void show(RunSummary summary, Map<String, Long> transactions, Path directory) {
     show(summary.violations());
     summary.evidence().differences().forEach(line -> console.line("replicas differ: " + line));
     summary.reasons().forEach(reason -> console.line("void: " + reason));

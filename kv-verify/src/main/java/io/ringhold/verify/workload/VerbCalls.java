@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Sends a [Verb], and puts its answer into the words that the checker expects.
-record VerbCalls(KvClient kv, Nodes nodes, String keyspace, Random random) {
+/// Sends a [Verb] to the cluster, and formats the response as the checker expects it.
+record VerbCalls(KvClient kv, RandomNodeClient nodes, String keyspace, Random random) {
   Outcome call(Verb verb) {
     List<byte[]> keys =
         verb.keys().stream().map(key -> (verb.folder() + key).getBytes(UTF_8)).toList();
@@ -65,11 +65,12 @@ record VerbCalls(KvClient kv, Nodes nodes, String keyspace, Random random) {
     var request =
         EditRequest.newBuilder()
             .setKeyspace(keyspace)
-            .setKey(Wire.bytes(verb.folder() + verb.keys().getFirst()))
+            .setKey(WorkloadProtos.bytes(verb.folder() + verb.keys().getFirst()))
             .setIdentity(identity);
     request.getIncrementBuilder().setBy(verb.number());
     var sum = nodes.ask(KvGrpc.getEditMethod(), request.build(), random);
-    return verb.answered(sum.getNumber(), Wire.receipt(sum.getReceipt()), sum.getVersion());
+    return verb.answered(
+        sum.getNumber(), WorkloadProtos.receipt(sum.getReceipt()), sum.getVersion());
   }
 
   /// The client library deletes a range by other calls. A folder fits into one step.

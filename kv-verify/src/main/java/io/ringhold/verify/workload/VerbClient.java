@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// One client that uses every [Verb] in folders of its own, and increments a key together with the
-/// others. It waits until the cluster has these verbs.
+/// A client that sends every [Verb] under its own key prefixes, and increments a key together with
+/// the others. It waits until the cluster's feature level allows these requests.
 final class VerbClient {
   private static final int FEATURE_LEVEL = 9;
   private static final int STEPS_PER_FOLDER = 40;
@@ -28,10 +28,10 @@ final class VerbClient {
   private final int process;
   private final KvClient kv;
   private final VerbCalls calls;
-  private final Recorder recorder;
+  private final OperationRecorder recorder;
   private final Random random;
   private final AtomicLong increments;
-  private final ByteString clientId = Retries.newClientId();
+  private final ByteString clientId = RetryWorkload.newClientId();
   private boolean isSupported;
   private int folders;
   private int steps;
@@ -40,8 +40,8 @@ final class VerbClient {
   VerbClient(
       int process,
       KvClient kv,
-      Nodes nodes,
-      Load.Options options,
+      RandomNodeClient nodes,
+      WorkloadRunner.Options options,
       AtomicLong increments,
       Consumer<Operation> history) {
     this.process = process;
@@ -49,7 +49,7 @@ final class VerbClient {
     this.increments = increments;
     random = new Random(options.seed() + process);
     calls = new VerbCalls(kv, nodes, options.keyspace(), random);
-    recorder = new Recorder(process, history);
+    recorder = new OperationRecorder(process, history);
   }
 
   void step() {

@@ -1,7 +1,7 @@
 package io.ringhold.verify.workload;
 
-/// What clients do with a key, or a few keys that belong together. They share one instance.
+/// A pattern of requests on one key or a few related keys. A group of clients shares one instance.
 interface Workload {
   /// One or a few operations of one client.
-  void step(Client client);
+  void step(WorkloadClient client);
 }

@@ -87,7 +87,7 @@ public final class Families {
             new Need(Kind.FIELDS, log, "fileLogWorker"),
             new Need(Kind.METHODS, log + "Worker", "purge"),
             new Need(Kind.METHODS, log + "Cache$TruncationSegments", Need.CONSTRUCTOR))
-        .forEach(need -> needs.put(need, "LogWriter"));
+        .forEach(need -> needs.put(need, "LogWriterWaker"));
   }
 
   private static List<String> classes(Path root) throws IOException {

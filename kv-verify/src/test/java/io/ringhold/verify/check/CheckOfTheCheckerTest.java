@@ -31,7 +31,7 @@ class CheckOfTheCheckerTest {
   @Test
   void passesAllGoodHistories() {
     for (int i = 0; i < HISTORIES; i++) {
-      Judgement judgement = Judgement.of(good());
+      HistoryCheck judgement = HistoryCheck.of(good());
       assertThat(judgement.violations()).isEmpty();
       assertThat(judgement.undecided()).isEmpty();
     }
@@ -45,7 +45,7 @@ class CheckOfTheCheckerTest {
     List<Operation> history =
         SimulatedClients.ofAll(random, 64, operations, UNKNOWN_SHARE, operations / 1_000);
     long begun = System.nanoTime();
-    Judgement judgement = Judgement.of(history);
+    HistoryCheck judgement = HistoryCheck.of(history);
     System.out.printf(
         "%,d operations on %,d keys judged in %,d ms%n",
         history.size(), judgement.keys(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
@@ -83,7 +83,7 @@ class CheckOfTheCheckerTest {
       lying.get().ifPresent(histories::add);
     }
     for (List<Operation> history : histories) {
-      Set<String> judges = Judgement.of(history).byChecker().keySet();
+      Set<String> judges = HistoryCheck.of(history).byChecker().keySet();
       assertThat(judges).contains("linearizability").containsAnyOf("receipts", "provenance");
     }
   }
@@ -91,8 +91,9 @@ class CheckOfTheCheckerTest {
   @Test
   void aSearchThatIsGivenUpDecidesNothing() {
     var history = SimulatedClients.ofOneRegister(new Random(1), 10, 400, 0, _ -> false);
-    Key key = Accesses.of(history, Provenance.of(history)).keys().firstEntry().getValue();
-    assertThat(LinearizabilitySearch.of(KeyModel.steps(key.accesses()), 10).verdict())
+    KeyHistory key =
+        HistoryByKey.of(history, ProvenanceChecker.of(history)).keys().firstEntry().getValue();
+    assertThat(LinearizabilitySearch.of(RegisterModel.steps(key.accesses()), 10).verdict())
         .isEqualTo(LinearizabilitySearch.Verdict.UNDECIDED);
   }
 }

@@ -64,9 +64,9 @@ class IndependentJudgesTest {
   }
 
   private static boolean isLinearizable(List<Operation> history) {
-    return Accesses.of(history, Provenance.of(history)).keys().values().stream()
+    return HistoryByKey.of(history, ProvenanceChecker.of(history)).keys().values().stream()
         .allMatch(key ->
-            LinearizabilitySearch.of(KeyModel.steps(key.accesses()), 1_000_000).verdict()
+            LinearizabilitySearch.of(RegisterModel.steps(key.accesses()), 1_000_000).verdict()
                 == LinearizabilitySearch.Verdict.LINEARIZABLE);
   }
 }

@@ -86,7 +86,7 @@ final class SimulatedStore {
           List.of(shard.version - writes + 1, shard.version),
           List.of());
     }
-    List<? extends Action.Write> writes = Change.writes(request.action);
+    List<? extends Action.Write> writes = VersionedWrite.writes(request.action);
     Shard shard = shardOf(writes.getFirst().key());
     if (request.id < shard.forgottenBelow.getOrDefault(request.session, 0L)) {
       return new Outcome.Unknown("SESSION_EXPIRED");
@@ -173,7 +173,7 @@ final class SimulatedStore {
 
       Part(Shard shard) {
         this.shard = shard;
-        var range = Accesses.within(shard.states, action.prefix());
+        var range = HistoryByKey.within(shard.states, action.prefix());
         this.rest = action.reverse() ? range.descendingMap() : range;
       }
 

@@ -42,12 +42,12 @@ class SplitHistoryTest {
             put(30, "b", 0, 91, 9),
             get(40, "b", 99, 9));
     assertThat(SplitHistory.is(history, 1)).isTrue();
-    assertThat(Judgement.acrossSplits(history).violations()).isEmpty();
+    assertThat(HistoryCheck.acrossSplits(history).violations()).isEmpty();
   }
 
   @Test
   void aStaleReadIsStillFound() {
     var history = List.of(put(10, "a", 0, 90, 3), put(30, "b", 0, 91, 9), get(40, "a", 99, 3));
-    assertThat(Judgement.acrossSplits(history).byChecker()).containsKey("linearizability");
+    assertThat(HistoryCheck.acrossSplits(history).byChecker()).containsKey("linearizability");
   }
 }

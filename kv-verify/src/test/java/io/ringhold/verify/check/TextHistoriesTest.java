@@ -40,7 +40,8 @@ class TextHistoriesTest {
     return DynamicTest.dynamicTest(
         "%s => %s".formatted(history.getFirst(), verdict),
         () -> {
-          Judgement judgement = Judgement.of(TextHistory.of(history.subList(1, history.size())));
+          HistoryCheck judgement =
+              HistoryCheck.of(TextHistory.of(history.subList(1, history.size())));
           assertThat(judgement.undecided()).isEmpty();
           if (verdict.equals("ok")) {
             assertThat(judgement.violations()).isEmpty();

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Programs that were written against a released commit keep working: docs/reference/compatibility.md.
+/// Programs that were written against a released commit keep working:
+/// docs/reference/compatibility.md.
 final class ReleasedApisTest {
   private static final String RELEASES = "io.ringhold.verify.compatibility.Baseline#all";
 

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FaultLogTest {
-  private static final Fault KILL = new Fault(Kind.KILL, "all", 1, (_, _) -> {});
-  private static final Fault PAUSE = new Fault(Kind.PAUSE, "any", 1, (_, _) -> {});
+  private static final Fault KILL = new Fault(FaultKind.KILL, "all", 1, (_, _) -> {});
+  private static final Fault PAUSE = new Fault(FaultKind.PAUSE, "any", 1, (_, _) -> {});
   private static final Duration LONG = Duration.ofHours(1);
 
   @TempDir Path directory;

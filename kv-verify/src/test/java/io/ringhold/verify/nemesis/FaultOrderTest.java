@@ -11,16 +11,16 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FaultOrderTest {
-  private static final Fault LEADER = fault(Kind.KILL, "leader", 20);
-  private static final Fault ALL = fault(Kind.KILL, "all", 1);
-  private static final Fault PAUSE = fault(Kind.PAUSE, "any", 3);
+  private static final Fault LEADER = fault(FaultKind.KILL, "leader", 20);
+  private static final Fault ALL = fault(FaultKind.KILL, "all", 1);
+  private static final Fault PAUSE = fault(FaultKind.PAUSE, "any", 3);
   private static final List<Fault> FAULTS = List.of(LEADER, ALL, PAUSE);
 
   private final Random random = new Random(Seeds.next("FaultOrderTest"));
   private final Set<Fault> took = new HashSet<>();
   private final FaultOrder order = new FaultOrder(FAULTS, took::contains, random);
 
-  private static Fault fault(Kind kind, String name, int weight) {
+  private static Fault fault(FaultKind kind, String name, int weight) {
     return new Fault(kind, name, weight, (_, _) -> {});
   }
 
@@ -38,27 +38,29 @@ class FaultOrderTest {
   void eachFaultComesOnceBeforeAnyComesAgainAndOneOfEachKindFirst() {
     List<Fault> drawn = draw(3);
     assertThat(drawn).containsExactlyInAnyOrderElementsOf(FAULTS);
-    assertThat(drawn.subList(0, 2)).extracting(Fault::kind).contains(Kind.KILL, Kind.PAUSE);
+    assertThat(drawn.subList(0, 2))
+        .extracting(Fault::kind)
+        .contains(FaultKind.KILL, FaultKind.PAUSE);
   }
 
   @Test
   void aKindThatCameAboutByAnotherFaultLeavesItsTurnToTheOthers() {
-    Fault join = fault(Kind.MEMBERSHIP, "join", 1);
-    Fault drain = fault(Kind.MEMBERSHIP, "drain", 1);
+    Fault join = fault(FaultKind.MEMBERSHIP, "join", 1);
+    Fault drain = fault(FaultKind.MEMBERSHIP, "drain", 1);
     for (int seed = 0; seed < 20; seed++) {
       took.clear();
       var lane = new FaultOrder(List.of(join, drain, ALL, PAUSE), took::contains, new Random(seed));
       Fault first = lane.draw();
-      took.addAll(List.of(join, first.kind() == Kind.MEMBERSHIP ? join : first));
-      assertThat(lane.draw().kind()).isNotIn(Kind.MEMBERSHIP, first.kind());
+      took.addAll(List.of(join, first.kind() == FaultKind.MEMBERSHIP ? join : first));
+      assertThat(lane.draw().kind()).isNotIn(FaultKind.MEMBERSHIP, first.kind());
     }
   }
 
   @Test
   void aSplitComesBeforeTheSlowChangesOfTheCluster() {
-    Fault split = fault(Kind.SPLIT, "split", 1);
-    Fault wipe = fault(Kind.WIPE, "disk", 1);
-    Fault join = fault(Kind.MEMBERSHIP, "join", 1);
+    Fault split = fault(FaultKind.SPLIT, "split", 1);
+    Fault wipe = fault(FaultKind.WIPE, "disk", 1);
+    Fault join = fault(FaultKind.MEMBERSHIP, "join", 1);
     for (int seed = 0; seed < 20; seed++) {
       var lane = new FaultOrder(List.of(wipe, join, split), took::contains, new Random(seed));
       assertThat(List.of(lane.draw(), lane.draw(), lane.draw())).containsExactly(split, join, wipe);
@@ -88,7 +90,7 @@ class FaultOrderTest {
 
   @Test
   void aReopeningComesAgainOnlyAfterEveryKind() {
-    Fault reopen = fault(Kind.REOPEN, "follower", 1);
+    Fault reopen = fault(FaultKind.REOPEN, "follower", 1);
     List<Fault> all = List.of(reopen, LEADER, ALL, PAUSE);
     assertThat(FaultOrder.standsBack(reopen, all, took::contains, false)).isFalse();
     took.addAll(List.of(reopen, LEADER));

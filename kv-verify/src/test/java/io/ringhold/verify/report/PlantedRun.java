@@ -3,13 +3,13 @@ package io.ringhold.verify.report;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Receipt;
 import io.ringhold.verify.ReplicaComparison;
-import io.ringhold.verify.check.Judgement;
+import io.ringhold.verify.check.HistoryCheck;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
-import io.ringhold.verify.nemesis.Placements.Sight;
+import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -137,9 +137,9 @@ final class PlantedRun {
         kind, fault, "node-1", Set.of(), beginMillis * MILLI, endMillis * MILLI, false);
   }
 
-  Summary summary() {
-    return Summary.of(
-        new Evidence(
+  RunSummary summary() {
+    return RunSummary.of(
+        new RunEvidence(
             "abc",
             7,
             nodes,
@@ -155,6 +155,6 @@ final class PlantedRun {
             sights,
             List.of(),
             replicas,
-            Judgement.of(history)));
+            HistoryCheck.of(history)));
   }
 }

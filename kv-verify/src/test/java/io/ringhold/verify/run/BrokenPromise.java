@@ -1,7 +1,7 @@
 package io.ringhold.verify.run;
 
 import io.ringhold.verify.Defect;
-import io.ringhold.verify.nemesis.Kind;
+import io.ringhold.verify.nemesis.FaultKind;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ record BrokenPromise(
     String how,
     Defect defect,
     int nodes,
-    Set<Kind> faults,
+    Set<FaultKind> faults,
     int seconds,
     String judge,
     String where) {
@@ -117,7 +117,7 @@ record BrokenPromise(
             "a disk that is empty each time votes under its old identity",
             Defect.EMPTY_DISK_VOTES,
             1,
-            Set.of(Kind.KILL),
+            Set.of(FaultKind.KILL),
             10,
             "linearizability",
             ""),
@@ -126,7 +126,7 @@ record BrokenPromise(
             "a disk that was set back votes",
             Defect.ROLLED_BACK_DISK_VOTES,
             3,
-            Set.of(Kind.SETBACK),
+            Set.of(FaultKind.SETBACK),
             15,
             "setback",
             "node-"),
@@ -144,7 +144,7 @@ record BrokenPromise(
             "a node that is silent is taken out of service until it is back",
             Defect.SILENT_NODE_EVICTED,
             3,
-            Set.of(Kind.PAUSE),
+            Set.of(FaultKind.PAUSE),
             12,
             "members",
             ""),

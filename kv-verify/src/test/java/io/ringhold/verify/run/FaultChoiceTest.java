@@ -1,15 +1,15 @@
 package io.ringhold.verify.run;
 
-import static io.ringhold.verify.nemesis.Kind.CLOCK;
-import static io.ringhold.verify.nemesis.Kind.KILL;
-import static io.ringhold.verify.nemesis.Kind.LOSS;
-import static io.ringhold.verify.nemesis.Kind.PARTITION;
-import static io.ringhold.verify.nemesis.Kind.PAUSE;
-import static io.ringhold.verify.nemesis.Kind.REOPEN;
-import static io.ringhold.verify.nemesis.Kind.SLOW;
+import static io.ringhold.verify.nemesis.FaultKind.CLOCK;
+import static io.ringhold.verify.nemesis.FaultKind.KILL;
+import static io.ringhold.verify.nemesis.FaultKind.LOSS;
+import static io.ringhold.verify.nemesis.FaultKind.PARTITION;
+import static io.ringhold.verify.nemesis.FaultKind.PAUSE;
+import static io.ringhold.verify.nemesis.FaultKind.REOPEN;
+import static io.ringhold.verify.nemesis.FaultKind.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.verify.nemesis.Need;
+import io.ringhold.verify.nemesis.FaultPrerequisite;
 import io.ringhold.verify.report.Verdict;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +22,8 @@ class FaultChoiceTest {
     return FaultChoice.of(
         List.of(words),
         List.of(
-            new Need(Set.of(PARTITION, LOSS, SLOW, REOPEN), "no root", () -> met),
-            new Need(Set.of(CLOCK), "no library", () -> met)));
+            new FaultPrerequisite(Set.of(PARTITION, LOSS, SLOW, REOPEN), "no root", () -> met),
+            new FaultPrerequisite(Set.of(CLOCK), "no library", () -> met)));
   }
 
   @Test
@@ -65,7 +65,7 @@ class FaultChoiceTest {
 
   @Test
   void oneNodeCanOnlyBeKilled() {
-    FaultChoice alone = FaultChoice.of(List.of(), Need.here(1));
+    FaultChoice alone = FaultChoice.of(List.of(), FaultPrerequisite.here(1));
     assertThat(alone.kinds()).containsExactly(KILL);
     assertThat(alone.leftOut()).hasSize(2);
   }

@@ -1,12 +1,12 @@
 package io.ringhold.verify.run;
 
-import io.ringhold.verify.txn.Transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.client.ReadLevel;
 import io.ringhold.verify.Seeds;
 import io.ringhold.verify.history.Operation;
-import io.ringhold.verify.report.Summary;
+import io.ringhold.verify.report.RunSummary;
+import io.ringhold.verify.txn.TxnWorkloadRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +49,8 @@ class PromisesIT {
 
   private boolean isCaught(BrokenPromise broken, int seconds) throws Exception {
     Files.createDirectories(directory.resolve(seconds + " s"));
-    Summary summary = new Run(plan(broken, seconds), new Silent(), new Halt()).carryOut();
+    RunSummary summary =
+        new StrongRun(plan(broken, seconds), new Silent(), new EarlyStop()).carryOut();
     System.out.printf(
         "PromisesIT, %s: %d operations in %d s, %s; %s%n",
         broken, summary.count(), seconds, summary.faults(), summary.judgement().byChecker());
@@ -59,8 +60,8 @@ class PromisesIT {
                 && violation.subject().startsWith(broken.where()));
   }
 
-  private Run.Plan plan(BrokenPromise broken, int seconds) {
-    return new Run.Plan(
+  private StrongRun.Plan plan(BrokenPromise broken, int seconds) {
+    return new StrongRun.Plan(
         "",
         null,
         broken.nodes(),
@@ -72,12 +73,12 @@ class PromisesIT {
         CLIENTS,
         0,
         ReadLevel.LINEARIZABLE,
-        broken.needsTransactions() ? Transactions.clientsBeside(CLIENTS) : 0,
+        broken.needsTransactions() ? TxnWorkloadRunner.clientsBeside(CLIENTS) : 0,
         0,
         directory.resolve(seconds + " s"));
   }
 
-  private static final class Silent implements Run.Watcher {
+  private static final class Silent implements StrongRun.Watcher {
     @Override
     public void phase(String what) {}
 

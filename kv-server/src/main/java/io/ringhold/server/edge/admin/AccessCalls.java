@@ -16,18 +16,18 @@ import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.User;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.access.Quota;
-import io.ringhold.server.cluster.AccessVerbs;
+import io.ringhold.server.cluster.AccessCommands;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.Epochs;
-import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.EpochSyncInterceptor;
+import io.ringhold.server.edge.calls.MetaLeaderRouter;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.time.Deadline;
@@ -44,7 +44,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/// The verbs on users and roles, on the node that leads the meta group.
+/// Handles the admin RPCs for users and roles, on the leader of the meta group.
 public final class AccessCalls {
   private static final Duration TELLING_MAX = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -52,8 +52,8 @@ public final class AccessCalls {
   private AccessCalls() {}
 
   public static AccessResponse list(ServingNode node) throws InterruptedException {
-    ClusterState state = ClusterAnswers.confirmed(node);
-    Access access = state.access();
+    ClusterState state = ClusterStateMapper.confirmed(node);
+    AccessPolicy access = state.access();
     AccessResponse.Builder response = AccessResponse.newBuilder().setEpoch(state.epoch());
     new TreeMap<>(access.roles())
         .forEach((name, grants) ->
@@ -160,9 +160,10 @@ public final class AccessCalls {
   }
 
   private static ChangeResponse change(
-      ServingNode node, long epoch, Function<AccessVerbs, Decision> verb)
+      ServingNode node, long epoch, Function<AccessCommands, ClusterDecision> verb)
       throws InterruptedException {
-    return announce(node, MetaLeader.changed(node, epoch, now -> verb.apply(AccessVerbs.on(now))));
+    return announce(
+        node, MetaLeaderRouter.changed(node, epoch, now -> verb.apply(AccessCommands.on(now))));
   }
 
   /// The answer to a change of permissions.
@@ -177,7 +178,7 @@ public final class AccessCalls {
   /// not, wherever it comes next.
   static List<String> notTold(ServingNode node, ClusterState state) throws InterruptedException {
     // The change is made: the answer must reach the caller before its deadline.
-    long nanos = Math.min(TELLING_MAX.toNanos(), Calls.deadline().remainingNanos() / 2);
+    long nanos = Math.min(TELLING_MAX.toNanos(), CallRunner.deadline().remainingNanos() / 2);
     Deadline deadline = Deadline.in(Duration.ofNanos(nanos));
     List<Callable<Optional<String>>> others =
         state
@@ -211,7 +212,7 @@ public final class AccessCalls {
   /// A node that hears of a newer epoch looks for the document at once.
   private static boolean knows(ServingNode node, Member member, long epoch, Deadline deadline) {
     Metadata headers = new Metadata();
-    headers.put(Epochs.EPOCH, Long.toString(epoch));
+    headers.put(EpochSyncInterceptor.EPOCH, Long.toString(epoch));
     try {
       return node.peers()
               .admin(member.storeId(), deadline)

@@ -19,40 +19,40 @@ import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.disk.DiskUse;
-import io.ringhold.server.edge.calls.AnswerStream;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.Methods;
-import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.MethodTable;
+import io.ringhold.server.edge.calls.OperationMetrics;
+import io.ringhold.server.edge.calls.ResponseStream;
 import io.ringhold.server.edge.connections.LargeFrames;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.log.Digests;
+import io.ringhold.server.raft.log.StateDigests;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.request.Limits;
+import io.ringhold.server.request.RequestLimits;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.wire.HistoryPages;
+import io.ringhold.server.wire.HistoryMessages;
 import io.ringhold.server.wire.Responses;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The service for people and tools that run the cluster.
+/// The `Admin` gRPC service: status, cluster changes, users, backup and restore.
 @GrpcService
 public class AdminService implements BindableService {
   private final NodeHolder nodes;
-  private final OperationTimes times;
-  private final Events events;
-  private final NodeCounts counts;
+  private final OperationMetrics times;
+  private final RecentLogEvents events;
+  private final NodeKeyCounts counts;
   private final BackupCalls backups = new BackupCalls();
   private final Map<Integer, Long> backupBeganAtMs = new ConcurrentHashMap<>();
 
-  AdminService(NodeHolder nodes, OperationTimes times, Events events) {
+  AdminService(NodeHolder nodes, OperationMetrics times, RecentLogEvents events) {
     this.events = events;
     this.counts =
-        new NodeCounts(() ->
+        new NodeKeyCounts(() ->
             nodes.servingOrNull() instanceof ServingNode node
                 ? node.requests().nowMs().getAsLong()
                 : 0);
@@ -67,14 +67,14 @@ public class AdminService implements BindableService {
   }
 
   private ServerServiceDefinition methods() {
-    return new Methods(AdminGrpc.getServiceDescriptor(), nodes)
+    return new MethodTable(AdminGrpc.getServiceDescriptor(), nodes)
             .raw(
                 AdminGrpc.getStatusMethod(),
-                (request, answer) -> Calls.unary(answer, () -> status(request)))
+                (request, answer) -> CallRunner.unary(answer, () -> status(request)))
             .raw(AdminGrpc.getReadHistoryMethod(), this::readHistory)
             .unary(AdminGrpc.getHealthMethod(), (node, _) -> HealthReports.of(node))
-            .unary(AdminGrpc.getContentsMethod(), (node, _) -> Contents.of(node))
-            .unary(AdminGrpc.getLocksMethod(), (node, _) -> Locks.ofNode(node))
+            .unary(AdminGrpc.getContentsMethod(), (node, _) -> KeyspaceTotals.of(node))
+            .unary(AdminGrpc.getLocksMethod(), (node, _) -> LeaseListing.ofNode(node))
             .unary(AdminGrpc.getMarkDigestMethod(), AdminService::markDigest)
             .unary(AdminGrpc.getReadDigestMethod(), AdminService::readDigest)
             .unary(AdminGrpc.getDigestBackupMethod(), backups::digest)
@@ -82,23 +82,24 @@ public class AdminService implements BindableService {
             .unary(AdminGrpc.getReserveShardMethod(), RestoreCalls::reserve)
             .unary(AdminGrpc.getUploadShardMethod(), RestoreCalls::upload)
             .unary(AdminGrpc.getInstallShardMethod(), RestoreCalls::install)
-            .unary(AdminGrpc.getTransferLeaderMethod(), ClusterVerbs::transferLeader)
-            .atMetaLeader(AdminGrpc.getClusterMethod(), (node, _) -> ClusterAnswers.of(node))
-            .atMetaLeader(AdminGrpc.getDrainNodeMethod(), ClusterVerbs::drain)
-            .atMetaLeader(AdminGrpc.getUndrainNodeMethod(), ClusterVerbs::undrain)
+            .unary(AdminGrpc.getTransferLeaderMethod(), ClusterChangeCalls::transferLeader)
+            .atMetaLeader(AdminGrpc.getClusterMethod(), (node, _) -> ClusterStateMapper.of(node))
+            .atMetaLeader(AdminGrpc.getDrainNodeMethod(), ClusterChangeCalls::drain)
+            .atMetaLeader(AdminGrpc.getUndrainNodeMethod(), ClusterChangeCalls::undrain)
             .atMetaLeader(AdminGrpc.getCreateKeyspaceMethod(), KeyspaceCalls::create)
             .atMetaLeader(AdminGrpc.getDropKeyspaceMethod(), KeyspaceCalls::drop)
-            .atMetaLeader(AdminGrpc.getBeginMaintenanceMethod(), ClusterVerbs::beginMaintenance)
-            .atMetaLeader(AdminGrpc.getEndMaintenanceMethod(), ClusterVerbs::endMaintenance)
-            .atMetaLeader(AdminGrpc.getRemoveNodeMethod(), ClusterVerbs::remove)
-            .atMetaLeader(AdminGrpc.getReplaceNodeMethod(), ClusterVerbs::replace)
-            .atMetaLeader(AdminGrpc.getRebalanceMethod(), ClusterVerbs::rebalance)
-            .atMetaLeader(AdminGrpc.getPauseMovesMethod(), ClusterVerbs::pause)
-            .atMetaLeader(AdminGrpc.getResumeMovesMethod(), ClusterVerbs::resume)
-            .atMetaLeader(AdminGrpc.getCancelMoveMethod(), ClusterVerbs::cancel)
-            .atMetaLeader(AdminGrpc.getLimitMovesMethod(), ClusterVerbs::limit)
-            .atMetaLeader(AdminGrpc.getMoveShardMethod(), ClusterVerbs::moveShard)
-            .atMetaLeader(AdminGrpc.getSplitShardMethod(), ClusterVerbs::split)
+            .atMetaLeader(
+                AdminGrpc.getBeginMaintenanceMethod(), ClusterChangeCalls::beginMaintenance)
+            .atMetaLeader(AdminGrpc.getEndMaintenanceMethod(), ClusterChangeCalls::endMaintenance)
+            .atMetaLeader(AdminGrpc.getRemoveNodeMethod(), ClusterChangeCalls::remove)
+            .atMetaLeader(AdminGrpc.getReplaceNodeMethod(), ClusterChangeCalls::replace)
+            .atMetaLeader(AdminGrpc.getRebalanceMethod(), ClusterChangeCalls::rebalance)
+            .atMetaLeader(AdminGrpc.getPauseMovesMethod(), ClusterChangeCalls::pause)
+            .atMetaLeader(AdminGrpc.getResumeMovesMethod(), ClusterChangeCalls::resume)
+            .atMetaLeader(AdminGrpc.getCancelMoveMethod(), ClusterChangeCalls::cancel)
+            .atMetaLeader(AdminGrpc.getLimitMovesMethod(), ClusterChangeCalls::limit)
+            .atMetaLeader(AdminGrpc.getMoveShardMethod(), ClusterChangeCalls::moveShard)
+            .atMetaLeader(AdminGrpc.getSplitShardMethod(), ClusterChangeCalls::split)
             .atMetaLeader(AdminGrpc.getLimitKeyspaceMethod(), KeyspaceCalls::limit)
             .atMetaLeader(AdminGrpc.getSetKeyspaceQuotaMethod(), KeyspaceCalls::setQuota)
             .atMetaLeader(AdminGrpc.getSetQuorumsMethod(), KeyspaceCalls::setQuorums)
@@ -121,7 +122,7 @@ public class AdminService implements BindableService {
           .build();
     }
     var status =
-        Statuses.of(nodes, request)
+        NodeStatusReports.of(nodes, request)
             .setTraffic(times.traffic(request.getSubjects() && isCalledByAdministrator()))
             .putAllBackupBeganAtMs(backupBeganAtMs);
     if (request.getTimeline()) {
@@ -138,13 +139,13 @@ public class AdminService implements BindableService {
 
   private boolean isCalledByAdministrator() {
     return nodes.servingOrNull() instanceof ServingNode node
-        && node.view().state().access().permits(Calls.caller().who(), Permission.ADMIN);
+        && node.view().state().access().permits(CallRunner.caller().who(), Permission.ADMIN);
   }
 
   private static MarkDigestResponse markDigest(ServingNode node, MarkDigestRequest request)
       throws InterruptedException {
     Replica replica = replica(node, request.getShard());
-    return switch (replica.write(new Command.DigestMark(), Calls.deadline())) {
+    return switch (replica.write(new Command.DigestMark(), CallRunner.deadline())) {
       case Outcome.Marked(var receipt) ->
           MarkDigestResponse.newBuilder().setIndex(receipt.index()).build();
       case Outcome.Refused(var refusal) -> throw Errors.refused(refusal);
@@ -155,8 +156,8 @@ public class AdminService implements BindableService {
 
   private static ReadDigestResponse readDigest(ServingNode node, ReadDigestRequest request)
       throws InterruptedException {
-    Digests.Digest digest =
-        replica(node, request.getShard()).digest(request.getIndex(), Calls.deadline());
+    StateDigests.Digest digest =
+        replica(node, request.getShard()).digest(request.getIndex(), CallRunner.deadline());
     if (digest == null) {
       throw Errors.notReady(
           "node %s has no digest of shard %d at index %d; put a new mark"
@@ -177,21 +178,21 @@ public class AdminService implements BindableService {
   }
 
   private void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
-    Calls.reading(
+    CallRunner.reading(
         answer,
-        request.getWait() ? 0 : Limits.PAGE_BYTES_MAX,
+        request.getWait() ? 0 : RequestLimits.PAGE_BYTES_MAX,
         () ->
-            HistoryPages.response(
+            HistoryMessages.response(
                 request.getArc(),
                 nodes
                     .serving()
                     .requests()
                     .histories()
-                    .read(HistoryPages.query(request), Calls.caller().endsHere())));
+                    .read(HistoryMessages.query(request), CallRunner.caller().endsHere())));
   }
 
   private void openBackup(
-      ServingNode node, OpenBackupRequest request, AnswerStream<OpenBackupResponse> answer)
+      ServingNode node, OpenBackupRequest request, ResponseStream<OpenBackupResponse> answer)
       throws InterruptedException {
     Replica replica = replica(node, request.getArc().getShard());
     backupBeganAtMs.put(replica.shard(), node.requests().nowMs().getAsLong());

@@ -12,8 +12,8 @@ import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Feature;
-import io.ringhold.server.edge.calls.AnswerStream;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.ResponseStream;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -23,7 +23,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Snapshot;
@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Gives a backup the files of this node's replica, and a digest to check a restore against.
+/// Handles the backup RPCs: streams a replica's checkpoint, and a digest to verify a restore.
 final class BackupCalls {
   private static final String READER = "backup";
 
@@ -52,13 +52,13 @@ final class BackupCalls {
       ServingNode node,
       Replica replica,
       OpenBackupRequest request,
-      AnswerStream<OpenBackupResponse> answer)
+      ResponseStream<OpenBackupResponse> answer)
       throws InterruptedException {
     if (!request.getClusterId().equals(node.view().state().clusterId())) {
       throw Errors.notReady("node %s belongs to another cluster".formatted(node.name()));
     }
     awaitFresh(replica);
-    Checkpoints checkpoints = node.raft().transfers().checkpoints();
+    CheckpointProvider checkpoints = node.raft().transfers().checkpoints();
     String id = "";
     try {
       long versionMin = replica.lastVersion();
@@ -104,9 +104,9 @@ final class BackupCalls {
 
   private static void sendSlowly(
       BackupDigest digest,
-      Checkpoints checkpoints,
+      CheckpointProvider checkpoints,
       String id,
-      AnswerStream<OpenBackupResponse> answer)
+      ResponseStream<OpenBackupResponse> answer)
       throws IOException, InterruptedException {
     digest.beginAfter(0);
     for (Deadline work = Deadline.in(WORK); digest.readPiece() > 0; ) {
@@ -145,13 +145,13 @@ final class BackupCalls {
   }
 
   private static void awaitFresh(Replica replica) throws InterruptedException {
-    if (replica.reader().awaitFresh(new ReadLevel.Linearizable(), Calls.deadline())
+    if (replica.reader().awaitFresh(new ReadLevel.Linearizable(), CallRunner.deadline())
         instanceof Refusal refusal) {
       throw Errors.refused(refusal);
     }
   }
 
-  private static void pause(Checkpoints checkpoints, String id)
+  private static void pause(CheckpointProvider checkpoints, String id)
       throws IOException, InterruptedException {
     var _ = checkpoints.use(id);
     Thread.sleep(PAUSE);
@@ -173,9 +173,11 @@ final class BackupCalls {
   }
 
   static void read(
-      ServingNode node, ReadBackupFileRequest request, AnswerStream<ReadBackupFileResponse> answer)
+      ServingNode node,
+      ReadBackupFileRequest request,
+      ResponseStream<ReadBackupFileResponse> answer)
       throws InterruptedException {
-    Checkpoints checkpoints = node.raft().transfers().checkpoints();
+    CheckpointProvider checkpoints = node.raft().transfers().checkpoints();
     try {
       checkpoints.readUnthrottled(
           request.getCheckpoint(),

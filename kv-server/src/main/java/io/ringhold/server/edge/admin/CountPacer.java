@@ -4,8 +4,8 @@ import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Limits the counts of keys that share it to a share of one processor. They take turns page by
-/// page.
+/// Throttles background key counting to a share of one processor. Counts that share a pacer take
+/// turns page by page.
 final class CountPacer {
   /// How long counting may run without a pause.
   static final Duration BURST = Duration.ofSeconds(1);

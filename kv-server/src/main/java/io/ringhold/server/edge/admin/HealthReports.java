@@ -7,11 +7,11 @@ import io.ringhold.api.admin.v1.ShardHealth;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.server.cluster.AvailableHealth;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Health;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.Sizes;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.membership.NewestState;
+import io.ringhold.server.cluster.RaftHealth;
+import io.ringhold.server.cluster.SizeSplitPolicy;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.membership.ClusterStateFetcher;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.group.ShardGroup;
 import java.util.Arrays;
@@ -22,18 +22,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// The cluster's health: a survey of all nodes, judged.
+/// Builds the cluster health report of `Admin/Health` from the status of every node.
 public final class HealthReports {
   private HealthReports() {}
 
   public static HealthResponse of(ServingNode node) throws InterruptedException {
     boolean confirmed =
-        new NewestState(node.meta(), node.view(), node.peerCalls()).fetch(Calls.deadline());
-    Survey survey = Survey.of(node);
-    Health health = judged(survey);
-    Sizes sizes = sizes(survey);
+        new ClusterStateFetcher(node.meta(), node.view(), node.peerCalls())
+            .fetch(CallRunner.deadline());
+    NodeStatusSurvey survey = NodeStatusSurvey.of(node);
+    RaftHealth health = judged(survey);
+    SizeSplitPolicy sizes = sizes(survey);
     AvailableHealth available = AvailableHealth.of(survey.state(), openReplicas(survey));
-    Health.Level level = Collections.max(List.of(health.level(), available.level()));
+    RaftHealth.Level level = Collections.max(List.of(health.level(), available.level()));
     HealthResponse.Builder answer =
         HealthResponse.newBuilder()
             .setLevel(level(level))
@@ -61,13 +62,13 @@ public final class HealthReports {
     return answer.build();
   }
 
-  static Health judged(Survey survey) {
-    Map<String, List<Health.Replica>> reports = new HashMap<>();
+  static RaftHealth judged(NodeStatusSurvey survey) {
+    Map<String, List<RaftHealth.Replica>> reports = new HashMap<>();
     survey.byStore().forEach((store, status) -> reports.put(store, replicas(store, status)));
-    return Health.of(survey.state(), reports);
+    return RaftHealth.of(survey.state(), reports);
   }
 
-  private static List<AvailableHealth.Open> openReplicas(Survey survey) {
+  private static List<AvailableHealth.Open> openReplicas(NodeStatusSurvey survey) {
     return survey.byStore().values().stream()
         .flatMap(status ->
             status.getAvailableList().stream()
@@ -81,7 +82,7 @@ public final class HealthReports {
   }
 
   /// As the leaders of the shards say.
-  private static Sizes sizes(Survey survey) {
+  private static SizeSplitPolicy sizes(NodeStatusSurvey survey) {
     OptionalLong[] bytes = new OptionalLong[survey.state().shards()];
     Arrays.fill(bytes, OptionalLong.empty());
     survey
@@ -89,7 +90,7 @@ public final class HealthReports {
         .filter(ReplicaStatus::hasOwnBytes)
         .filter(replica -> replica.getShard() >= 0 && replica.getShard() < bytes.length)
         .forEach(replica -> bytes[replica.getShard()] = OptionalLong.of(replica.getOwnBytes()));
-    return new Sizes(List.of(bytes), Sizes.MAX);
+    return new SizeSplitPolicy(List.of(bytes), SizeSplitPolicy.MAX);
   }
 
   /// What to do about clocks that are wrong.
@@ -106,10 +107,10 @@ public final class HealthReports {
         .toList();
   }
 
-  static List<Health.Replica> replicas(String store, StatusResponse status) {
+  static List<RaftHealth.Replica> replicas(String store, StatusResponse status) {
     return status.getReplicasList().stream()
         .map(replica ->
-            new Health.Replica(
+            new RaftHealth.Replica(
                 store,
                 replica.getShard(),
                 replica.getRole() == ReplicaStatus.Role.LEADER,
@@ -123,16 +124,16 @@ public final class HealthReports {
 
   private static String problem(ReplicaStatus replica) {
     boolean isClosed = replica.getRole() == ReplicaStatus.Role.QUARANTINED;
-    return isClosed && replica.getProblem().isEmpty() ? Health.OPENING : replica.getProblem();
+    return isClosed && replica.getProblem().isEmpty() ? RaftHealth.OPENING : replica.getProblem();
   }
 
-  private static NodeHealth node(Survey survey, Member member) {
+  private static NodeHealth node(NodeStatusSurvey survey, Member member) {
     StatusResponse status = survey.byStore().get(member.storeId());
     NodeHealth.Builder node =
         NodeHealth.newBuilder()
             .setNode(member.name())
             .setStoreId(member.storeId())
-            .setState(ClusterAnswers.state(member.state()))
+            .setState(ClusterStateMapper.state(member.state()))
             .setVersion(member.version())
             .setAnswers(status != null);
     if (status != null) {
@@ -151,17 +152,18 @@ public final class HealthReports {
     return node.build();
   }
 
-  private static ShardHealth shard(ClusterState state, Health.Shard shard, Sizes sizes) {
+  private static ShardHealth shard(
+      ClusterState state, RaftHealth.Shard shard, SizeSplitPolicy sizes) {
     ShardHealth.Builder answer =
         ShardHealth.newBuilder()
             .setShard(shard.shard())
             .setLevel(level(shard.level()))
             .setLeader(shard.leader().isEmpty() ? "" : state.nameOf(shard.leader()))
             .setWhy(
-                shard.level() == Health.Level.WHOLE && shard.shard() != ClusterState.META
+                shard.level() == RaftHealth.Level.WHOLE && shard.shard() != ClusterState.META
                     ? sizes.why(state, shard.shard())
                     : shard.why());
-    for (Health.ReplicaHealth replica : shard.replicas()) {
+    for (RaftHealth.ReplicaHealth replica : shard.replicas()) {
       answer
           .addReplicasBuilder()
           .setNode(state.nameOf(replica.storeId()))
@@ -173,7 +175,7 @@ public final class HealthReports {
     return answer.build();
   }
 
-  private static HealthResponse.Level level(Health.Level level) {
+  private static HealthResponse.Level level(RaftHealth.Level level) {
     return switch (level) {
       case WHOLE -> HealthResponse.Level.WHOLE;
       case AT_RISK -> HealthResponse.Level.AT_RISK;

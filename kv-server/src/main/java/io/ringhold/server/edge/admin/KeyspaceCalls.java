@@ -10,22 +10,22 @@ import io.ringhold.api.admin.v1.Quorums;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.SetQuorumsRequest;
 import io.ringhold.available.Policy;
+import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Decision;
+import io.ringhold.server.cluster.KeyspaceAdminCommands;
 import io.ringhold.server.cluster.KeyspaceSize;
-import io.ringhold.server.cluster.KeyspaceVerbs;
-import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.edge.calls.MetaLeaderRouter;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.request.Limits;
+import io.ringhold.server.request.RequestLimits;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 
-/// The verbs on keyspaces, on the node that leads the meta group.
+/// Handles the admin RPCs that create, change and drop keyspaces, on the meta group's leader.
 public final class KeyspaceCalls {
-  private static final KeyspaceVerbs.Ceiling CEILING =
-      new KeyspaceVerbs.Ceiling(Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX);
+  private static final KeyspaceAdminCommands.Ceiling CEILING =
+      new KeyspaceAdminCommands.Ceiling(RequestLimits.KEY_BYTES_MAX, RequestLimits.VALUE_BYTES_MAX);
 
   private static final int SECRET_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -36,7 +36,7 @@ public final class KeyspaceCalls {
       throws InterruptedException {
     String name = request.getName();
     List<String> behind = mayServeDropped(node, name);
-    Function<KeyspaceVerbs, Decision> verb =
+    Function<KeyspaceAdminCommands, ClusterDecision> verb =
         verbs -> behind.isEmpty() ? create(verbs, request) : nameInUse(name, behind);
     return answer(node, request.getEpoch(), name, verb);
   }
@@ -45,25 +45,28 @@ public final class KeyspaceCalls {
   /// for the new keyspace, and lose them.
   private static List<String> mayServeDropped(ServingNode node, String name)
       throws InterruptedException {
-    ClusterState state = ClusterAnswers.confirmed(node);
-    return KeyspaceVerbs.wasAvailable(state, name) ? AccessCalls.notTold(node, state) : List.of();
+    ClusterState state = ClusterStateMapper.confirmed(node);
+    return KeyspaceAdminCommands.wasAvailable(state, name)
+        ? AccessCalls.notTold(node, state)
+        : List.of();
   }
 
-  private static Decision nameInUse(String name, List<String> nodes) {
-    return new Decision.Refused(
+  private static ClusterDecision nameInUse(String name, List<String> nodes) {
+    return new ClusterDecision.Refused(
         "NAME_IN_USE",
         "nodes %s do not answer, and may still serve the dropped AVAILABLE keyspace %s. Nothing was created; start or replace these nodes, or choose another name"
             .formatted(nodes, name));
   }
 
-  private static Decision create(KeyspaceVerbs verbs, CreateKeyspaceRequest request) {
-    Decision created =
+  private static ClusterDecision create(
+      KeyspaceAdminCommands verbs, CreateKeyspaceRequest request) {
+    ClusterDecision created =
         verbs.create(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
     if (!request.hasAvailable()) {
       return created;
     }
     if (request.getAvailable().getPolicy() == Available.Policy.UNRECOGNIZED) {
-      return new Decision.Refused(
+      return new ClusterDecision.Refused(
           "UNKNOWN_POLICY", "this node does not know the policy; upgrade it");
     }
     byte[] secret = new byte[SECRET_BYTES];
@@ -82,7 +85,7 @@ public final class KeyspaceCalls {
   static KeyspaceResponse setQuorums(ServingNode node, SetQuorumsRequest request)
       throws InterruptedException {
     Quorums asked = request.getQuorums();
-    Function<KeyspaceVerbs, Decision> verb =
+    Function<KeyspaceAdminCommands, ClusterDecision> verb =
         verbs -> verbs.setQuorums(request.getName(), asked.getN(), asked.getR(), asked.getW());
     return answer(node, request.getEpoch(), request.getName(), verb);
   }
@@ -96,7 +99,7 @@ public final class KeyspaceCalls {
 
   static KeyspaceResponse limit(ServingNode node, LimitKeyspaceRequest request)
       throws InterruptedException {
-    Function<KeyspaceVerbs, Decision> verb =
+    Function<KeyspaceAdminCommands, ClusterDecision> verb =
         verbs ->
             verbs.limit(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
     return answer(node, request.getEpoch(), request.getName(), verb);
@@ -110,18 +113,22 @@ public final class KeyspaceCalls {
   }
 
   private static ClusterState changed(
-      ServingNode node, long epoch, Function<KeyspaceVerbs, Decision> verb)
+      ServingNode node, long epoch, Function<KeyspaceAdminCommands, ClusterDecision> verb)
       throws InterruptedException {
-    return MetaLeader.changed(node, epoch, state -> verb.apply(KeyspaceVerbs.on(state, CEILING)));
+    return MetaLeaderRouter.changed(
+        node, epoch, state -> verb.apply(KeyspaceAdminCommands.on(state, CEILING)));
   }
 
   private static KeyspaceResponse answer(
-      ServingNode node, long epoch, String name, Function<KeyspaceVerbs, Decision> verb)
+      ServingNode node,
+      long epoch,
+      String name,
+      Function<KeyspaceAdminCommands, ClusterDecision> verb)
       throws InterruptedException {
     ClusterState state = changed(node, epoch, verb);
     return KeyspaceResponse.newBuilder()
         .setEpoch(state.epoch())
-        .setKeyspace(ClusterAnswers.keyspace(state, state.keyspace(name).orElseThrow()))
+        .setKeyspace(ClusterStateMapper.keyspace(state, state.keyspace(name).orElseThrow()))
         .build();
   }
 }

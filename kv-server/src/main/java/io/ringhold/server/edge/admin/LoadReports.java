@@ -3,10 +3,10 @@ package io.ringhold.server.edge.admin;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Demand;
-import io.ringhold.server.cluster.Health;
-import io.ringhold.server.cluster.HotShards;
-import io.ringhold.server.cluster.Loads;
+import io.ringhold.server.cluster.HotShardSplitPolicy;
+import io.ringhold.server.cluster.RaftHealth;
+import io.ringhold.server.cluster.RequestRates;
+import io.ringhold.server.cluster.ShardLoads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,22 +14,22 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
-/// The way of a replica's load into its node's status, from a survey into [Loads], and from there
-/// into the health.
+/// Converts shard load figures: writes a replica's request counts into its node's status, merges
+/// all statuses into [ShardLoads], and adds rates and hot shards to the health report.
 final class LoadReports {
   private LoadReports() {}
 
-  static void add(Demand demand, ReplicaStatus.Builder status) {
-    for (Demand.Minute minute : demand.minutes()) {
+  static void add(RequestRates demand, ReplicaStatus.Builder status) {
+    for (RequestRates.Minute minute : demand.minutes()) {
       status.addLoadBuilder().setReads(minute.reads()).setWrites(minute.writes());
     }
     demand.border().ifPresent(status::setLoadBorder);
   }
 
   /// @param health has the meta group, and then all shards
-  static void add(Loads loads, HealthResponse.Builder health) {
+  static void add(ShardLoads loads, HealthResponse.Builder health) {
     for (int shard = 0; shard < loads.shards().size(); shard++) {
-      Demand demand = loads.shards().get(shard).demand();
+      RequestRates demand = loads.shards().get(shard).demand();
       if (!demand.minutes().isEmpty()) {
         health
             .getShardsBuilder(shard - ClusterState.META)
@@ -37,7 +37,7 @@ final class LoadReports {
             .setRequestsPerSecond(demand.latest());
       }
     }
-    for (HotShards.Verdict hot : HotShards.of(loads, 0)) {
+    for (HotShardSplitPolicy.Verdict hot : HotShardSplitPolicy.of(loads, 0)) {
       health
           .getShardsBuilder(hot.shard() - ClusterState.META)
           .getLoadBuilder()
@@ -46,7 +46,7 @@ final class LoadReports {
     }
   }
 
-  static Loads of(Survey survey, Health.Level level) {
+  static ShardLoads of(NodeStatusSurvey survey, RaftHealth.Level level) {
     ClusterState state = survey.state();
     Map<String, Long> room = new HashMap<>();
     Map<Integer, List<ReplicaStatus>> replicas = new HashMap<>();
@@ -63,18 +63,18 @@ final class LoadReports {
             }
           }
         });
-    return new Loads(
+    return new ShardLoads(
         state,
         IntStream.range(0, state.shards())
             .mapToObj(shard -> shard(replicas.getOrDefault(shard, List.of())))
             .toList(),
         room,
-        level == Health.Level.WHOLE);
+        level == RaftHealth.Level.WHOLE);
   }
 
   /// The smallest replica wavers least between compactions.
-  private static Loads.Shard shard(List<ReplicaStatus> replicas) {
-    return Loads.Shard.of(
+  private static ShardLoads.Shard shard(List<ReplicaStatus> replicas) {
+    return ShardLoads.Shard.of(
         replicas.stream()
             .filter(ReplicaStatus::hasOwnBytes)
             .mapToLong(ReplicaStatus::getOwnBytes)
@@ -82,10 +82,10 @@ final class LoadReports {
         replicas.stream().map(LoadReports::demand).toList());
   }
 
-  private static Demand demand(ReplicaStatus replica) {
-    return new Demand(
+  private static RequestRates demand(ReplicaStatus replica) {
+    return new RequestRates(
         replica.getLoadList().stream()
-            .map(minute -> new Demand.Minute(minute.getReads(), minute.getWrites()))
+            .map(minute -> new RequestRates.Minute(minute.getReads(), minute.getWrites()))
             .toList(),
         replica.hasLoadBorder() ? OptionalLong.of(replica.getLoadBorder()) : OptionalLong.empty());
   }

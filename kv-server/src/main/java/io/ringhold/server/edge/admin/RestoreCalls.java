@@ -11,7 +11,7 @@ import io.ringhold.api.admin.v1.UploadShardResponse;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.disk.DiskUse;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -22,13 +22,13 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.transfer.Piece;
-import io.ringhold.server.transfer.Uploads;
+import io.ringhold.server.transfer.RestoreUploads;
+import io.ringhold.server.transfer.UploadChunk;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Lets a restore fill an empty shard with tables (ADR 32).
+/// Handles the restore RPCs: reserve an empty shard, upload SSTables, install them (ADR 32).
 final class RestoreCalls {
   private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
@@ -41,7 +41,8 @@ final class RestoreCalls {
     }
     Replica replica = replica(node, request.getArc().getShard());
     return ReserveShardResponse.newBuilder()
-        .setVersion(new RestoreTarget(replica).reserve(arc(request.getArc()), Calls.deadline()))
+        .setVersion(
+            new RestoreTarget(replica).reserve(arc(request.getArc()), CallRunner.deadline()))
         .build();
   }
 
@@ -51,7 +52,7 @@ final class RestoreCalls {
       throw invalid("it names no reservation");
     }
     Replica replica = replica(node, request.getShard());
-    Uploads uploads = node.raft().transfers().uploads(replica.shard());
+    RestoreUploads uploads = node.raft().transfers().uploads(replica.shard());
     try {
       if (node.disk().refusal(node.name(), DiskUse.GROWS) instanceof Refusal noRoom) {
         uploads.giveUp(version); // the write that would void it is refused, too
@@ -67,7 +68,7 @@ final class RestoreCalls {
         uploads.write(
             version,
             request.getFile(),
-            new Piece(request.getOffset(), bytes, request.getChecksum(), request.getLast()));
+            new UploadChunk(request.getOffset(), bytes, request.getChecksum(), request.getLast()));
       }
       return UploadShardResponse.getDefaultInstance();
     } catch (IllegalArgumentException _) {
@@ -99,7 +100,7 @@ final class RestoreCalls {
           .setProblem("its leader and a majority of its replicas must have the tables")
           .build();
     }
-    Deadline deadline = Calls.deadline();
+    Deadline deadline = CallRunner.deadline();
     Outcome outcome = replica.write(new Command.Install(arc(request.getArc()), version), deadline);
     if (outcome instanceof Outcome.Refused(var refusal)) {
       throw Errors.refused(refusal);

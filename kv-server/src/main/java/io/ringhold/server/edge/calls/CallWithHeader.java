@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 
-/// Adds a header to an answer. The trailers have it too, because a refusal has no headers.
+/// Adds a header to a gRPC response, and to its trailers, because an error may have no headers.
 final class CallWithHeader<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final Metadata.Key<String> key;
   private final String value;

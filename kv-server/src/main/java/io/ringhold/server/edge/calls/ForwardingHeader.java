@@ -10,7 +10,7 @@ import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.server.routing.PeerClients;
 import jakarta.enterprise.context.ApplicationScoped;
 
-/// Notes for the call's own code whether it may be passed on to another node.
+/// Interceptor that records in the gRPC context whether a call has the no-forward header.
 @GlobalInterceptor
 @ApplicationScoped
 public class ForwardingHeader implements ServerInterceptor {

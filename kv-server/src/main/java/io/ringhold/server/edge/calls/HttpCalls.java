@@ -9,12 +9,12 @@ import io.netty.channel.Channel;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Identity;
+import io.ringhold.server.edge.load.AdaptiveConcurrencyLimiter;
 import io.ringhold.server.edge.load.CallLimits;
 import io.ringhold.server.edge.load.CallMemory;
-import io.ringhold.server.edge.load.Inflow;
-import io.ringhold.server.edge.load.Overload;
-import io.ringhold.server.edge.login.Login;
-import io.ringhold.server.edge.login.Need;
+import io.ringhold.server.edge.load.OverloadMonitor;
+import io.ringhold.server.edge.login.AuthInterceptor;
+import io.ringhold.server.edge.login.MethodPermission;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
@@ -29,14 +29,18 @@ import org.jspecify.annotations.Nullable;
 /// Gives an HTTP request what the interceptors give a gRPC call: login, memory, metrics and audit.
 @Singleton
 public class HttpCalls {
-  private final Login login;
+  private final AuthInterceptor login;
   private final AuditLog audit;
   private final CallLimits limits;
-  private final Overload overload;
-  private final OperationTimes times;
+  private final OverloadMonitor overload;
+  private final OperationMetrics times;
 
   HttpCalls(
-      Login login, CallLimits limits, Overload overload, OperationTimes times, NodeHolder nodes) {
+      AuthInterceptor login,
+      CallLimits limits,
+      OverloadMonitor overload,
+      OperationMetrics times,
+      NodeHolder nodes) {
     this.audit = nodes.audit();
     this.overload = overload;
     this.login = login;
@@ -66,39 +70,39 @@ public class HttpCalls {
       MethodDescriptor<?, ?> method,
       Context.CancellableContext context,
       CallMemory memory,
-      OperationTimes times,
+      OperationMetrics times,
       AuditLog audit,
       long beganAtNanos) {
     /// Returns at once; the body runs on a virtual thread.
     ///
     /// @param path for the audit log
-    public void run(String path, Subject subject, Body body, Consumer<Failure> onError) {
+    public void run(String path, RequestSummary subject, Body body, Consumer<Failure> onError) {
       context.run(() ->
-          Calls.run(
+          CallRunner.run(
               context,
               thrown -> onError.accept(failed(path, subject, thrown)),
               () -> {
                 body.run();
                 ended(path, subject, null);
-                return Calls.ENDED;
+                return CallRunner.ENDED;
               }));
     }
 
     /// Like [#run], for a body that never blocks, and so begins on this thread.
     public void later(
         String path,
-        Subject subject,
+        RequestSummary subject,
         Supplier<CompletableFuture<?>> body,
         Consumer<Failure> onError) {
       context.run(() ->
-          Calls.run(
+          CallRunner.run(
               Runnable::run,
               context,
               thrown -> context.run(() -> onError.accept(failed(path, subject, thrown))),
               () -> body.get().thenRun(context.wrap(() -> ended(path, subject, null)))));
     }
 
-    private Failure failed(String path, Subject subject, Throwable thrown) {
+    private Failure failed(String path, RequestSummary subject, Throwable thrown) {
       // The leader of the meta group answers an administrator through gRPC.
       Failure error =
           thrown instanceof StatusRuntimeException e ? ErrorReader.failure(e) : Errors.of(thrown);
@@ -106,7 +110,7 @@ public class HttpCalls {
       return error;
     }
 
-    private void ended(String path, Subject subject, @Nullable Failure error) {
+    private void ended(String path, RequestSummary subject, @Nullable Failure error) {
       String name = method.getFullMethodName();
       if (KvGrpc.SERVICE_NAME.equals(method.getServiceName())) {
         // As in gRPC, a key that does not exist is not an error.
@@ -116,8 +120,13 @@ public class HttpCalls {
             subject,
             isMissingKey ? null : error,
             beganAtNanos);
-      } else if (Need.of(name) == Need.ADMIN && !Login.caller().equals(Identity.EVERYBODY)) {
-        audit.done(Login.caller(), name, path, error == null ? "OK" : error.facts().kind().name());
+      } else if (MethodPermission.of(name) == MethodPermission.ADMIN
+          && !AuthInterceptor.caller().equals(Identity.EVERYBODY)) {
+        audit.done(
+            AuthInterceptor.caller(),
+            name,
+            path,
+            error == null ? "OK" : error.facts().kind().name());
       }
     }
 
@@ -126,7 +135,8 @@ public class HttpCalls {
       if (method.equals(KvGrpc.getAcquireLeaseMethod())) {
         context.cancel(null);
       }
-      if (Inflow.OF_CALL.get(context) instanceof Inflow inflow) {
+      if (AdaptiveConcurrencyLimiter.OF_CALL.get(context)
+          instanceof AdaptiveConcurrencyLimiter inflow) {
         inflow.abandoned();
       }
       close();

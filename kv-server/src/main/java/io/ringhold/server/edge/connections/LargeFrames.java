@@ -74,7 +74,7 @@ public final class LargeFrames extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext context) {
     Channel channel = context.channel();
     var reads =
-        new Reads(isAllowed::get)
+        new ReadBufferAllocator(isAllowed::get)
             .maxMessagesPerRead(channel.metadata().defaultMaxMessagesPerRead());
     channel.config().setRecvByteBufAllocator(reads);
     context.pipeline().addAfter(context.name(), null, next.newHandler(grpc));

@@ -6,7 +6,7 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.ringhold.server.tls.Plaintext;
+import io.ringhold.server.tls.PlaintextPolicy;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,7 +31,7 @@ final class OptionalTls extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
-    boolean isTls = Plaintext.isTls(bytes.getByte(bytes.readerIndex()));
+    boolean isTls = PlaintextPolicy.isTls(bytes.getByte(bytes.readerIndex()));
     ProtocolNegotiator chosen = isTls ? tls : InternalProtocolNegotiators.serverPlaintext();
     context.pipeline().addAfter(context.name(), null, chosen.newHandler(grpc));
     events.forEach(context::fireUserEventTriggered);

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /// Puts the HTTP and management ports of a node with certificates under the limits of
-/// [Connections], and gives them renewed certificates.
+/// [ConnectionLimiter], and gives them renewed certificates.
 ///
 /// Quarkus has no hook for new connections, and its own limit refuses the newest one. So we add a
 /// handler to its listening sockets.
@@ -32,13 +32,13 @@ class WebPorts {
   /// The name under which `WebTls` gives Quarkus the certificates.
   private static final String TLS = "node";
 
-  private final Connections connections;
+  private final ConnectionLimiter connections;
   private final Event<CertificateUpdatedEvent> updates;
   private final VertxInternal vertx;
   private final SingleThreadEventLoop acceptor;
   private final List<Channel> listening = new ArrayList<>();
 
-  WebPorts(Connections connections, Event<CertificateUpdatedEvent> updates, Vertx vertx) {
+  WebPorts(ConnectionLimiter connections, Event<CertificateUpdatedEvent> updates, Vertx vertx) {
     this.updates = updates;
     this.connections = connections;
     this.vertx = (VertxInternal) vertx;

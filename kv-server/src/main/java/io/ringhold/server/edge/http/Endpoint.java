@@ -4,7 +4,7 @@ import io.grpc.MethodDescriptor;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/// One method on one path.
+/// A route of the HTTP API: the handler of one HTTP method on one path.
 ///
 /// @param counterpart the gRPC method whose row in the table of permissions applies
 /// @param parameters all others are refused: a misspelled `keyspace` must not write to the default
@@ -14,11 +14,11 @@ record Endpoint(MethodDescriptor<?, ?> counterpart, Set<String> parameters, Resp
 
   /// Begins on the event loop. Its reply has no further parts, and may come on any thread.
   non-sealed interface NonBlocking extends Responder {
-    CompletableFuture<Reply> begin(Request request);
+    CompletableFuture<ApiResponse> begin(ApiRequest request);
   }
 
   /// Runs on a virtual thread.
   non-sealed interface Handler extends Responder {
-    Reply answer(Request request) throws Exception;
+    ApiResponse answer(ApiRequest request) throws Exception;
   }
 }

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/// The table of all endpoints.
+/// The router of the HTTP API: it declares all endpoints, and dispatches each request to one.
 @Singleton
 class HttpApi {
   static final String ROOT = "/api/v1/";
@@ -43,7 +43,7 @@ class HttpApi {
 
   private final NodeHolder nodes;
   private final HttpCalls calls;
-  private final HostNames names;
+  private final HostAllowlist names;
   private final Timing timing;
 
   /// By path, then by method. A star stands for the rest of the path.
@@ -59,8 +59,8 @@ class HttpApi {
     this.nodes = nodes;
     this.timing = timing;
     this.calls = calls;
-    this.names = new HostNames(host, listed.orElse(List.of()), kubernetes.isPresent());
-    var siblings = new SiblingEndpoints(nodes);
+    this.names = new HostAllowlist(host, listed.orElse(List.of()), kubernetes.isPresent());
+    var siblings = new AvailableKeyEndpoints(nodes);
     var keys = new KeyEndpoints(nodes, siblings);
     var many = new ManyKeysEndpoints(nodes);
     var leases = new LeaseEndpoints(nodes);
@@ -138,7 +138,7 @@ class HttpApi {
         .order(ORDER)
         .handler(HttpApi::requireReading)
         .handler(context -> {
-          Browsers.protect(context.response());
+          CrossSiteGuard.protect(context.response());
           // The raw path: `a//b` and `a/../b` are keys like any other.
           String path = requireNonNullElse(context.request().path(), "");
           if (path.startsWith(ROOT)) {
@@ -162,10 +162,10 @@ class HttpApi {
     }
     Failure why =
         status == 404
-            ? Problems.unknownPath()
-            : Problems.invalid(
+            ? HttpErrors.unknownPath()
+            : HttpErrors.invalid(
                 "the URL or a header is wrong, or the header Host is missing; nothing was done");
-    Problems.send(context.response(), status, why);
+    HttpErrors.send(context.response(), status, why);
     context.request().resume();
   }
 
@@ -176,22 +176,22 @@ class HttpApi {
   /// A client that sends requests and reads no replies would fill the memory with them.
   private static void requireReading(RoutingContext context) {
     if (context.response().writeQueueFull()) {
-      Exchange.abort(context.request());
+      ApiExchange.abort(context.request());
     } else {
       context.next();
     }
   }
 
   private void serve(HttpServerRequest http) {
-    var exchange = new Exchange(http, timing.stall());
+    var exchange = new ApiExchange(http, timing.stall());
     try {
-      Browsers.requireOwnPage(http, names);
+      CrossSiteGuard.requireOwnPage(http, names);
       nodes.clusterId().ifPresent(own -> http.response().putHeader(CLUSTER_ID, own));
       nodes.requireCluster(http.getHeader(CLUSTER_ID));
       Endpoint endpoint = find(http);
       var channel = ((ConnectionBase) http.connection()).channel();
       String login = http.getHeader("Authorization");
-      Runnable abort = () -> Exchange.abort(http);
+      Runnable abort = () -> ApiExchange.abort(http);
       exchange.begin(endpoint, calls.begin(channel, login, endpoint.counterpart(), abort));
     } catch (Failure e) {
       exchange.fail(e);
@@ -204,14 +204,14 @@ class HttpApi {
     Map<String, Endpoint> methods =
         endpoints.getOrDefault(path, endpoints.get(path.substring(0, path.indexOf('/') + 1) + "*"));
     if (methods == null) {
-      throw Problems.unknownPath();
+      throw HttpErrors.unknownPath();
     }
     Endpoint endpoint =
         methods.get(http.method().equals(HttpMethod.HEAD) ? "GET" : http.method().name());
     if (endpoint == null) {
       String allowed = String.join(", ", methods.keySet());
       http.response().putHeader("Allow", allowed);
-      throw Errors.invalid(Problems.WRONG_METHOD, "this path takes only " + allowed);
+      throw Errors.invalid(HttpErrors.WRONG_METHOD, "this path takes only " + allowed);
     }
     return endpoint;
   }

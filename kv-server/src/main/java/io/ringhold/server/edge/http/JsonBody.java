@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 
-/// JSON as editors and shells save it: perhaps with a byte order mark, or in UTF-16.
+/// Converts a JSON request body to plain UTF-8. Editors and shells may add a BOM or use UTF-16.
 final class JsonBody {
   private static final Bytes MARK = Bytes.utf8("\ufeff");
   private static final Bytes GZIP = Bytes.wrap(new byte[] {0x1f, (byte) 0x8b});
@@ -18,10 +18,10 @@ final class JsonBody {
   /// The same text in UTF-8, without a mark.
   static Bytes inUtf8(Bytes body) {
     if (body.length() == 0) {
-      throw Problems.invalidJson("the body is empty, and must be JSON");
+      throw HttpErrors.invalidJson("the body is empty, and must be JSON");
     }
     if (body.startsWith(GZIP)) {
-      throw Problems.invalidJson("the body is compressed with gzip. Send the JSON unpacked");
+      throw HttpErrors.invalidJson("the body is compressed with gzip. Send the JSON unpacked");
     }
     Charset charset = Encoding.of(body.array()).charset();
     Bytes text = charset.equals(UTF_8) && body.text() != null ? body : converted(body, charset);
@@ -33,7 +33,7 @@ final class JsonBody {
     try {
       return Bytes.utf8(charset.newDecoder().decode(bytes).toString());
     } catch (CharacterCodingException _) {
-      throw Problems.invalidJson(
+      throw HttpErrors.invalidJson(
           "the body is not %s at byte %d. Save it as UTF-8, not as Windows-1252 or Latin-1"
               .formatted(charset, bytes.position() + 1));
     }

@@ -24,11 +24,11 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
 import jakarta.inject.Singleton;
 
-/// Requests that Quarkus or Vert.x would refuse with an empty answer, before any route sees them.
+/// Explains malformed HTTP requests, which Quarkus or Vert.x would reject with an empty body.
 @Singleton
 class MalformedRequests {
-  /// Lets `{tag}` and `|` through, and leaves a stray `%` to [Request]. Quarkus reads this property
-  /// before its `StartupEvent`.
+  /// Lets `{tag}` and `|` through, and leaves a stray `%` to [ApiRequest]. Quarkus reads this
+  /// property before its `StartupEvent`.
   void acceptEveryUrl(@Observes @Initialized(ApplicationScoped.class) Object event) {
     System.setProperty("vertx.disableURIValidation", "true");
   }
@@ -82,17 +82,17 @@ class MalformedRequests {
     Future<Void> sent =
         switch (request.decoderResult().cause()) {
           case TooLongHttpLineException _ ->
-              Problems.send(
+              HttpErrors.send(
                   response,
                   414,
                   tooLong("the line with the URL", server.getMaxInitialLineLength()));
           case TooLongHttpHeaderException _ ->
-              Problems.send(response, 431, tooLong("the headers", server.getMaxHeaderSize()));
+              HttpErrors.send(response, 431, tooLong("the headers", server.getMaxHeaderSize()));
           default ->
-              Problems.send(
+              HttpErrors.send(
                   response,
                   400,
-                  Problems.invalid(
+                  HttpErrors.invalid(
                       "the first line or a header is not valid HTTP/1.1; nothing was done. In the URL, write a space as %20"));
         };
     sent.onComplete(_ -> request.connection().close());

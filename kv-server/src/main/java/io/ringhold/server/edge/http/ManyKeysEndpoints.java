@@ -2,12 +2,12 @@ package io.ringhold.server.edge.http;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.node.NodeHolder;
-import io.ringhold.server.request.Entry;
-import io.ringhold.server.request.RangeStep;
+import io.ringhold.server.request.PagedScan;
+import io.ringhold.server.request.RangeProgress;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Result;
-import io.ringhold.server.request.Scan;
-import io.ringhold.server.request.Write;
+import io.ringhold.server.request.StrongWrite;
+import io.ringhold.server.request.UserEntry;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
@@ -17,44 +17,44 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Reads or deletes a list of keys, and counts or deletes a range.
+/// HTTP endpoints that read or delete a list of keys, and count or delete a range.
 record ManyKeysEndpoints(NodeHolder nodes) {
   /// As long as one call of a statement.
   private static final Duration WALK = Duration.ofSeconds(2);
 
-  Reply get(Request request) {
+  ApiResponse get(ApiRequest request) {
     List<Bytes> keys = keys(request);
-    List<Entry.Found> answers =
+    List<UserEntry.Found> answers =
         nodes
             .requests()
             .getMany(request.caller(), request.keyspace(), keys, request.level())
             .orThrow();
-    List<Object> entries = answers.stream().map(Entries::of).toList();
-    return Reply.json(Map.of("entries", entries, "complete", entries.size() == keys.size()));
+    List<Object> entries = answers.stream().map(EntryJson::of).toList();
+    return ApiResponse.json(Map.of("entries", entries, "complete", entries.size() == keys.size()));
   }
 
-  Reply delete(Request request) {
+  ApiResponse delete(ApiRequest request) {
     refuseEmptyKeyspace(request);
     request.refuse("A batch takes conditions", "If-Match", "If-None-Match");
     Requests requests = nodes.requests();
     RequestIdentity identity = request.identity(requests.nowMs().getAsLong());
-    Write.Done done =
+    StrongWrite.Done done =
         requests
             .deleteMany(
                 request.caller(), request.keyspace(), keys(request), request.condition(), identity)
             .orThrow();
-    List<String> receipts = done.receipts().stream().map(Reply::text).toList();
-    return Reply.json(
+    List<String> receipts = done.receipts().stream().map(ApiResponse::text).toList();
+    return ApiResponse.json(
         Map.of("existed", done.eachExisted(), "versions", done.versions(), "receipts", receipts));
   }
 
-  private static List<Bytes> keys(Request request) {
-    return Fields.of(request.json(), "the body", "keys", "keys_base64").listOfBytes("keys");
+  private static List<Bytes> keys(ApiRequest request) {
+    return JsonFields.of(request.json(), "the body", "keys", "keys_base64").listOfBytes("keys");
   }
 
-  Reply count(Request request) {
+  ApiResponse count(ApiRequest request) {
     Requests requests = nodes.requests();
-    Scan.Options range = RangeEndpoint.options(request, requests.cursorTag(), 0);
+    PagedScan.Options range = RangeEndpoint.options(request, requests.cursorTag(), 0);
     return walk(
         "count",
         range,
@@ -68,7 +68,7 @@ record ManyKeysEndpoints(NodeHolder nodes) {
                 from.snapshot()));
   }
 
-  Reply deleteRange(Request request) {
+  ApiResponse deleteRange(ApiRequest request) {
     request.refuse(
         "A retry deletes the keys that are in the range then",
         "Idempotency-Key",
@@ -80,11 +80,11 @@ record ManyKeysEndpoints(NodeHolder nodes) {
         Stream.of("prefix", "from", "to").filter(request::isGiven).map(request::bytes).toList();
     boolean all = request.flag("all");
     if (bounds.contains(Bytes.EMPTY) || (bounds.isEmpty() && !all)) {
-      throw Problems.invalid(
+      throw HttpErrors.invalid(
           "give prefix, from or to, and none of them empty; nothing was deleted. To delete every key, give only all=true");
     }
     Requests requests = nodes.requests();
-    Scan.Options range = RangeEndpoint.options(request, requests.cursorTag(), 0);
+    PagedScan.Options range = RangeEndpoint.options(request, requests.cursorTag(), 0);
     return walk(
         "deleted",
         range,
@@ -94,19 +94,23 @@ record ManyKeysEndpoints(NodeHolder nodes) {
   }
 
   /// A variable that a script has not set must not stand for the default keyspace.
-  private static void refuseEmptyKeyspace(Request request) {
+  private static void refuseEmptyKeyspace(ApiRequest request) {
     if (request.isGiven("keyspace") && request.keyspace().isEmpty()) {
-      throw Problems.invalid("keyspace is empty; nothing was deleted. Name one, or leave it out");
+      throw HttpErrors.invalid("keyspace is empty; nothing was deleted. Name one, or leave it out");
     }
   }
 
-  private Reply walk(String member, Scan.Options range, Function<Cursor, Result<RangeStep>> from) {
+  private ApiResponse walk(
+      String member, PagedScan.Options range, Function<PageCursor, Result<RangeProgress>> from) {
     Time time = nodes.requests().time();
     Deadline end = time.after(WALK);
-    var start = new Cursor(range.start(), range.snapshot());
-    RangeStep done = RangeSteps.walk(start, from, () -> time.until(end) > 0);
+    var start = new PageCursor(range.start(), range.snapshot());
+    RangeProgress done = RangeSteps.walk(start, from, () -> time.until(end) > 0);
     String cursor =
-        done.resume() instanceof Bytes resume ? Cursor.after(resume, done.snapshot()).text() : "";
-    return Reply.page(Map.of(member, done.keys()), nodes.requests().cursorTag().addTo(cursor));
+        done.resume() instanceof Bytes resume
+            ? PageCursor.after(resume, done.snapshot()).text()
+            : "";
+    return ApiResponse.page(
+        Map.of(member, done.keys()), nodes.requests().cursorTag().addTo(cursor));
   }
 }

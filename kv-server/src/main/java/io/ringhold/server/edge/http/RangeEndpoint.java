@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.CursorTag;
+import io.ringhold.server.request.PagedScan;
 import io.ringhold.server.request.Requests;
-import io.ringhold.server.request.Scan;
 import java.io.ByteArrayOutputStream;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,37 +15,37 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A range of keys: one page with a cursor, or all of it as a stream of lines.
+/// Serves `GET kv/range`: scans one page with a cursor, or streams the whole range as NDJSON.
 record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   private static final String NDJSON = "application/x-ndjson";
   private static final int PAGE_ROWS = 100;
 
   @Override
-  public Reply answer(Request request) {
+  public ApiResponse answer(ApiRequest request) {
     boolean streams = request.header("Accept").contains(NDJSON);
     boolean keysOnly = request.flag("keys_only");
     Requests requests = nodes.requests();
-    Scan.Options options =
+    PagedScan.Options options =
         options(request, requests.cursorTag(), limit(request, streams ? 0 : PAGE_ROWS));
-    Scan scan = requests.scan(request.caller(), options).orThrow();
+    PagedScan scan = requests.scan(request.caller(), options).orThrow();
     if (streams) {
-      return new Reply(
+      return new ApiResponse(
           200,
           Map.of("Content-Type", NDJSON),
           lines(scan.next().orThrow(), keysOnly),
           new LaterPages(scan, keysOnly));
     }
-    Scan.Page first = scan.next().orThrow();
-    var entries = first.entries().stream().map(entry -> Entries.of(entry, keysOnly)).toList();
+    PagedScan.Page first = scan.next().orThrow();
+    var entries = first.entries().stream().map(entry -> EntryJson.of(entry, keysOnly)).toList();
     if (!(first.resume() instanceof Bytes resume)) {
       requests.endSnapshot(first.snapshot());
-      return Reply.json(Map.of("entries", entries));
+      return ApiResponse.json(Map.of("entries", entries));
     }
-    String cursor = requests.cursorTag().addTo(Cursor.after(resume, first.snapshot()).text());
-    return Reply.json(Map.of("entries", entries, "cursor", cursor));
+    String cursor = requests.cursorTag().addTo(PageCursor.after(resume, first.snapshot()).text());
+    return ApiResponse.json(Map.of("entries", entries, "cursor", cursor));
   }
 
-  private record LaterPages(Scan scan, boolean keysOnly) implements Reply.Parts {
+  private record LaterPages(PagedScan scan, boolean keysOnly) implements ApiResponse.Parts {
     @Override
     public @Nullable Bytes next() {
       return scan.hasNext() ? lines(scan.next().orThrow(), keysOnly) : null;
@@ -59,9 +59,10 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
-  static Scan.Options options(Request request, CursorTag tag, long limit) {
+  static PagedScan.Options options(ApiRequest request, CursorTag tag, long limit) {
     boolean reverse = request.flag("reverse");
-    Cursor cursor = Cursor.of(tag.removeFrom(request.text("cursor")), request.flag("snapshot"));
+    PageCursor cursor =
+        PageCursor.of(tag.removeFrom(request.text("cursor")), request.flag("snapshot"));
     Bytes resume = cursor.resume();
     Bytes prefix = request.bytes("prefix");
     Bytes from =
@@ -72,7 +73,7 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
             .filter(end -> end.length() > 0)
             .min(Comparator.naturalOrder())
             .orElse(Bytes.EMPTY);
-    return new Scan.Options(
+    return new PagedScan.Options(
         request.keyspace(),
         from,
         to,
@@ -83,18 +84,19 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         cursor.snapshot());
   }
 
-  private static long limit(Request request, long otherwise) {
+  private static long limit(ApiRequest request, long otherwise) {
     String limit = request.text("limit");
     if (!limit.matches("|[1-9]\\d{0,17}")) {
-      throw Problems.invalid("limit must be a whole number above 0");
+      throw HttpErrors.invalid("limit must be a whole number above 0");
     }
     return limit.isEmpty() ? otherwise : Long.parseLong(limit);
   }
 
-  private static Bytes lines(Scan.Page page, boolean keysOnly) {
+  private static Bytes lines(PagedScan.Page page, boolean keysOnly) {
     var lines = new ByteArrayOutputStream();
     page.entries()
-        .forEach(entry -> lines.writeBytes(Reply.line(Entries.of(entry, keysOnly)).array()));
+        .forEach(
+            entry -> lines.writeBytes(ApiResponse.line(EntryJson.of(entry, keysOnly)).array()));
     return Bytes.wrap(lines.toByteArray());
   }
 }

@@ -1,12 +1,12 @@
 package io.ringhold.server.edge.http;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.request.RangeStep;
+import io.ringhold.server.request.RangeProgress;
 import io.ringhold.server.request.Result;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/// Takes steps through a range for a while, so that an everyday job needs one request.
+/// Repeats the steps of a range count or delete for a while, so most need one HTTP request.
 final class RangeSteps {
   private RangeSteps() {}
 
@@ -14,16 +14,16 @@ final class RangeSteps {
   /// it lasts, the next request meets it.
   ///
   /// @param from takes the step that begins there
-  static RangeStep walk(
-      Cursor start, Function<Cursor, Result<RangeStep>> from, BooleanSupplier goesOn) {
-    RangeStep all = from.apply(start).orThrow();
+  static RangeProgress walk(
+      PageCursor start, Function<PageCursor, Result<RangeProgress>> from, BooleanSupplier goesOn) {
+    RangeProgress all = from.apply(start).orThrow();
     while (all.resume() instanceof Bytes resume && goesOn.getAsBoolean()) {
-      Result<RangeStep> next = from.apply(Cursor.after(resume, all.snapshot()));
-      if (next instanceof Result.Failed<RangeStep>(var why) && !why.isIndeterminate()) {
+      Result<RangeProgress> next = from.apply(PageCursor.after(resume, all.snapshot()));
+      if (next instanceof Result.Failed<RangeProgress>(var why) && !why.isIndeterminate()) {
         break;
       }
-      RangeStep step = next.orThrow();
-      all = new RangeStep(all.keys() + step.keys(), step.resume(), step.snapshot());
+      RangeProgress step = next.orThrow();
+      all = new RangeProgress(all.keys() + step.keys(), step.resume(), step.snapshot());
     }
     return all;
   }

@@ -10,17 +10,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One call of a statement.
+/// Serves `POST sql`: runs an SQL statement, or continues one from its cursor.
 record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   @Override
-  public Reply answer(Request request) throws InterruptedException {
+  public ApiResponse answer(ApiRequest request) throws InterruptedException {
     request.refuse(
         "With WHERE version = ... a change is applied at most once",
         "Idempotency-Key",
         "If-Match",
         "If-None-Match");
     var body =
-        Fields.of(request.json(), "the body", "statement", "parameters", "cursor", "snapshot");
+        JsonFields.of(request.json(), "the body", "statement", "parameters", "cursor", "snapshot");
     List<JsonText> parameters = body.list("parameters");
     var statements = nodes.serving().statements();
     Sql.Result result = statements.run(request.caller(), () -> call(body, parameters));
@@ -34,7 +34,7 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     if (result.snapshot()) {
       json.put("snapshot", true);
     }
-    return Reply.page(json, result.cursor());
+    return ApiResponse.page(json, result.cursor());
   }
 
   /// Returns an empty text for a body that has no statement.
@@ -42,21 +42,21 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     try {
       return JsonText.membersOf(body).get("statement") instanceof JsonText statement
               && statement.kind() == JsonText.Kind.STRING
-          ? Fields.unicode(statement, "statement")
+          ? JsonFields.unicode(statement, "statement")
           : "";
     } catch (JsonText.InvalidException | Failure _) {
       return "";
     }
   }
 
-  private static Sql.Call call(Fields body, List<JsonText> parameters) {
+  private static Sql.Call call(JsonFields body, List<JsonText> parameters) {
     List<Value> values = parameters.stream().map(SqlEndpoint::value).toList();
     return new Sql.Call(body.text("statement"), values, body.text("cursor"), body.flag("snapshot"));
   }
 
   private static Value value(JsonText parameter) {
     return parameter.kind() == JsonText.Kind.STRING
-        ? Value.of(Fields.unicode(parameter, "parameters"))
+        ? Value.of(JsonFields.unicode(parameter, "parameters"))
         : Value.of(parameter);
   }
 }

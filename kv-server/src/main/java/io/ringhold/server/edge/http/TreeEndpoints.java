@@ -5,46 +5,51 @@ import static java.util.Objects.requireNonNull;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.node.NodeHolder;
-import io.ringhold.server.request.Scan;
+import io.ringhold.server.request.PagedScan;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Keys as folders, with their sizes. To permissions, quotas and the audit log these are scans.
+/// HTTP endpoints that list keys as folders with sizes. For permissions, quotas and the audit log
+/// they count as scans.
 record TreeEndpoints(NodeHolder nodes) {
-  Reply level(Request request) {
-    Scan.Options all = RangeEndpoint.options(request, nodes.requests().cursorTag(), 0);
-    TreeLevel.Pages pages =
+  ApiResponse level(ApiRequest request) {
+    PagedScan.Options all = RangeEndpoint.options(request, nodes.requests().cursorTag(), 0);
+    FolderListing.Pages pages =
         (from, rows) ->
-            read(request, new Scan.Options(all.keyspace(), from, all.end(), false, rows, null));
-    TreeLevel level = TreeLevel.read(request.bytes("prefix"), all.start(), pages);
+            read(
+                request, new PagedScan.Options(all.keyspace(), from, all.end(), false, rows, null));
+    FolderListing level = FolderListing.read(request.bytes("prefix"), all.start(), pages);
     return reply(
         Map.of("children", level.children().stream().map(this::json).toList()), level.resume());
   }
 
-  Reply size(Request request) {
-    Scan.Page page = read(request, RangeEndpoint.options(request, nodes.requests().cursorTag(), 0));
+  ApiResponse size(ApiRequest request) {
+    PagedScan.Page page =
+        read(request, RangeEndpoint.options(request, nodes.requests().cursorTag(), 0));
     KeyspaceSize size =
-        page.entries().stream().map(TreeLevel::size).reduce(KeyspaceSize.NONE, KeyspaceSize::plus);
+        page.entries().stream()
+            .map(FolderListing::size)
+            .reduce(KeyspaceSize.NONE, KeyspaceSize::plus);
     return reply(Map.of("keys", size.keys(), "bytes", size.bytes()), page.resume());
   }
 
-  private Scan.Page read(Request request, Scan.Options options) {
+  private PagedScan.Page read(ApiRequest request, PagedScan.Options options) {
     return nodes.requests().scan(request.caller(), options).orThrow().next().orThrow();
   }
 
-  private Map<String, Object> json(TreeLevel.Child child) {
+  private Map<String, Object> json(FolderListing.Child child) {
     Map<String, Object> json = new LinkedHashMap<>();
     switch (child) {
-      case TreeLevel.Folder(var prefix, var size, var complete) -> {
+      case FolderListing.Folder(var prefix, var size, var complete) -> {
         json.put("prefix", requireNonNull(prefix.text()));
         json.put("keys", size.keys());
         json.put("bytes", size.bytes());
         json.put("complete", complete);
       }
-      case TreeLevel.Key(var key, var bytes, var expiresAtMs, var leased) -> {
-        Entries.put(json, "key", key);
+      case FolderListing.Key(var key, var bytes, var expiresAtMs, var leased) -> {
+        EntryJson.put(json, "key", key);
         json.put("bytes", bytes);
         json.put("ttl_ms", nodes.requests().ttlMsUntil(expiresAtMs));
         json.put("leased", leased);
@@ -53,11 +58,11 @@ record TreeEndpoints(NodeHolder nodes) {
     return json;
   }
 
-  private Reply reply(Map<String, Object> members, @Nullable Bytes resume) {
+  private ApiResponse reply(Map<String, Object> members, @Nullable Bytes resume) {
     Map<String, Object> json = new HashMap<>(members);
     if (resume != null) {
-      json.put("cursor", nodes.requests().cursorTag().addTo(new Cursor(resume, null).text()));
+      json.put("cursor", nodes.requests().cursorTag().addTo(new PageCursor(resume, null).text()));
     }
-    return Reply.json(json);
+    return ApiResponse.json(json);
   }
 }

@@ -36,21 +36,21 @@ import io.ringhold.api.v1.TxnResponse;
 import io.ringhold.api.v1.UpdateRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
-import io.ringhold.server.edge.calls.AnswerStream;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.Methods;
-import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.MethodTable;
+import io.ringhold.server.edge.calls.OperationMetrics;
+import io.ringhold.server.edge.calls.ResponseStream;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.edge.load.MessageBatcher;
-import io.ringhold.server.edge.load.Overload;
+import io.ringhold.server.edge.load.OverloadMonitor;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.request.PagedScan;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Result;
-import io.ringhold.server.request.Scan;
-import io.ringhold.server.request.Values;
+import io.ringhold.server.request.SiblingValues;
+import io.ringhold.server.request.StrongWrite;
 import io.ringhold.server.request.Watcher;
-import io.ringhold.server.request.Write;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.RequestReader;
 import java.time.Duration;
@@ -60,18 +60,19 @@ import java.util.function.Supplier;
 
 /// The gRPC service for clients. It only translates: to the request layer, and its results back.
 ///
-/// Of `AsyncService` it has the methods that a [Pipeline] calls.
+/// Of `AsyncService` it has the methods that a [PipelineHandler] calls.
 @GrpcService
 public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   /// When a client has not taken a page for so long, what was read ahead of it is read again later.
   private static final Duration READ_AHEAD_KEPT = Duration.ofSeconds(1);
 
   private final NodeHolder nodes;
-  private final OperationTimes times;
+  private final OperationMetrics times;
   private final Timing timing;
   private final MessageBatcher batcher;
 
-  KeyValueService(NodeHolder nodes, OperationTimes times, Timing timing, Overload overload) {
+  KeyValueService(
+      NodeHolder nodes, OperationMetrics times, Timing timing, OverloadMonitor overload) {
     this.batcher = overload.batcher();
     this.nodes = nodes;
     this.times = times;
@@ -80,15 +81,16 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
 
   @Override
   public ServerServiceDefinition bindService() {
-    return new Methods(KvGrpc.getServiceDescriptor(), nodes)
+    return new MethodTable(KvGrpc.getServiceDescriptor(), nodes)
             .raw(KvGrpc.getPutMethod(), this::put)
             .raw(KvGrpc.getDeleteMethod(), this::delete)
             .raw(KvGrpc.getEditMethod(), this::edit)
             .raw(
                 KvGrpc.getBatchMethod(),
-                (batch, answer) -> write(answer, () -> Questions.write(batch), Answers::batch))
+                (batch, answer) ->
+                    write(answer, () -> RequestMapper.write(batch), ResponseMapper::batch))
             .raw(KvGrpc.getTxnMethod(), this::txn)
-            .unary(KvGrpc.getTurnMethod(), TxnCalls::turn)
+            .unary(KvGrpc.getTurnMethod(), TxnMapper::turn)
             .raw(KvGrpc.getGetMethod(), this::get)
             .raw(KvGrpc.getGetSiblingsMethod(), this::getSiblings)
             .raw(KvGrpc.getUpdateMethod(), this::update)
@@ -102,65 +104,67 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
             .unary(KvGrpc.getAcquireLeaseMethod(), KeyValueService::acquire)
             .unary(KvGrpc.getRenewLeaseMethod(), KeyValueService::renew)
             .unary(KvGrpc.getSqlMethod(), KeyValueService::run)
-            .unary(KvGrpc.getClusterMapMethod(), (node, _) -> Maps.of(node))
-            .unary(KvGrpc.getMapMethod(), (node, _) -> EqualArcs.of(Maps.of(node)))
+            .unary(KvGrpc.getClusterMapMethod(), (node, _) -> ShardMaps.of(node))
+            .unary(KvGrpc.getMapMethod(), (node, _) -> LegacyShardMap.of(ShardMaps.of(node)))
             .stream(KvGrpc.getScanMethod(), KeyValueService::scan)
             .stream(KvGrpc.getWatchMethod(), this::watch)
             .all();
   }
 
-  private Pipeline newPipeline(StreamObserver<PipelineResponse> client) {
-    return new Pipeline(this, times, batcher, client);
+  private PipelineHandler newPipeline(StreamObserver<PipelineResponse> client) {
+    return new PipelineHandler(this, times, batcher, client);
   }
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-    write(answer, () -> Questions.write(request), Answers::put);
+    write(answer, () -> RequestMapper.write(request), ResponseMapper::put);
   }
 
   @Override
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> answer) {
-    write(answer, () -> Questions.write(request), Answers::delete);
+    write(answer, () -> RequestMapper.write(request), ResponseMapper::delete);
   }
 
   @Override
   public void edit(EditRequest request, StreamObserver<EditResponse> answer) {
-    write(answer, () -> Questions.write(request), Answers::edit);
+    write(answer, () -> RequestMapper.write(request), ResponseMapper::edit);
   }
 
   private <T> void write(
-      StreamObserver<T> answer, Supplier<Write> write, Function<Write.Done, T> response) {
-    Calls.later(
+      StreamObserver<T> answer,
+      Supplier<StrongWrite> write,
+      Function<StrongWrite.Done, T> response) {
+    CallRunner.later(
         answer,
         () -> {
-          var written = nodes.requests().write(Calls.caller(), write.get());
+          var written = nodes.requests().write(CallRunner.caller(), write.get());
           return written.thenApply(result -> response.apply(result.orThrow()));
         });
   }
 
   @Override
   public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
-    Calls.later(
+    CallRunner.later(
         answer,
         () -> {
           Requests requests = nodes.requests();
           return requests
-              .transact(Calls.caller(), TxnCalls.of(request))
-              .thenApply(done -> TxnCalls.response(done.orThrow(), requests::ttlMsUntil));
+              .transact(CallRunner.caller(), TxnMapper.of(request))
+              .thenApply(done -> TxnMapper.response(done.orThrow(), requests::ttlMsUntil));
         });
   }
 
   @Override
   public void get(GetRequest get, StreamObserver<GetResponse> answer) {
-    Calls.later(answer, () -> read(nodes.requests(), get));
+    CallRunner.later(answer, () -> read(nodes.requests(), get));
   }
 
   private static CompletableFuture<GetResponse> read(Requests requests, GetRequest get) {
     var level = RequestReader.askedLevel(get.getLevel());
     return requests
-        .beginGet(Calls.caller(), get.getKeyspace(), bytes(get.getKey()), level)
+        .beginGet(CallRunner.caller(), get.getKeyspace(), bytes(get.getKey()), level)
         .thenApply(found -> {
-          GetResponse response = Answers.get(found.orThrow(), requests::ttlMsUntil);
+          GetResponse response = ResponseMapper.get(found.orThrow(), requests::ttlMsUntil);
           return found.orThrow().isContested()
               ? response.toBuilder().setTicket(requests.newTicket()).build()
               : response;
@@ -169,21 +173,22 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
 
   @Override
   public void getSiblings(GetSiblingsRequest get, StreamObserver<Siblings> answer) {
-    Calls.unary(answer, () -> Answers.siblings(read(nodes.requests(), get).orThrow()));
+    CallRunner.unary(answer, () -> ResponseMapper.siblings(read(nodes.requests(), get).orThrow()));
   }
 
-  private static Result<Values> read(Requests requests, GetSiblingsRequest get) {
-    return requests.getValues(Calls.caller(), get.getKeyspace(), bytes(get.getKey()), get.getR());
+  private static Result<SiblingValues> read(Requests requests, GetSiblingsRequest get) {
+    return requests.getValues(
+        CallRunner.caller(), get.getKeyspace(), bytes(get.getKey()), get.getR());
   }
 
   @Override
   public void update(UpdateRequest request, StreamObserver<Siblings> answer) {
-    Calls.unary(
+    CallRunner.unary(
         answer,
         () -> {
-          Result<Values> values =
-              nodes.requests().update(Calls.caller(), Questions.update(request));
-          return Answers.siblings(values.orThrow());
+          Result<SiblingValues> values =
+              nodes.requests().update(CallRunner.caller(), RequestMapper.update(request));
+          return ResponseMapper.siblings(values.orThrow());
         });
   }
 
@@ -192,8 +197,9 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     var keys = get.getKeysList().stream().map(RequestReader::bytes).toList();
     var level = RequestReader.askedLevel(get.getLevel());
     var response = GetManyResponse.newBuilder();
-    for (var found : requests.getMany(Calls.caller(), get.getKeyspace(), keys, level).orThrow()) {
-      response.addAnswers(Answers.get(found, requests::ttlMsUntil));
+    for (var found :
+        requests.getMany(CallRunner.caller(), get.getKeyspace(), keys, level).orThrow()) {
+      response.addAnswers(ResponseMapper.get(found, requests::ttlMsUntil));
     }
     return response.build();
   }
@@ -203,8 +209,9 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     var condition = RequestReader.condition(delete);
     var identity = RequestReader.identity(delete.hasIdentity(), delete.getIdentity());
     var done =
-        node.requests().deleteMany(Calls.caller(), delete.getKeyspace(), keys, condition, identity);
-    return Answers.batch(done.orThrow());
+        node.requests()
+            .deleteMany(CallRunner.caller(), delete.getKeyspace(), keys, condition, identity);
+    return ResponseMapper.batch(done.orThrow());
   }
 
   private static RangeStep count(ServingNode node, CountRequest range) {
@@ -212,73 +219,76 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     var end = bytes(range.getEnd());
     var level = RequestReader.askedLevel(range.getLevel());
     String snapshot = range.hasSnapshot() ? range.getSnapshot() : null;
-    return Answers.step(
+    return ResponseMapper.step(
         node.requests()
-            .count(Calls.caller(), range.getKeyspace(), start, end, level, snapshot)
+            .count(CallRunner.caller(), range.getKeyspace(), start, end, level, snapshot)
             .orThrow());
   }
 
   private static RangeStep deleteRange(ServingNode node, DeleteRangeRequest range) {
     var start = bytes(range.getStart());
     var end = bytes(range.getEnd());
-    return Answers.step(
+    return ResponseMapper.step(
         node.requests()
-            .deleteRange(Calls.caller(), range.getKeyspace(), start, end, range.getAll())
+            .deleteRange(CallRunner.caller(), range.getKeyspace(), start, end, range.getAll())
             .orThrow());
   }
 
   private static PutResponse acquire(ServingNode node, AcquireLeaseRequest lease) {
-    Write write = Questions.write(lease);
-    return Answers.put(
-        node.requests().acquireLease(Calls.caller(), write, lease.getWaitMs()).orThrow());
+    StrongWrite write = RequestMapper.write(lease);
+    return ResponseMapper.put(
+        node.requests().acquireLease(CallRunner.caller(), write, lease.getWaitMs()).orThrow());
   }
 
   private static PutResponse renew(ServingNode node, RenewLeaseRequest lease) {
-    Result<Write.Done> renewed =
+    Result<StrongWrite.Done> renewed =
         node.requests()
             .renewLease(
-                Calls.caller(), lease.getKeyspace(), bytes(lease.getKey()), lease.getToken());
-    return Answers.put(renewed.orThrow());
+                CallRunner.caller(), lease.getKeyspace(), bytes(lease.getKey()), lease.getToken());
+    return ResponseMapper.put(renewed.orThrow());
   }
 
   private static SqlResponse run(ServingNode node, SqlRequest sql) throws InterruptedException {
     if (sql.getEndSnapshot()) {
-      node.statements().endSnapshot(Calls.caller(), () -> SqlCalls.of(sql));
+      node.statements().endSnapshot(CallRunner.caller(), () -> SqlRequestMapper.of(sql));
       return SqlResponse.getDefaultInstance();
     }
-    SqlResponse whole = Answers.rows(node.statements().run(Calls.caller(), () -> SqlCalls.of(sql)));
+    SqlResponse whole =
+        ResponseMapper.rows(
+            node.statements().run(CallRunner.caller(), () -> SqlRequestMapper.of(sql)));
     CallMemory.current().sends(whole.getSerializedSize());
     return whole;
   }
 
-  private static void scan(ServingNode node, ScanRequest request, AnswerStream<ScanPage> pages)
+  private static void scan(ServingNode node, ScanRequest request, ResponseStream<ScanPage> pages)
       throws InterruptedException {
-    Scan scan = node.requests().scan(Calls.caller(), Questions.scan(request)).orThrow();
+    PagedScan scan =
+        node.requests().scan(CallRunner.caller(), RequestMapper.scan(request)).orThrow();
     while (scan.hasNext()) {
       if (!pages.isTakenWithin(READ_AHEAD_KEPT)) {
         scan.forgetReadAhead();
         pages.awaitTaken();
       }
-      Scan.Page page = scan.next().orThrow();
-      pages.sendNow(Answers.page(page));
+      PagedScan.Page page = scan.next().orThrow();
+      pages.sendNow(ResponseMapper.page(page));
       if (page.resume() == null) {
         node.requests().endSnapshot(page.snapshot());
       }
     }
   }
 
-  private void watch(ServingNode node, WatchRequest request, AnswerStream<WatchResponse> pages)
+  private void watch(ServingNode node, WatchRequest request, ResponseStream<WatchResponse> pages)
       throws InterruptedException {
-    Watcher.Options options = Questions.watch(request);
-    Watcher watcher = node.requests().watch(Calls.caller(), options).orThrow();
-    WatchResponse.Builder first = Answers.page(watcher.progress());
+    Watcher.Options options = RequestMapper.watch(request);
+    Watcher watcher = node.requests().watch(CallRunner.caller(), options).orThrow();
+    WatchResponse.Builder first = ResponseMapper.page(watcher.progress());
     pages.sendNow(first.setBeganAfterVersion(options.beginsAfterVersion()).build());
     while (watcher.hasNext()) {
       if (!pages.isTakenWithin(timing.stall())) {
         watcher.stalled();
         return;
       }
-      pages.sendNow(Answers.page(watcher.next().orThrow()).build());
+      pages.sendNow(ResponseMapper.page(watcher.next().orThrow()).build());
     }
   }
 }

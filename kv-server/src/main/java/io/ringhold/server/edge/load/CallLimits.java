@@ -21,8 +21,8 @@ import jakarta.enterprise.inject.spi.Prioritized;
 import jakarta.inject.Inject;
 import java.util.concurrent.TimeUnit;
 
-/// What clients together may cost this node: the memory of calls under way, and connections that
-/// are of no use.
+/// Sets the resource limits of the gRPC server: the memory budget of in-flight calls, the number of
+/// calls per connection, and the timeouts of idle or dead connections.
 @GlobalInterceptor
 @ApplicationScoped
 public class CallLimits
@@ -71,7 +71,7 @@ public class CallLimits
         .maxConnectionIdle(CONNECTION_IDLE_MINUTES_MAX, TimeUnit.MINUTES);
   }
 
-  /// Inside of the others, so that `OperationTimes` counts what is refused here.
+  /// Inside of the others, so that `OperationMetrics` counts what is refused here.
   @Override
   public int getPriority() {
     return -1;

@@ -6,10 +6,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.ringhold.server.access.Identity;
-import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.request.Memory;
+import io.ringhold.server.request.ResponseMemory;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.GrpcErrors;
 import java.time.Duration;
@@ -19,9 +19,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// What one call takes of the node's [MemoryBudget], from its first byte until its client has the
-/// whole answer, or is gone, and nobody works on it any more.
-public final class CallMemory extends ServerStreamTracer implements Memory {
+/// Accounts for one call's share of the node's [MemoryBudget], from its first byte until its
+/// handler has ended and its client has the whole response or is gone.
+public final class CallMemory extends ServerStreamTracer implements ResponseMemory {
   /// Taken for every call: its stream, contexts and thread, and small messages.
   static final long CALL_BYTES = 8 * 1024;
 
@@ -284,7 +284,7 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
   }
 
   @Override
-  public <T> T answer(long expected, Attempt<T> read) throws InterruptedException {
+  public <T> T answer(long expected, BlockingTask<T> read) throws InterruptedException {
     if (expected > 0 && !finds(expected)) {
       take(expected, soon());
     }

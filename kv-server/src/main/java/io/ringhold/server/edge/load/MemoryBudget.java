@@ -15,8 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The memory that all requests and answers under way on this node may take together, whoever they
-/// are for.
+/// Limits the total memory of all in-flight requests and responses on this node.
 ///
 /// Large answers may fill half of it and large requests go up to three quarters: clients that do
 /// not read keep nobody from writing. The last quarter is for calls that take little.

@@ -1,7 +1,7 @@
 package io.ringhold.server.edge.load;
 
-import io.ringhold.server.raft.reads.Cohort;
-import io.ringhold.server.time.Burst;
+import io.ringhold.server.raft.reads.ReadBatch;
+import io.ringhold.server.time.BatchingScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +17,8 @@ public final class MessageBatcher {
   /// A message with this many requests is held only with others that wait already.
   static final int MESSAGE_REQUESTS_ENOUGH = 12;
 
-  /// This is well below [Inflow#LIMIT_MIN], so that a batch by itself does not overload a node that
-  /// answers in time.
+  /// This is well below [AdaptiveConcurrencyLimiter#LIMIT_MIN], so that a batch by itself does not
+  /// overload a node that answers in time.
   static final int BATCH_REQUESTS_ENOUGH = 128;
 
   /// A batch whose first message has only writes may wait twice as long.
@@ -43,14 +43,14 @@ public final class MessageBatcher {
   }
 
   /// Messages that begin together. All have arrived before the first one begins, so their reads are
-  /// one [Cohort].
+  /// one [ReadBatch].
   public static final class Batch {
-    private final Cohort cohort = new Cohort();
+    private final ReadBatch cohort = new ReadBatch();
     private final List<Consumer<Batch>> messages = new ArrayList<>();
     private final AtomicInteger unanswered = new AtomicInteger();
     private int size;
 
-    public Cohort cohort() {
+    public ReadBatch cohort() {
       return cohort;
     }
 
@@ -67,7 +67,7 @@ public final class MessageBatcher {
 
     /// In a burst, the requests for one log entry or for one other node stay together.
     private void begin() {
-      Burst.of(() -> messages.forEach(message -> message.accept(this)));
+      BatchingScope.of(() -> messages.forEach(message -> message.accept(this)));
       messages.clear();
     }
   }

@@ -7,13 +7,13 @@ import io.ringhold.api.peer.v1.OpenCheckpointRequest;
 import io.ringhold.api.peer.v1.OpenCheckpointResponse;
 import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
-import io.ringhold.server.edge.calls.AnswerStream;
+import io.ringhold.server.edge.calls.ResponseStream;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.transfer.CheckpointFile;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.StorageException;
@@ -21,14 +21,14 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.UUID;
 
-/// Where other nodes fetch the state of this node's replicas.
+/// Handles the RPCs by which other nodes download a replica's checkpoint (its Raft snapshot).
 final class CheckpointCalls {
   private CheckpointCalls() {}
 
   static void open(
       ReplicaTransfers transfers,
       OpenCheckpointRequest request,
-      AnswerStream<OpenCheckpointResponse> answer)
+      ResponseStream<OpenCheckpointResponse> answer)
       throws InterruptedException {
     try {
       String id =
@@ -37,7 +37,7 @@ final class CheckpointCalls {
               UUID.fromString(request.getGroup()),
               request.getIndexMin(),
               request.getReader());
-      Checkpoints checkpoints = transfers.checkpoints();
+      CheckpointProvider checkpoints = transfers.checkpoints();
       Checkpoint checkpoint = checkpoints.use(id);
       LogPosition position = checkpoint.position();
       answer.send(
@@ -73,7 +73,7 @@ final class CheckpointCalls {
   static void read(
       ReplicaTransfers transfers,
       ReadCheckpointRequest request,
-      AnswerStream<ReadCheckpointResponse> answer)
+      ResponseStream<ReadCheckpointResponse> answer)
       throws InterruptedException {
     try {
       transfers

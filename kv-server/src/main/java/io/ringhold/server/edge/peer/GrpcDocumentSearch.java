@@ -6,7 +6,7 @@ import io.ringhold.api.peer.v1.ReadStateRequest;
 import io.ringhold.api.peer.v1.ReadStateResponse;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
-import io.ringhold.server.membership.DocumentSearch;
+import io.ringhold.server.membership.ClusterStateDiscovery;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.routing.AddressBook;
 import io.ringhold.server.routing.PeerClients;
@@ -14,8 +14,8 @@ import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The calls of a [DocumentSearch], over gRPC.
-public record GrpcDocumentSearch(PeerClients peers) implements DocumentSearch.Calls {
+/// The calls of a [ClusterStateDiscovery], over gRPC.
+public record GrpcDocumentSearch(PeerClients peers) implements ClusterStateDiscovery.Calls {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   @Override
@@ -23,7 +23,7 @@ public record GrpcDocumentSearch(PeerClients peers) implements DocumentSearch.Ca
     return read(peers.peerAtAddress(grpcAddress, Deadline.in(TIMEOUT)), known);
   }
 
-  /// Only the Raft port of such a voter is known, so [PeerQuestions] answers.
+  /// Only the Raft port of such a voter is known, so [RaftPortCalls] answers.
   @Override
   public Optional<ClusterState> fromVoter(ShardGroup.Member voter, ClusterState known) {
     String address = voter.raftAddress();

@@ -23,9 +23,9 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.membership.ControlPlaneClient;
 import io.ringhold.server.membership.LeaderReport;
-import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.routing.PeerClients;
@@ -38,10 +38,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What nodes ask of each other to run the cluster, as calls.
+/// The gRPC client for control-plane calls to other nodes: joins, moves, splits and key counts.
 ///
 /// @param cluster name of the cluster that this node is configured for
-public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCalls {
+public record GrpcPeerCalls(String cluster, PeerClients peers) implements ControlPlaneClient {
   private static final Duration SHORT = Duration.ofSeconds(2);
 
   /// For calls that may be passed on, or wait for a new leader.
@@ -96,21 +96,24 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCa
   }
 
   @Override
-  public NextStep.Replica replica(Member at, int shard, long epoch) {
+  public NextMoveStep.Replica replica(Member at, int shard, long epoch) {
     var request = DescribeReplicaRequest.newBuilder().setShard(shard).setEpoch(epoch).build();
     try {
       DescribeReplicaResponse answer = peer(at, SHORT).describeReplica(request);
       return switch (answer.getStanding()) {
-        case ABSENT -> new NextStep.Replica.Absent();
-        case COPYING -> new NextStep.Replica.Copying(answer.getBytesDone(), answer.getBytesTotal());
-        case OPEN -> new NextStep.Replica.Open();
+        case ABSENT -> new NextMoveStep.Replica.Absent();
+        case COPYING ->
+            new NextMoveStep.Replica.Copying(answer.getBytesDone(), answer.getBytesTotal());
+        case OPEN -> new NextMoveStep.Replica.Open();
         case FAILED ->
-            new NextStep.Replica.Failed("node %s: %s".formatted(at.name(), answer.getProblem()));
+            new NextMoveStep.Replica.Failed(
+                "node %s: %s".formatted(at.name(), answer.getProblem()));
         case STANDING_UNSPECIFIED, UNRECOGNIZED ->
-            new NextStep.Replica.Unknown("node %s answers in a newer tongue".formatted(at.name()));
+            new NextMoveStep.Replica.Unknown(
+                "node %s answers in a newer tongue".formatted(at.name()));
       };
     } catch (StatusRuntimeException e) {
-      return new NextStep.Replica.Unknown(ErrorReader.description(e));
+      return new NextMoveStep.Replica.Unknown(ErrorReader.description(e));
     }
   }
 
@@ -139,7 +142,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCa
   }
 
   @Override
-  public List<PeerCalls.Count> counts(Member at, List<Integer> keyspaceIds) {
+  public List<ControlPlaneClient.Count> counts(Member at, List<Integer> keyspaceIds) {
     var request = StatusRequest.newBuilder().setCounts(true).addAllQuotaKeyspaceIds(keyspaceIds);
     try {
       return peers
@@ -154,10 +157,10 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCa
     }
   }
 
-  private static PeerCalls.Count counted(ShardCount count) {
+  private static ControlPlaneClient.Count counted(ShardCount count) {
     var arc = count.getArc();
     Amount amount = count.getAmount();
-    return new PeerCalls.Count(
+    return new ControlPlaneClient.Count(
         count.getKeyspaceId(),
         arc.getShard(),
         new Arc(arc.getStart(), arc.getEnd()),

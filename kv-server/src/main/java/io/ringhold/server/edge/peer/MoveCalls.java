@@ -12,8 +12,8 @@ import io.ringhold.api.peer.v1.PassLeadershipRequest;
 import io.ringhold.api.peer.v1.PassLeadershipResponse;
 import io.ringhold.api.peer.v1.SplitShardRequest;
 import io.ringhold.api.peer.v1.SplitShardResponse;
-import io.ringhold.server.cluster.NextStep;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.LeaderReport;
 import io.ringhold.server.node.ServingNode;
@@ -25,23 +25,24 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
 
-/// What the mover asks of a node, and orders it to do, while a shard moves or is split.
+/// Handles the peer RPCs by which the meta group's leader inspects, moves and splits shards.
 final class MoveCalls {
   private MoveCalls() {}
 
   static DescribeReplicaResponse describeReplica(ServingNode node, DescribeReplicaRequest request) {
     DescribeReplicaResponse.Builder answer = DescribeReplicaResponse.newBuilder();
     switch (node.reconciler().replica(request.getShard(), request.getEpoch())) {
-      case NextStep.Replica.Absent() -> answer.setStanding(DescribeReplicaResponse.Standing.ABSENT);
-      case NextStep.Replica.Copying(var done, var total) ->
+      case NextMoveStep.Replica.Absent() ->
+          answer.setStanding(DescribeReplicaResponse.Standing.ABSENT);
+      case NextMoveStep.Replica.Copying(var done, var total) ->
           answer
               .setStanding(DescribeReplicaResponse.Standing.COPYING)
               .setBytesDone(done)
               .setBytesTotal(total);
-      case NextStep.Replica.Open() -> answer.setStanding(DescribeReplicaResponse.Standing.OPEN);
-      case NextStep.Replica.Failed(var problem) ->
+      case NextMoveStep.Replica.Open() -> answer.setStanding(DescribeReplicaResponse.Standing.OPEN);
+      case NextMoveStep.Replica.Failed(var problem) ->
           answer.setStanding(DescribeReplicaResponse.Standing.FAILED).setProblem(problem);
-      case NextStep.Replica.Unknown(var why) ->
+      case NextMoveStep.Replica.Unknown(var why) ->
           throw new IllegalStateException("a node knows how it stands: " + why);
     }
     return answer.build();
@@ -49,13 +50,14 @@ final class MoveCalls {
 
   static DescribeGroupResponse describeGroup(ServingNode node, DescribeGroupRequest request)
       throws InterruptedException {
-    return GroupMessages.response(node.raft().admin().group(request.getShard(), Calls.deadline()));
+    return GroupMessages.response(
+        node.raft().admin().group(request.getShard(), CallRunner.deadline()));
   }
 
   /// Waits for only half of the caller's time, so that a shard without a majority does not keep the
   /// others from being reported.
   static DescribeGroupsResponse describeGroups(ServingNode node) throws InterruptedException {
-    Duration half = Duration.ofNanos(Calls.deadline().remainingNanos() / 2);
+    Duration half = Duration.ofNanos(CallRunner.deadline().remainingNanos() / 2);
     return GroupMessages.response(LeaderReport.of(node.raft(), Deadline.in(half)));
   }
 
@@ -67,12 +69,13 @@ final class MoveCalls {
       throws InterruptedException {
     String problem =
         node.raft()
-            .admin().changeVoters(
+            .admin()
+            .changeVoters(
                 request.getShard(),
                 request.getFence(),
                 request.getBeforeList(),
                 request.getAfterList().stream().map(MoveCalls::member).toList(),
-                Calls.deadline());
+                CallRunner.deadline());
     return ChangeVotersResponse.newBuilder()
         .setProblem(Objects.requireNonNullElse(problem, ""))
         .build();
@@ -90,7 +93,7 @@ final class MoveCalls {
                 .map(MoveCalls::member)
                 .map(voter -> new Command.Voter(voter.peerId(), voter.raftAddress()))
                 .toList());
-    String problem = node.raft().admin().split(request.getShard(), order, Calls.deadline());
+    String problem = node.raft().admin().split(request.getShard(), order, CallRunner.deadline());
     return SplitShardResponse.newBuilder()
         .setProblem(Objects.requireNonNullElse(problem, ""))
         .build();
@@ -98,7 +101,9 @@ final class MoveCalls {
 
   static PassLeadershipResponse passLeadership(ServingNode node, PassLeadershipRequest request) {
     try {
-      node.raft().admin().passLeadership(request.getShard(), request.getToVoter(), request.getToFit());
+      node.raft()
+          .admin()
+          .passLeadership(request.getShard(), request.getToVoter(), request.getToFit());
     } catch (IOException e) {
       throw Errors.verbRefused("NOT_HANDED_OVER", String.valueOf(e.getMessage()));
     }

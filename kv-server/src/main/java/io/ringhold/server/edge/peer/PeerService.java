@@ -22,11 +22,11 @@ import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.peer.v1.TransactResponse;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.Methods;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.MethodTable;
 import io.ringhold.server.node.NodeHolder;
 
-/// The service for the other nodes of the cluster: which call goes where, and on which thread.
+/// The node-to-node `Peer` gRPC service. It assigns each method its handler and its thread.
 @GrpcService
 public class PeerService implements BindableService {
   private final NodeHolder nodes;
@@ -37,23 +37,23 @@ public class PeerService implements BindableService {
 
   @Override
   public ServerServiceDefinition bindService() {
-    return new Methods(PeerGrpc.getServiceDescriptor(), nodes)
+    return new MethodTable(PeerGrpc.getServiceDescriptor(), nodes)
             .raw(PeerGrpc.getHelloMethod(), this::hello)
             .raw(PeerGrpc.getConfirmTermsMethod(), this::confirmTerms)
             .raw(PeerGrpc.getReadIndexMethod(), this::readIndex)
             .raw(PeerGrpc.getCandidacyMethod(), PeerService::candidacy)
             .raw(PeerGrpc.getScanShardMethod(), this::scanShard)
             .raw(PeerGrpc.getTransactMethod(), this::transact)
-            .unary(PeerGrpc.getShardTimeMethod(), TransactionCalls::shardTime)
+            .unary(PeerGrpc.getShardTimeMethod(), TxnPeerCalls::shardTime)
             .raw(PeerGrpc.getPinShardMethod(), this::pinShard)
             .rawStream(
                 PeerGrpc.getAskShardsMethod(),
-                new ShardRequests(
+                new AskShardsHandler(
                         this::scanShard, this::pinShard, this::readHistory, this::transact)
                     ::serve)
-            .unary(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce)
-            .unary(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage)
-            .unary(PeerGrpc.getReadStateMethod(), DocumentCalls::readState)
+            .unary(PeerGrpc.getIntroduceMethod(), ClusterStateCalls::introduce)
+            .unary(PeerGrpc.getReportDamageMethod(), ClusterStateCalls::reportDamage)
+            .unary(PeerGrpc.getReadStateMethod(), ClusterStateCalls::readState)
             .unary(PeerGrpc.getDescribeReplicaMethod(), MoveCalls::describeReplica)
             .unary(PeerGrpc.getDescribeGroupMethod(), MoveCalls::describeGroup)
             .unary(PeerGrpc.getDescribeGroupsMethod(), (node, _) -> MoveCalls.describeGroups(node))
@@ -62,8 +62,8 @@ public class PeerService implements BindableService {
             .unary(PeerGrpc.getSplitShardMethod(), MoveCalls::splitShard)
             .unary(PeerGrpc.getPassLeadershipMethod(), MoveCalls::passLeadership)
             .unary(PeerGrpc.getCountKeyspaceMethod(), ShardReads::countKeyspace)
-            .unary(PeerGrpc.getAskReplicasMethod(), ReplicaCalls::answer)
-            .unary(PeerGrpc.getReportReplicasMethod(), ReplicaCalls::reported)
+            .unary(PeerGrpc.getAskReplicasMethod(), AvailableReplicaCalls::answer)
+            .unary(PeerGrpc.getReportReplicasMethod(), AvailableReplicaCalls::reported)
             .unary(
                 PeerGrpc.getCloseCheckpointMethod(),
                 (node, request) -> CheckpointCalls.close(node.raft().transfers(), request))
@@ -79,20 +79,20 @@ public class PeerService implements BindableService {
   }
 
   private void hello(HelloRequest request, StreamObserver<HelloResponse> answer) {
-    Calls.unary(answer, () -> MarkCalls.answer(nodes, request));
+    CallRunner.unary(answer, () -> DiskMarkCalls.answer(nodes, request));
   }
 
   /// For nodes of older builds. Stays on the event loop, like the next one: every linearizable read
   /// waits for them.
   private void confirmTerms(
       ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
-    answer.onNext(new PeerQuestions(nodes).terms(request));
+    answer.onNext(new RaftPortCalls(nodes).terms(request));
     answer.onCompleted();
   }
 
   private void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> answer) {
     var _ =
-        new PeerQuestions(nodes)
+        new RaftPortCalls(nodes)
             .readIndex(request)
             .whenComplete((index, failure) -> {
               if (failure == null) {
@@ -104,25 +104,26 @@ public class PeerService implements BindableService {
             });
   }
 
-  /// Only the Raft port answers it: see [PeerQuestions].
+  /// Only the Raft port answers it: see [RaftPortCalls].
   private static void candidacy(
       CandidacyRequest request, StreamObserver<CandidacyResponse> answer) {
     ServerCalls.asyncUnimplementedUnaryCall(PeerGrpc.getCandidacyMethod(), answer);
   }
 
   private void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
-    Calls.later(answer, () -> TransactionCalls.transact(nodes.serving(), request));
+    CallRunner.later(answer, () -> TxnPeerCalls.transact(nodes.serving(), request));
   }
 
   private void pinShard(PinShardRequest request, StreamObserver<PinShardResponse> answer) {
-    Calls.unary(answer, () -> TransactionCalls.pin(nodes.serving(), request));
+    CallRunner.unary(answer, () -> TxnPeerCalls.pin(nodes.serving(), request));
   }
 
   private void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
-    Calls.reading(answer, 0, () -> ShardReads.history(nodes.serving(), request));
+    CallRunner.reading(answer, 0, () -> ShardReads.history(nodes.serving(), request));
   }
 
   private void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {
-    Calls.reading(answer, request.getBytes(), () -> ShardReads.scanShard(nodes.serving(), request));
+    CallRunner.reading(
+        answer, request.getBytes(), () -> ShardReads.scanShard(nodes.serving(), request));
   }
 }

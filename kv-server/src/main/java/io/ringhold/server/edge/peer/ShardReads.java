@@ -8,19 +8,19 @@ import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.KeyspaceSize;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.KeyspaceQuotas;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.routing.Trip;
-import io.ringhold.server.shard.Answer;
-import io.ringhold.server.wire.HistoryPages;
+import io.ringhold.server.routing.DispatchContext;
+import io.ringhold.server.shard.QueryResult;
+import io.ringhold.server.wire.HistoryMessages;
 import io.ringhold.server.wire.RequestReader;
-import io.ringhold.server.wire.ShardPages;
+import io.ringhold.server.wire.ShardScanMessages;
 import java.util.Optional;
 
-/// Reads of this node's replica of one shard, for a node that puts all shards together.
+/// Handles the peer RPCs that scan, count or read the history of one shard for another node.
 final class ShardReads {
   private ShardReads() {}
 
@@ -32,7 +32,11 @@ final class ShardReads {
         replica == null
             ? Optional.empty()
             : KeyspaceQuotas.count(
-                replica, arc, request.getKeyspaceId(), node.requests().nowMs(), Calls.deadline());
+                replica,
+                arc,
+                request.getKeyspaceId(),
+                node.requests().nowMs(),
+                CallRunner.deadline());
     KeyspaceSize size =
         counted.orElseThrow(
             () -> Errors.notReady("this node cannot read shard " + request.getShard()));
@@ -41,27 +45,27 @@ final class ShardReads {
 
   static HistoryPage history(ServingNode node, ReadHistoryRequest request)
       throws InterruptedException {
-    return HistoryPages.response(
-        request.getArc(), node.requests().histories().read(HistoryPages.query(request), true));
+    return HistoryMessages.response(
+        request.getArc(), node.requests().histories().read(HistoryMessages.query(request), true));
   }
 
   static ScanShardResponse scanShard(ServingNode node, ScanShardRequest request)
       throws InterruptedException {
     // The other node has checked what its caller may read.
     if (!request.getPin().isEmpty()) {
-      return ShardPages.response(
-          TransactionCalls.pins(node)
-              .page(request.getPin(), request.getShard(), ShardPages.query(request)));
+      return ShardScanMessages.response(
+          TxnPeerCalls.pins(node)
+              .page(request.getPin(), request.getShard(), ShardScanMessages.query(request)));
     }
-    Answer page =
+    QueryResult page =
         node.requests()
             .strong()
             .shards()
             .scan(
                 request.getShard(),
-                ShardPages.query(request),
+                ShardScanMessages.query(request),
                 RequestReader.level(request.getLevel()),
-                new Trip(Calls.deadline(), true));
-    return ShardPages.response(Errors.answered(page, Answer.Page.class));
+                new DispatchContext(CallRunner.deadline(), true));
+    return ShardScanMessages.response(Errors.answered(page, QueryResult.Page.class));
   }
 }

@@ -3,8 +3,8 @@ package io.ringhold.server.raft.clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// How much time has surely passed since the last entry of a shard's log was proposed, by the
-/// monotonic clock of its leader. Leases run on the sum of these times (ADR 24).
+/// Measures, on the leader's monotonic clock, a lower bound of the time since a shard's last log
+/// entry was proposed. Leases expire by the sum of these times (ADR 24).
 public final class EntryStopwatch {
   private final LongSupplier nanos;
   private final LongSupplier appliedAtNanos;

@@ -1,8 +1,8 @@
 package io.ringhold.server.raft.clock;
 
 import io.ringhold.server.cluster.Feature;
-import io.ringhold.server.raft.group.Standing;
-import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.time.Deadline;
@@ -62,7 +62,8 @@ public final class LeaderClock {
   /// Blocks until the time is known.
   ///
   /// @return false when no majority of the voters could be asked
-  public boolean await(Standing.Claim claim, Deadline deadline) throws InterruptedException {
+  public boolean await(LeadershipStatus.Claim claim, Deadline deadline)
+      throws InterruptedException {
     if (isKnown(claim)) {
       return true;
     }
@@ -76,14 +77,14 @@ public final class LeaderClock {
     }
   }
 
-  public boolean isKnown(Standing.Claim claim) {
+  public boolean isKnown(LeadershipStatus.Claim claim) {
     Asked last = asked;
     return last.term() == claim.term()
         && last.voters().equals(claim.voters())
         && Math.abs(clocks.aheadOfSteadyMs() - last.aheadOfSteadyMs()) <= JUMP_MS;
   }
 
-  private boolean ask(Standing.Claim claim) {
+  private boolean ask(LeadershipStatus.Claim claim) {
     long aheadOfSteadyMs = clocks.aheadOfSteadyMs();
     Set<String> others =
         claim.voters().stream().flatMap(Set::stream).collect(Collectors.toCollection(HashSet::new));
@@ -100,13 +101,13 @@ public final class LeaderClock {
             others,
             peer -> {
               heard.add(peer);
-              if (VotersOf.majorityIn(claim.voters(), heard)) {
+              if (RaftVoters.majorityIn(claim.voters(), heard)) {
                 majority.complete(true);
               }
             });
     all.copy().completeOnTimeout(null, ALL_ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join();
     CompletableFuture.anyOf(majority, all).join();
-    if (!VotersOf.majorityIn(claim.voters(), heard)) {
+    if (!RaftVoters.majorityIn(claim.voters(), heard)) {
       return false;
     }
     asked = new Asked(claim.term(), claim.voters(), others, aheadOfSteadyMs);

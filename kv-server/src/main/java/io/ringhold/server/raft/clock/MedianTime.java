@@ -2,8 +2,8 @@ package io.ringhold.server.raft.clock;
 
 import java.util.Arrays;
 
-/// The time to go by when the clocks of several nodes differ: with one wrong clock, the right time
-/// is between these two.
+/// The median of several nodes' clocks, as an earliest and a latest time. With one wrong clock, the
+/// true time lies between the two.
 ///
 /// They are the same unless as many clocks say the one as the other. A shard then goes by the
 /// earlier one, because time that is ahead lets values expire for good.

@@ -2,7 +2,7 @@ package io.ringhold.server.raft.clock;
 
 import com.google.common.collect.Sets;
 import io.ringhold.server.failure.Causes;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// This node's clock and those of the nodes that it shares shards with.
+/// Polls the clocks of the nodes that share shards with this one, for the median time and the skew.
 ///
 /// What another clock said is carried on by this process' monotonic clock, which nobody can set. So
 /// the clock of a node that has just died still counts: of three nodes one may be down while the
@@ -33,7 +33,7 @@ public final class PeerClocks implements AutoCloseable {
   /// A clock that is further off is reported.
   private static final long OFF_MS_MAX = 5_000;
 
-  private final Peers peers;
+  private final RaftPeerClient peers;
   private final InstantSource clock;
   private final Duration period;
   private final Supplier<Set<String>> neighbours;
@@ -51,7 +51,7 @@ public final class PeerClocks implements AutoCloseable {
   /// @param neighbours peer ids of the nodes that this one shares shards with
   /// @param heard told of each of them that answers, once in a period
   public PeerClocks(
-      Peers peers,
+      RaftPeerClient peers,
       InstantSource clock,
       Timing timing,
       Supplier<Set<String>> neighbours,

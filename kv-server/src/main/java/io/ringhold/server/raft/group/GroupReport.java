@@ -3,7 +3,7 @@ package io.ringhold.server.raft.group;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// The group of a shard, as its leader stands for it. All names are peer ids.
+/// A leader's report of the voters and caught-up followers of its Raft group, all as peer ids.
 public sealed interface GroupReport {
   /// This node cannot speak for the group, or no majority confirms that it can.
   record Unconfirmed(String why) implements GroupReport {}

@@ -8,8 +8,8 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.jspecify.annotations.Nullable;
 
-/// A replica at one moment, for people and metrics. -1 stands for what a closed replica cannot
-/// tell.
+/// The Raft and storage status of one replica, for status output and metrics. A value that a closed
+/// replica cannot provide is -1.
 ///
 /// @param lag entries that the shard has committed, as far as the replica has heard, and that it
 ///   has not applied

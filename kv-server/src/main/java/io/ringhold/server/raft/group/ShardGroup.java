@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 
-/// The Raft group of one shard: who votes in it when it is created. Later changes live in the
-/// group's own log.
+/// The id and initial voters of one shard's Raft group. Later membership changes are in its log.
 public record ShardGroup(int shard, UUID id, List<Member> members) {
   public ShardGroup {
     members = List.copyOf(members);

@@ -1,5 +1,5 @@
-/// Who is in a Raft group, what a replica knows of it ([Seat]), and what it asks the others
-/// ([Peers]).
+/// Who is in a Raft group, what a replica knows of it ([RaftMemberView]), and what it asks the
+/// others ([RaftPeerClient]).
 @NullMarked
 package io.ringhold.server.raft.group;
 

@@ -1,7 +1,7 @@
 package io.ringhold.server.raft.leadership;
 
-import io.ringhold.server.raft.group.Peers;
-import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.time.Deadline;
@@ -17,9 +17,9 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/// Gives a leader to a shard that was just split off or has installed tables, as soon as a majority
-/// has opened it. Without this it would stand still until an election timeout has passed.
-public record FirstElection(RaftServer server, Peers peers) {
+/// Starts the election of a shard that was just split off or restored, as soon as a majority has
+/// opened it. Otherwise the shard would be unavailable for a whole election timeout.
+public record FirstElection(RaftServer server, RaftPeerClient peers) {
   private static final Logger LOG = System.getLogger(FirstElection.class.getName());
   private static final Duration POLL = Duration.ofMillis(10);
   private static final long ANSWER_TIMEOUT_MS = 500;
@@ -65,7 +65,7 @@ public record FirstElection(RaftServer server, Peers peers) {
   private void start(RaftGroupId group) throws IOException {
     RaftServer.Division division = server.getDivision(group);
     if (division.getInfo().getLeaderId() == null
-        && Seat.lastEntry(division) instanceof TermIndex last) {
+        && RaftMemberView.lastEntry(division) instanceof TermIndex last) {
       var _ = Transport.orderElection(division, division.getId(), self(), last);
     }
   }

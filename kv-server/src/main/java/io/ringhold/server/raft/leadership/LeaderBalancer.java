@@ -1,9 +1,9 @@
 package io.ringhold.server.raft.leadership;
 
-import io.ringhold.server.raft.group.Candidate;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ReplicaReport;
-import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Timing;
@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/// Gives each shard back to its preferred leader, so that the leaderships are spread as the
-/// placement says and not as elections fell.
+/// Transfers the leadership of each shard back to its preferred leader, so that leaders are spread
+/// as the placement says, whoever has won the elections.
 ///
 /// Elections know no preference: after a start the first node that is up leads nearly everything. A
 /// leadership moves only to a preferred node that has answered promptly and kept up for a while;
@@ -38,14 +38,14 @@ public final class LeaderBalancer {
     }
   }
 
-  private final Leaderships leaderships;
+  private final LeadershipTransfer leaderships;
   private final Timing timing;
-  private final Peers peers;
+  private final RaftPeerClient peers;
   private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
   private final Map<Integer, Streak> goodChecks = new ConcurrentHashMap<>();
   private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
 
-  public LeaderBalancer(Leaderships leaderships, Timing timing, Peers peers) {
+  public LeaderBalancer(LeadershipTransfer leaderships, Timing timing, RaftPeerClient peers) {
     this.leaderships = leaderships;
     this.timing = timing;
     this.peers = peers;
@@ -90,14 +90,15 @@ public final class LeaderBalancer {
             .anyMatch(peer ->
                 peer.peerId().equals(peerId)
                     && peer.lastResponseMs() <= timing.prompt().toMillis()
-                    && report.committedIndex() - peer.matchIndex() <= Seat.NEAR)
+                    && report.committedIndex() - peer.matchIndex() <= RaftMemberView.NEAR)
         && !hasJustComeBack(replica.shard())
         && isFit(peerId, replica);
   }
 
   /// An overloaded node may replicate the log in time and still get to its clients too late.
   private boolean isFit(String peerId, Replica replica) {
-    return peers.candidates(List.of(peerId), replica.shard()).stream().anyMatch(Candidate::isFit);
+    return peers.candidates(List.of(peerId), replica.shard()).stream()
+        .anyMatch(ElectionCandidate::isFit);
   }
 
   /// Leading for the first time is slow in a new process. The leaders of the shards that go to one

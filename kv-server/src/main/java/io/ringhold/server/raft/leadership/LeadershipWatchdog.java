@@ -1,6 +1,6 @@
 package io.ringhold.server.raft.leadership;
 
-import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Timing;
 import java.io.IOException;
@@ -15,36 +15,36 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
-/// Forces a leader down whose majority has fallen silent, that takes no writes, or that can no
-/// longer send its log to a follower. Makes one that is stuck hand over, see [Fitness].
+/// Makes a leader step down if it has lost its majority (CheckQuorum), refuses all writes, or can
+/// no longer replicate to a follower. A stuck leader hands over instead; see [LeaderFitness].
 ///
 /// Ratis 3.3.0 looks at its followers only while nothing else happens in the group, so a cut-off
 /// leader that still receives writes would never step down by itself. And it may refuse them for
-/// ever, see `RefusedWrites`.
+/// ever, see `HandoverStallTracker`.
 public final class LeadershipWatchdog {
   private static final Logger LOG = System.getLogger(LeadershipWatchdog.class.getName());
 
   private final Supplier<List<Replica>> replicas;
-  private final Leaderships leaderships;
+  private final LeadershipTransfer leaderships;
   private final boolean forcesDown;
   private final long silenceMsMax;
   private final Duration refusingMax;
-  private final SilentPeers silentPeers;
-  private final WedgedFollowers wedged;
-  private final Fitness fitness;
-  private final Elections elections;
-  private final OnePerShard handovers = new OnePerShard("hand-over-");
+  private final PeerOutageLogger silentPeers;
+  private final StuckFollowerWatchdog wedged;
+  private final LeaderFitness fitness;
+  private final ElectionPolicy elections;
+  private final ShardTaskRunner handovers = new ShardTaskRunner("hand-over-");
 
   /// @param forcesDown false only in tests that show what happens without it
   public LeadershipWatchdog(
       Supplier<List<Replica>> replicas,
-      Leaderships leaderships,
+      LeadershipTransfer leaderships,
       Timing timing,
       boolean forcesDown,
-      WedgedFollowers wedged,
-      ReturningPeers returning,
-      Fitness fitness,
-      Elections elections) {
+      StuckFollowerWatchdog wedged,
+      PeerReconnector returning,
+      LeaderFitness fitness,
+      ElectionPolicy elections) {
     this.fitness = fitness;
     this.elections = elections;
     this.replicas = replicas;
@@ -53,7 +53,7 @@ public final class LeadershipWatchdog {
     this.silenceMsMax = timing.majoritySilence().toMillis();
     this.refusingMax = timing.handover().plus(timing.majoritySilence());
     this.wedged = wedged;
-    this.silentPeers = new SilentPeers(timing, returning);
+    this.silentPeers = new PeerOutageLogger(timing, returning);
   }
 
   /// For one thread.
@@ -126,6 +126,6 @@ public final class LeadershipWatchdog {
     role.getLeaderInfo().getFollowerInfoList().stream()
         .filter(follower -> follower.getLastRpcElapsedTimeMs() <= silenceMsMax)
         .forEach(follower -> heard.add(follower.getId().getId().toStringUtf8()));
-    return !VotersOf.majorityIn(VotersOf.halves(division.getRaftConf()), heard);
+    return !RaftVoters.majorityIn(RaftVoters.halves(division.getRaftConf()), heard);
   }
 }

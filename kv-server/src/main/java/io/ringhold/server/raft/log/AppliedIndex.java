@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// How far a replica has applied its log, and those who wait for it to come further.
+/// The index of the last log entry that a replica has applied. Threads can wait for it to advance.
 public final class AppliedIndex {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition advanced = lock.newCondition();

@@ -2,7 +2,7 @@ package io.ringhold.server.raft.log;
 
 import java.util.concurrent.TimeUnit;
 
-/// Decides how long the next log entry waits for more commands.
+/// Decides how long group commit waits for more commands before it proposes the next log entry.
 ///
 /// Most clients write again as soon as they have an answer, so the entry waits until as many
 /// commands have come as the last one answered. On a busy node they take longer to come back, and

@@ -6,8 +6,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/// A log entry on its way into Ratis. The leader applies the very object, so that its own entries
-/// are never decoded.
+/// Wraps a proposed [LogEntry] as a Ratis message. The leader applies the same object, so it never
+/// decodes its own entries.
 final class EntryMessage implements Message {
   private final LogEntry entry;
   private final ByteString content;

@@ -3,8 +3,8 @@ package io.ringhold.server.raft.log;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringhold.server.disk.ChecksummedFile;
+import io.ringhold.server.disk.DirectoryTrees;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.server.disk.Trees;
 import io.ringhold.server.raft.ratis.JoinPoint;
 import io.ringhold.server.raft.ratis.VotersFile;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// The directories of the shards' Raft logs.
+/// Creates, moves, repairs and clears the directories of the shards' Raft logs.
 ///
 /// Ratis opens every group that it finds in its storage directory, all or nothing, and with no
 /// peers. So at start all of them are parked beside it, and each is moved back in right before its
@@ -46,11 +46,11 @@ public record LogDirectories(Path served, Path parked) {
   }
 
   public void parkAll() throws IOException {
-    for (Path log : Trees.children(served).stream().filter(Files::isDirectory).toList()) {
+    for (Path log : DirectoryTrees.children(served).stream().filter(Files::isDirectory).toList()) {
       Files.move(log, parked.resolve(log.getFileName()), StandardCopyOption.ATOMIC_MOVE);
     }
-    Trees.force(parked);
-    Trees.force(served);
+    DirectoryTrees.force(parked);
+    DirectoryTrees.force(served);
   }
 
   /// Whether a parked log has entries. One that has only its votes is the rest of a replica that
@@ -75,9 +75,9 @@ public record LogDirectories(Path served, Path parked) {
     Files.createDirectories(files);
     write(files.resolve(VotersFile.NAME), configuration);
     writeVotes(files.resolve(VOTES), term);
-    Trees.force(files);
-    Trees.force(parked.resolve(group.toString()));
-    Trees.force(parked);
+    DirectoryTrees.force(files);
+    DirectoryTrees.force(parked.resolve(group.toString()));
+    DirectoryTrees.force(parked);
   }
 
   /// No vote yet in this term, and none any more in an earlier one.
@@ -162,7 +162,7 @@ public record LogDirectories(Path served, Path parked) {
 
   private void store(UUID group, LogEntryProto voters) throws IOException {
     write(servedFiles(group).resolve(VotersFile.NAME), voters.toByteArray());
-    Trees.force(servedFiles(group));
+    DirectoryTrees.force(servedFiles(group));
   }
 
   /// Notes up to where a served log is synced and will never be taken back.
@@ -192,7 +192,7 @@ public record LogDirectories(Path served, Path parked) {
       replace(segment.file(), copy);
     }
     if (Files.isDirectory(parkedFiles(group))) {
-      Trees.force(parkedFiles(group));
+      DirectoryTrees.force(parkedFiles(group));
     }
   }
 
@@ -229,18 +229,18 @@ public record LogDirectories(Path served, Path parked) {
     }
     writeVotes(
         votes, Math.max(System.currentTimeMillis(), durableTerm + Duration.ofDays(1).toMillis()));
-    Trees.force(servedFiles(group));
+    DirectoryTrees.force(servedFiles(group));
     return true;
   }
 
   private static void deleteAllBut(Path directory, Set<String> kept) throws IOException {
     if (Files.isDirectory(directory)) {
-      for (Path file : Trees.children(directory)) {
+      for (Path file : DirectoryTrees.children(directory)) {
         if (!kept.contains(file.getFileName().toString())) {
           Files.delete(file);
         }
       }
-      Trees.force(directory);
+      DirectoryTrees.force(directory);
     }
   }
 
@@ -256,7 +256,7 @@ public record LogDirectories(Path served, Path parked) {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    return Trees.children(directory).stream()
+    return DirectoryTrees.children(directory).stream()
         .map(Segment::of)
         .flatMap(Optional::stream)
         .sorted(Comparator.comparingLong(Segment::first))
@@ -300,8 +300,8 @@ public record LogDirectories(Path served, Path parked) {
     Path log = served.resolve(group.toString());
     if (Files.isDirectory(log)) {
       Files.move(log, parked.resolve(group.toString()), StandardCopyOption.ATOMIC_MOVE);
-      Trees.force(parked);
-      Trees.force(served);
+      DirectoryTrees.force(parked);
+      DirectoryTrees.force(served);
     }
   }
 
@@ -316,15 +316,17 @@ public record LogDirectories(Path served, Path parked) {
   /// under its first votes.
   public void force(UUID group) throws IOException {
     Path log = served.resolve(group.toString());
-    Trees.force(log.resolve(FILES));
-    Trees.force(log);
-    Trees.force(served);
+    DirectoryTrees.force(log.resolve(FILES));
+    DirectoryTrees.force(log);
+    DirectoryTrees.force(served);
   }
 
   /// Bytes of a group's log on disk.
   public long bytes(UUID group) {
     try {
-      return Trees.children(servedFiles(group)).stream().mapToLong(LogDirectories::size).sum();
+      return DirectoryTrees.children(servedFiles(group)).stream()
+          .mapToLong(LogDirectories::size)
+          .sum();
     } catch (IOException _) {
       return 0;
     }

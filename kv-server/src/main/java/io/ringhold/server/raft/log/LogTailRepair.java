@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
-/// Cuts the torn tail of a log segment, and nothing else.
+/// Truncates a torn write at the end of a Raft log segment, and leaves any other damage alone.
 ///
 /// Ratis 3.3.0 writes zeros ahead of its records and syncs up to
 /// [RaftSettings#ENTRIES_PER_SYNC_MAX] records at once. After a power cut any sector behind the

@@ -5,8 +5,8 @@ import java.util.List;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// The outcomes of an entry's commands, handed from the state machine to the lane within this
-/// process; never on a wire.
+/// A Ratis message that carries the outcomes of an entry's commands from the state machine to the
+/// [GroupCommitQueue] in the same process. It is never serialized.
 final class OutcomesMessage implements Message {
   private volatile List<Outcome> outcomes;
 

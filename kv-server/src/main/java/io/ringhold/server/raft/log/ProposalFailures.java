@@ -12,8 +12,8 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts what Ratis says of a failed proposal into the two kinds that are never confused: surely
-/// not applied, and unknown.
+/// Classifies a failed Ratis proposal as refused (certainly not applied) or indeterminate (possibly
+/// applied). The two must never be confused.
 final class ProposalFailures {
   private ProposalFailures() {}
 

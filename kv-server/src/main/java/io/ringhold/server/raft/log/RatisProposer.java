@@ -1,6 +1,6 @@
 package io.ringhold.server.raft.log;
 
-import io.ringhold.server.raft.ratis.RefusedWrites;
+import io.ringhold.server.raft.ratis.HandoverStallTracker;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Outcome;
 import java.io.IOException;
@@ -16,16 +16,16 @@ import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Proposes the entries of one shard to Ratis, and says of each command what became of it.
-public final class RatisProposer implements CommandLane.Proposer {
+/// Proposes the log entries of one shard to Ratis, and returns the outcome of each command.
+public final class RatisProposer implements GroupCommitQueue.Proposer {
   private final int shard;
   private final String node;
-  private final RefusedWrites refusedWrites;
+  private final HandoverStallTracker refusedWrites;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
   private volatile RaftServer.@Nullable Division division;
 
-  public RatisProposer(int shard, String node, RefusedWrites refusedWrites) {
+  public RatisProposer(int shard, String node, HandoverStallTracker refusedWrites) {
     this.shard = shard;
     this.node = node;
     this.refusedWrites = refusedWrites;

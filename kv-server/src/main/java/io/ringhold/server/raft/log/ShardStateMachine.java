@@ -3,7 +3,7 @@ package io.ringhold.server.raft.log;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.Appenders;
-import io.ringhold.server.raft.ratis.StoredVote;
+import io.ringhold.server.raft.ratis.MonotonicVoteFile;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
@@ -39,8 +39,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.jspecify.annotations.Nullable;
 
-/// Ratis' view of a [ShardMachine]: carries committed entries in and durable positions out, and
-/// decides nothing itself.
+/// Adapts a [ShardMachine] to the Ratis state machine interface. It passes committed entries on,
+/// triggers flushes and reports the durable log position; the rules of commands are not here.
 ///
 /// What Ratis calls a snapshot is the durable state of the shard's store: [#takeSnapshot] does no
 /// I/O, it tells Ratis how far the flushed tables reach, so that it may cut its log there and
@@ -63,18 +63,18 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private final Shard store;
   private final ShardMachine machine;
   private final AppliedIndex applied;
-  private final Digests digests;
+  private final StateDigests digests;
   private final Consumer<Throwable> onFailure;
   private final Behind onBehind;
   private final Division onSplit;
   private final Runnable onInstall;
-  private final LogKeeping keeping;
+  private final LogRetention keeping;
 
   /// Makes one writer of the store out of the thread that applies and callers of [#publishAside].
   private final ReentrantLock writing = new ReentrantLock();
 
   private volatile @Nullable SnapshotInfo published;
-  private Unflushed unflushed = new Unflushed();
+  private ReplayBacklog unflushed = new ReplayBacklog();
   private volatile boolean flushRequested;
   private volatile boolean rotationRequested;
   private volatile boolean keepsLogForPeers = true;
@@ -115,8 +115,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       Shard store,
       ShardMachine machine,
       AppliedIndex applied,
-      Digests digests,
-      LogKeeping keeping,
+      StateDigests digests,
+      LogRetention keeping,
       Consumer<Throwable> onFailure,
       Behind onBehind,
       Division onSplit,
@@ -139,7 +139,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
         .startAndTransition(
             () -> {
               super.initialize(server, groupId, storage);
-              StoredVote.guard(storage);
+              MonotonicVoteFile.guard(storage);
               publishDurable();
               cutAt = store.durable().index();
               LogPosition position = store.applied();
@@ -256,7 +256,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   }
 
   private void noteFlush() {
-    unflushed = new Unflushed();
+    unflushed = new ReplayBacklog();
     flushedDeletedBytes = machine.deletedBytes();
   }
 

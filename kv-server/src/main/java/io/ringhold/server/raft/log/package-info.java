@@ -1,5 +1,5 @@
 /// The Raft log, which is the only write-ahead log. A write goes in through the shard's
-/// [CommandLane]; [ShardStateMachine] hands what is committed to the deterministic
+/// [GroupCommitQueue]; [ShardStateMachine] hands what is committed to the deterministic
 /// [io.ringhold.server.shard.ShardMachine].
 @NullMarked
 package io.ringhold.server.raft.log;

@@ -1,6 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
-import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.group.RaftVoters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a leader's log to a follower, and again what the follower has never confirmed.
+/// The Ratis log appender that replicates to one follower, extended to resend unconfirmed entries.
 ///
 /// When a connection breaks, Ratis 3.3.0 takes what was under way for sent. A follower that has got
 /// it, but whose answer was lost, confirms it with the next entry only. A new leader takes no
@@ -48,8 +48,8 @@ public final class Appender extends GrpcLogAppender {
   /// The first entry of a new leader ends a change of the voters, though that may not be committed.
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
-  private final Bell bell = new Bell();
-  private final Probing probing = new Probing();
+  private final WakeupSignal bell = new WakeupSignal();
+  private final LogProbeState probing = new LogProbeState();
   private final AtomicBoolean isRaisingTerm = new AtomicBoolean();
   private long waitingSince = System.nanoTime();
   private boolean hasOfferedSnapshot;
@@ -121,7 +121,8 @@ public final class Appender extends GrpcLogAppender {
     try {
       while (canWait() && getHeartbeatWaitTimeMs() > 0) {
         long committed = getRaftLog().getLastCommittedIndex();
-        long stallNanos = Math.max(STALL_NANOS_MIN, Appenders.of(getServer()).commitIntervalNanos());
+        long stallNanos =
+            Math.max(STALL_NANOS_MIN, Appenders.of(getServer()).commitIntervalNanos());
         if (!bell.await(stallNanos, TimeUnit.NANOSECONDS)
             && getRaftLog().getLastCommittedIndex() == committed) {
           return;
@@ -140,10 +141,10 @@ public final class Appender extends GrpcLogAppender {
     if (unsent >= RaftSettings.ENTRIES_PER_SYNC_MAX
         || System.nanoTime() - readAtNanos < READING_NANOS
         || isJoining()
-        || VotersOf.isJoint(conf)) {
+        || RaftVoters.isJoint(conf)) {
       return false;
     }
-    List<Progress> others =
+    List<FollowerProgress> others =
         all()
             .filter(other -> other != this && conf.getPeer(other.getFollowerId()) != null)
             .map(Appender::progress)
@@ -151,8 +152,9 @@ public final class Appender extends GrpcLogAppender {
     return progress().isSpare(others, conf.getCurrentPeers().size());
   }
 
-  private Progress progress() {
-    return new Progress(getFollower().getMatchIndex(), getFollower().getLastRpcResponseTime());
+  private FollowerProgress progress() {
+    return new FollowerProgress(
+        getFollower().getMatchIndex(), getFollower().getLastRpcResponseTime());
   }
 
   /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.
@@ -219,7 +221,7 @@ public final class Appender extends GrpcLogAppender {
   }
 
   /// Ratis 3.3.0 counts each mismatch as an error. From ten errors on it sleeps a second after
-  /// each, and any outage causes that many. [Probing] would then go back one entry a second.
+  /// each, and any outage causes that many. [LogProbeState] would then go back one entry a second.
   @Override
   protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
     if (probing.noteMismatch(replyNextIndex, getFollower().getMatchIndex())) {
@@ -238,7 +240,7 @@ public final class Appender extends GrpcLogAppender {
     return !isProbeInFlight() && super.hasAppendEntries();
   }
 
-  /// Null when there is nothing to send now; see [JointOrder].
+  /// Null when there is nothing to send now; see [JointConsensusOrder].
   @Override
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
@@ -257,7 +259,7 @@ public final class Appender extends GrpcLogAppender {
     }
     RaftConfiguration conf = getServer().getInfo().isLeaderReady() ? newest : whenElected;
     long next = request.getEntries(0).getIndex();
-    long last = VotersOf.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
+    long last = RaftVoters.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
     if (last < next) {
       return null;
     }
@@ -276,14 +278,15 @@ public final class Appender extends GrpcLogAppender {
     long now = System.nanoTime();
     heldBackSince = Objects.requireNonNullElse(heldBackSince, now);
     Duration waited = Duration.ofNanos(now - heldBackSince);
-    List<Set<String>> halves = VotersOf.halves(joint);
+    List<Set<String>> halves = RaftVoters.halves(joint);
     Map<String, Long> confirmed =
         all()
             .map(Appender::getFollower)
             .collect(
                 Collectors.toMap(
                     follower -> follower.getId().toString(), FollowerInfo::getMatchIndex));
-    return new JointOrder(halves.getLast(), halves.getFirst(), joint.getLogEntryIndex(), confirmed)
+    return new JointConsensusOrder(
+            halves.getLast(), halves.getFirst(), joint.getLogEntryIndex(), confirmed)
         .lastFor(getFollowerId().toString(), next, waited);
   }
 

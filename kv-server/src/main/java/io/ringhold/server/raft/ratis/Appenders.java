@@ -1,14 +1,14 @@
 package io.ringhold.server.raft.ratis;
 
-import java.util.function.LongSupplier;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// Who sends a replica's log to each follower, since it leads.
+/// The registry of a leader's log appenders: one [Appender] for each follower.
 public final class Appenders {
   /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
   public interface Owner {

@@ -2,7 +2,7 @@ package io.ringhold.server.raft.ratis;
 
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.RaftMemberView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,7 +15,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// The log entry that a new replica must have before it votes.
+/// Stores and enforces the log position that a newly added replica must reach before it may vote.
 ///
 /// A replica can miss the entry that makes it a voter, while those who have that entry need its
 /// vote. Raft lets it vote, but Ratis 3.3.0 waits for a leader, who then never comes.
@@ -33,7 +33,7 @@ public final class JoinPoint {
 
   /// Stores the position from the notice that a leader sends first to every replica that it adds.
   ///
-  /// @param notice has no voters if its leader is deposed, see [SnapshotNotice]
+  /// @param notice has no voters if its leader is deposed, see [SnapshotNoticeFilter]
   static void store(RaftServer.Division replica, InstallSnapshotRequestProto notice)
       throws IOException {
     var voters = notice.getLastRaftConfigurationLogEntryProto();
@@ -57,7 +57,7 @@ public final class JoinPoint {
       throws IOException {
     return isStarting(replica)
         && replica.getRaftConf().getPeer(replica.getId()) == null
-        && Seat.lastEntry(replica) instanceof TermIndex last
+        && RaftMemberView.lastEntry(replica) instanceof TermIndex last
         && last.compareTo(TermIndex.valueOf(vote.getCandidateLastEntry())) < 0
         && read(replica) instanceof TermIndex point
         && last.compareTo(point) >= 0;
@@ -69,7 +69,8 @@ public final class JoinPoint {
       throws IOException {
     if (read(replica) instanceof TermIndex point
         && TermIndex.valueOf(vote.getCandidateLastEntry()).compareTo(point) < 0
-        && !(Seat.lastEntry(replica) instanceof TermIndex last && last.compareTo(point) >= 0)) {
+        && !(RaftMemberView.lastEntry(replica) instanceof TermIndex last
+            && last.compareTo(point) >= 0)) {
       throw new IOException("the replica is a new copy, and does not vote before it has caught up");
     }
   }

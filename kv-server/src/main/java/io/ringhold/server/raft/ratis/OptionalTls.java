@@ -1,6 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
-import io.ringhold.server.tls.Plaintext;
+import io.ringhold.server.tls.PlaintextPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -28,7 +28,7 @@ record OptionalTls(ProtocolNegotiator tls) implements ProtocolNegotiator {
 
       @Override
       protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
-        boolean isTls = Plaintext.isTls(bytes.getByte(bytes.readerIndex()));
+        boolean isTls = PlaintextPolicy.isTls(bytes.getByte(bytes.readerIndex()));
         ProtocolNegotiator chosen = isTls ? tls : InternalProtocolNegotiators.serverPlaintext();
         context.pipeline().addAfter(context.name(), null, chosen.newHandler(grpc));
         events.forEach(context::fireUserEventTriggered);

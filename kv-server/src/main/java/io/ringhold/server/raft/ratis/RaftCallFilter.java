@@ -37,9 +37,9 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the other nodes' Raft calls through to groups that are open, and to no others; and only
-/// those that are meant for this disk. Ratis 3.3.0 does not look for whom they are: a new disk at
-/// the address of the one that it replaces would confirm entries and vote in its place.
+/// A gRPC interceptor that admits Raft RPCs only if their group is open and they are addressed to
+/// this disk. Ratis 3.3.0 does not check the recipient: a new disk at the address of the one that
+/// it replaces would acknowledge entries and vote in its place.
 ///
 /// Ratis' services for clients and administrators are closed: they could write past our sessions,
 /// and remove groups.
@@ -54,7 +54,7 @@ public final class RaftCallFilter implements ServerInterceptor {
   private final RaftPeerId self;
   private final Predicate<ByteString> isOpen;
   private final Votes votes;
-  private final NodeEdge edge;
+  private final RaftNodeHooks edge;
   private final Consumer<RaftRpcRequestProto> closed;
 
   /// Makes it last how a group has voted.
@@ -67,7 +67,7 @@ public final class RaftCallFilter implements ServerInterceptor {
       RaftPeerId self,
       Predicate<ByteString> isOpen,
       Votes votes,
-      NodeEdge edge,
+      RaftNodeHooks edge,
       Consumer<RaftRpcRequestProto> closed) {
     this.edge = edge;
     this.closed = closed;
@@ -90,8 +90,8 @@ public final class RaftCallFilter implements ServerInterceptor {
                 .map(InternalProtocolNegotiators::serverTls)
                 // No method reference: the type of the parameter is not public.
                 .ifPresent(tls -> builder.protocolNegotiator(new OptionalTls(tls)));
-            QuestionService.addTo(builder, edge);
-            new CallThreads(edge).addTo(builder.intercept(RaftCallFilter.this));
+            RaftPortRpcService.addTo(builder, edge);
+            new RaftCallDispatcher(edge).addTo(builder.intercept(RaftCallFilter.this));
             return builder;
           }
         });

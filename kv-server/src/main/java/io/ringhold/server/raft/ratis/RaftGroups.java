@@ -118,7 +118,7 @@ public final class RaftGroups {
           try {
             RaftServer.Division division = server.getDivision(groupId);
             Thread closer = Thread.currentThread();
-            Thread.startVirtualThread(() -> LogWriter.wakeFor(division, closer));
+            Thread.startVirtualThread(() -> LogWriterWaker.wakeFor(division, closer));
             server.groupManagement(request);
             awaitClosed(division);
             removed.complete(null);

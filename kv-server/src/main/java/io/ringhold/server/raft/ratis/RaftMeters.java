@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.stream.DoubleStream;
 
-/// What replication measures, all shards of the node together. The meters live in Micrometer's
-/// global registry: Ratis asks for its timers before anything could hand it another one.
+/// The Raft metrics of this node, over all shards. They live in Micrometer's global registry,
+/// because Ratis asks for its timers before another registry could be passed to it.
 public final class RaftMeters {
   /// One fsync of a log.
   static final Timer LOG_SYNC =

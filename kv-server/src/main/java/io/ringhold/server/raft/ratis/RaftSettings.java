@@ -1,6 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
-import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.time.Timing;
 import java.io.File;
 import java.nio.file.Path;
@@ -14,8 +14,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// The settings of Ratis 3.3.0 that Ringhold runs with, and a check at start that those which
-/// decide safety are what they must be.
+/// Builds the configuration of Ratis 3.3.0, and checks its safety-critical settings at startup.
 public final class RaftSettings {
   /// Bound of one log entry with its frame; a batch of 3 MiB fits with room to spare. A larger
   /// entry would make Ratis step down.
@@ -71,7 +70,7 @@ public final class RaftSettings {
     // step-down it causes is enough.
     RaftServerConfigKeys.setCloseThreshold(settings, time(Duration.ofMinutes(5)));
     // By default a new replica gets its vote 1,000 entries behind, which can be 500 MiB.
-    RaftServerConfigKeys.setStagingCatchupGap(settings, (int) Seat.NEAR);
+    RaftServerConfigKeys.setStagingCatchupGap(settings, (int) RaftMemberView.NEAR);
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
     // A silent follower is tried every second. By default a node that comes back would hear of its
     // leaders only after 5 s, and after an hour and a half it would be tried without any pause.
@@ -84,7 +83,7 @@ public final class RaftSettings {
     RaftServerConfigKeys.Log.setPreallocatedSize(settings, SizeInBytes.valueOf("1MB"));
     // Counted in entries, which may have megabytes each.
     RaftServerConfigKeys.Log.setPurgeGap(settings, 1);
-    // How far is decided by the state machine alone: see LogKeeping.
+    // How far is decided by the state machine alone: see LogRetention.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(settings, true);
   }
 

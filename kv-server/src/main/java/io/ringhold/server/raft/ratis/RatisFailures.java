@@ -14,7 +14,7 @@ import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.jspecify.annotations.Nullable;
 
-/// Says in words why Ratis refused a request. Its own messages print its objects.
+/// Turns Ratis exceptions into readable messages; Ratis' own messages print internal objects.
 public final class RatisFailures {
   private RatisFailures() {}
 

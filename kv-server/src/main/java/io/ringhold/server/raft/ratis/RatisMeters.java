@@ -18,8 +18,8 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
-/// Where Ratis puts its metrics, found by its service loader: the few that somebody looks at go to
-/// [RaftMeters], the hundreds per shard that nobody does go nowhere.
+/// The metrics registry that Ratis finds with its service loader. It forwards the log sync and
+/// append timers to [RaftMeters], and discards the hundreds of other metrics of each shard.
 ///
 /// It keeps nothing, so there is nothing to find again or to remove.
 public final class RatisMeters extends MetricRegistries {

@@ -37,9 +37,9 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Ratis' own gRPC, with leaders that send again what was lost, see [Appender], followers that
-/// confirm and vote only by what they have, see [Appends], and candidates that may hold back, see
-/// `Elections`. Ratis makes it by its name.
+/// Wraps Ratis' gRPC transport to install the workarounds: leaders resend lost entries
+/// ([Appender]), followers acknowledge and vote only by what is written ([AppendEntriesSequencer]),
+/// and unfit candidates hold back. Ratis instantiates it by its class name.
 public final class Transport implements RpcType {
   private static final String EDGE = "ringhold.edge";
   private static final String YIELDING = "ringhold.yielding";
@@ -49,8 +49,8 @@ public final class Transport implements RpcType {
     boolean yields(ByteString groupId) throws IOException;
   }
 
-  public static Parameters with(Parameters parameters, Yielding yielding, NodeEdge edge) {
-    parameters.put(EDGE, edge, NodeEdge.class);
+  public static Parameters with(Parameters parameters, Yielding yielding, RaftNodeHooks edge) {
+    parameters.put(EDGE, edge, RaftNodeHooks.class);
     parameters.put(YIELDING, yielding, Yielding.class);
     return parameters;
   }
@@ -123,8 +123,8 @@ public final class Transport implements RpcType {
             Duration.ofMillis(
                 RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
                     .toLong(TimeUnit.MILLISECONDS));
-        var votes = new VoteCalls(electionMin);
-        var strangers = new StrangerVotes();
+        var votes = new VoteRequestCanceller(electionMin);
+        var strangers = new UnknownCandidateVotes();
         RaftServer inTurn =
             proxy(RaftServer.class, new InTurn(server, electionMin, votes, strangers));
         Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
@@ -134,7 +134,7 @@ public final class Transport implements RpcType {
                 super.newRaftServerRpc(inTurn),
                 inTurn,
                 yielding,
-                parameters.getNonNull(EDGE, NodeEdge.class),
+                parameters.getNonNull(EDGE, RaftNodeHooks.class),
                 votes,
                 strangers));
       }
@@ -161,9 +161,9 @@ public final class Transport implements RpcType {
       GrpcServices rpc,
       RaftServer server,
       Yielding yielding,
-      NodeEdge edge,
-      VoteCalls votes,
-      StrangerVotes strangers)
+      RaftNodeHooks edge,
+      VoteRequestCanceller votes,
+      UnknownCandidateVotes strangers)
       implements InvocationHandler {
     @Override
     public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
@@ -188,14 +188,18 @@ public final class Transport implements RpcType {
   private static final class InTurn implements InvocationHandler {
     private final RaftServer server;
     private final Duration patience;
-    private final VoteCalls votes;
-    private final StrangerVotes strangers;
+    private final VoteRequestCanceller votes;
+    private final UnknownCandidateVotes strangers;
 
     /// By division: one that was closed may never end what it was writing.
-    private final Map<RaftServer.Division, Appends> appends =
+    private final Map<RaftServer.Division, AppendEntriesSequencer> appends =
         Collections.synchronizedMap(new WeakHashMap<>());
 
-    InTurn(RaftServer server, Duration patience, VoteCalls votes, StrangerVotes strangers) {
+    InTurn(
+        RaftServer server,
+        Duration patience,
+        VoteRequestCanceller votes,
+        UnknownCandidateVotes strangers) {
       this.server = server;
       this.patience = patience;
       this.votes = votes;
@@ -216,7 +220,8 @@ public final class Transport implements RpcType {
           wake(vote);
           votes.giveWayTo(vote);
           yield vote.getPreVote()
-              ? strangers.answer(replica, vote, asked -> PreVote.answer(replica, asked, patience))
+              ? strangers.answer(
+                  replica, vote, asked -> PreVoteHandler.answer(replica, asked, patience))
               : appendsOf(vote.getServerRequest())
                   .between(() -> strangers.answer(replica, vote, server::requestVote));
         }
@@ -230,7 +235,7 @@ public final class Transport implements RpcType {
           yield appendsOf(notice.getServerRequest())
               .between(() -> {
                 VotersFile.of(replica).copy();
-                var checked = SnapshotNotice.withoutOldVoters(replica, notice);
+                var checked = SnapshotNoticeFilter.withoutOldVoters(replica, notice);
                 JoinPoint.store(replica, checked);
                 return server.installSnapshot(checked);
               });
@@ -271,18 +276,20 @@ public final class Transport implements RpcType {
       return server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
     }
 
-    private Appends appendsOf(RaftRpcRequestProto request) throws IOException {
-      return appends.computeIfAbsent(divisionOf(request), _ -> new Appends(this::append, patience));
+    private AppendEntriesSequencer appendsOf(RaftRpcRequestProto request) throws IOException {
+      return appends.computeIfAbsent(
+          divisionOf(request), _ -> new AppendEntriesSequencer(this::append, patience));
     }
 
-    /// Looks the division up each time: an [Appends] that held it would never leave the map.
+    /// Looks the division up each time: an [AppendEntriesSequencer] that held it would never leave
+    /// the map.
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
         throws IOException {
       RaftServer.Division replica = divisionOf(request.getServerRequest());
       if (request.getEntriesCount() > 0) {
-        StoredVote.storeTerm(replica, request.getLeaderTerm());
+        MonotonicVoteFile.storeTerm(replica, request.getLeaderTerm());
       }
-      return KnownEntries.append(replica, request);
+      return DuplicateAppendFilter.append(replica, request);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
-import io.ringhold.server.disk.Trees;
+import io.ringhold.server.disk.DirectoryTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The file in which Ratis stores the voters of a replica, and a copy of it.
 ///
-/// Ratis 3.3.0 writes it anew at each [SnapshotNotice], and leaves it empty when the disk is full.
-/// The log may have no entry with voters any more, so the next start would go back to the founders.
+/// Ratis 3.3.0 writes it anew at each [SnapshotNoticeFilter], and leaves it empty when the disk is
+/// full. The log may have no entry with voters any more, so the next start would go back to the
+/// founders.
 ///
 /// @param directory of the files of a log
 public record VotersFile(Path directory) {
@@ -61,6 +62,6 @@ public record VotersFile(Path directory) {
 
   private void rename(String from, String to) throws IOException {
     Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
-    Trees.force(directory);
+    DirectoryTrees.force(directory);
   }
 }

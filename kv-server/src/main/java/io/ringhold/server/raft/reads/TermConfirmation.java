@@ -1,12 +1,12 @@
 package io.ringhold.server.raft.reads;
 
 import io.ringhold.server.failure.Causes;
-import io.ringhold.server.raft.group.Leader;
-import io.ringhold.server.raft.group.Peers;
-import io.ringhold.server.raft.group.Standing;
-import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.LeadershipView;
+import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.time.Alarms;
+import io.ringhold.server.time.CoarseTimeouts;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Proves that this node still leads the shards that it is asked to read: ReadIndex by term
-/// confirmation.
+/// The leader's side of ReadIndex: before a linearizable read, it proves that this node still leads
+/// the shard by asking a majority for their terms.
 ///
 /// For a read that arrives at the leader of term T: take the commit index r, then ask the other
 /// voters for their current term. If a majority (this node included) answers a term of at most T,
@@ -43,25 +43,25 @@ public final class TermConfirmation {
 
   private static final int ROUNDS_PER_CHOICE = 64;
 
-  private record Asked(Leader leader, CompletableFuture<Confirmation> answer) {}
+  private record Asked(LeadershipView leader, CompletableFuture<ReadIndexResult> answer) {}
 
   private final String self;
-  private final Peers peers;
+  private final RaftPeerClient peers;
   private final List<Asked> waiting = new ArrayList<>();
   private final Duration lateAfter;
   private final Map<Integer, Set<String>> lastMajorities = new ConcurrentHashMap<>();
-  private final Map<String, TermCalls> callsByVoter = new HashMap<>();
+  private final Map<String, TermRequestBatcher> callsByVoter = new HashMap<>();
   private boolean isUnderWay;
   private long rounds;
 
-  public TermConfirmation(String self, Peers peers, Duration lateAfter) {
+  public TermConfirmation(String self, RaftPeerClient peers, Duration lateAfter) {
     this.lateAfter = lateAfter;
     this.self = self;
     this.peers = peers;
   }
 
   /// What a round says that begins after this call.
-  public CompletableFuture<Confirmation> ask(Leader leader) {
+  public CompletableFuture<ReadIndexResult> ask(LeadershipView leader) {
     Asked asked = new Asked(leader, new CompletableFuture<>());
     synchronized (waiting) {
       waiting.add(asked);
@@ -75,9 +75,10 @@ public final class TermConfirmation {
   }
 
   /// Blocks until a round that began after this call has confirmed the leader or failed to.
-  public Confirmation confirm(Leader leader, Deadline deadline) throws InterruptedException {
+  public ReadIndexResult confirm(LeadershipView leader, Deadline deadline)
+      throws InterruptedException {
     try {
-      return Alarms.SYSTEM.within(deadline, ask(leader)).get();
+      return CoarseTimeouts.SYSTEM.within(deadline, ask(leader)).get();
     } catch (ExecutionException _) {
       return denied(
           "no majority confirmed in time that this node leads shard %d".formatted(leader.shard()));
@@ -131,7 +132,7 @@ public final class TermConfirmation {
     ballots.forEach(ballot -> ballot.heard(self));
     CompletableFuture<?> first = ask(ballots, Ballot::isAskedFirst);
     var answers = ballots.stream().map(ballot -> ballot.answered).toArray(CompletableFuture[]::new);
-    return Alarms.SYSTEM
+    return CoarseTimeouts.SYSTEM
         .within(Deadline.in(lateAfter), CompletableFuture.allOf(answers))
         .exceptionally(_ -> {
           List<Ballot> open = ballots.stream().filter(ballot -> !ballot.answered.isDone()).toList();
@@ -150,9 +151,9 @@ public final class TermConfirmation {
         .collect(Collectors.groupingBy(Asked::leader))
         .forEach((leader, reads) -> {
           switch (leader.standing()) {
-            case Standing.Claim claim -> ballots.add(new Ballot(leader, claim, reads));
-            case Standing.NotLeading(var refusal) ->
-                reads.forEach(read -> read.answer().complete(new Confirmation.Denied(refusal)));
+            case LeadershipStatus.Claim claim -> ballots.add(new Ballot(leader, claim, reads));
+            case LeadershipStatus.NotLeading(var refusal) ->
+                reads.forEach(read -> read.answer().complete(new ReadIndexResult.Denied(refusal)));
           }
         });
     return ballots;
@@ -175,7 +176,7 @@ public final class TermConfirmation {
   private CompletableFuture<?> call(String voter, List<Ballot> ballots) {
     int[] shards = ballots.stream().mapToInt(ballot -> ballot.leader.shard()).toArray();
     return callsByVoter
-        .computeIfAbsent(voter, _ -> new TermCalls(peers, voter))
+        .computeIfAbsent(voter, _ -> new TermRequestBatcher(peers, voter))
         .terms(shards)
         .thenAccept(terms -> {
           for (int i = 0; i < shards.length; i++) {
@@ -189,14 +190,14 @@ public final class TermConfirmation {
 
   /// The voters that a round has heard of one shard.
   private final class Ballot {
-    final Leader leader;
-    final Standing.Claim claim;
+    final LeadershipView leader;
+    final LeadershipStatus.Claim claim;
     final CompletableFuture<Void> answered = new CompletableFuture<>();
     private final List<Asked> asked;
     private final @Nullable Set<String> lastMajority;
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
 
-    Ballot(Leader leader, Standing.Claim claim, List<Asked> asked) {
+    Ballot(LeadershipView leader, LeadershipStatus.Claim claim, List<Asked> asked) {
       this.leader = leader;
       this.claim = claim;
       this.asked = asked;
@@ -216,10 +217,10 @@ public final class TermConfirmation {
     void heard(String voter) {
       heard.add(voter);
       if (!answered.isDone()
-          && VotersOf.majorityIn(claim.voters(), heard)
+          && RaftVoters.majorityIn(claim.voters(), heard)
           && leader.stillLeads(claim.term())) {
         lastMajorities.put(leader.shard(), Set.copyOf(heard));
-        answer(new Confirmation.Confirmed(claim.readIndex()));
+        answer(new ReadIndexResult.Confirmed(claim.readIndex()));
       }
     }
 
@@ -231,13 +232,13 @@ public final class TermConfirmation {
                   .formatted(leader.shard())));
     }
 
-    private void answer(Confirmation confirmation) {
+    private void answer(ReadIndexResult confirmation) {
       asked.forEach(read -> read.answer().complete(confirmation));
       answered.complete(null);
     }
   }
 
-  private static Confirmation denied(String message) {
-    return new Confirmation.Denied(Refusal.of(Refusal.Reason.NO_LEADER, message));
+  private static ReadIndexResult denied(String message) {
+    return new ReadIndexResult.Denied(Refusal.of(Refusal.Reason.NO_LEADER, message));
   }
 }

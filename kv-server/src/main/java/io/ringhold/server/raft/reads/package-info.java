@@ -1,4 +1,4 @@
-/// Makes a read wait until it is fresh enough ([Freshness]). For a linearizable one, the leader
+/// Makes a read wait until it is fresh enough ([ReadBarrier]). For a linearizable one, the leader
 /// confirms its term with its peers ([TermConfirmation]).
 @NullMarked
 package io.ringhold.server.raft.reads;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Limits how many states of shards a node fetches at the same time.
+/// Limits how many checkpoints (Raft snapshots) a node downloads at the same time.
 final class FetchQueue {
   private static final int AT_ONCE_MAX = 2;
 

@@ -1,7 +1,7 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.shard.Command;
@@ -25,7 +25,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes a shard's group, on the node that leads it: replaces voters, or splits the shard.
+/// Carries out a Raft membership change or a shard split, on the shard's leader.
 ///
 /// Two things make sure that an order that was given long ago, by somebody who no longer decides,
 /// changes nothing: a fence with the order's epoch goes through the shard's log first, and is
@@ -118,7 +118,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
 
   private boolean votersAre(List<String> named) {
     try {
-      return VotersOf.halves(replica.seat().division().getRaftConf())
+      return RaftVoters.halves(replica.seat().division().getRaftConf())
           .equals(List.of(new HashSet<>(named)));
     } catch (IOException _) {
       return false;

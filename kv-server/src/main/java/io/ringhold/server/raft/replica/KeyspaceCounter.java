@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the counts of ranges of one keyspace in one replica, and reads only the gaps between
-/// them. A write either corrects the count of its range or removes it, so each count is exact.
+/// Counts the keys and bytes of one keyspace in one replica. It caches counts by range and scans
+/// only the gaps. A write corrects or evicts the count of its range, so each count is exact.
 public final class KeyspaceCounter {
   private static final int PAGE_ROWS = 1_000;
   private static final int PAGE_BYTES = 4 << 20;

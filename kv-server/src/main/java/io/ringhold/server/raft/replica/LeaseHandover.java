@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Errors;
-import io.ringhold.server.raft.log.CommandLane;
-import io.ringhold.server.raft.replica.LeaseLines.Waiter;
+import io.ringhold.server.raft.log.GroupCommitQueue;
+import io.ringhold.server.raft.replica.LeaseWaitQueues.Waiter;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
@@ -22,9 +22,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes a lease on in the log entry that releases it: the write of the next waiter goes right
-/// behind the release (ADR 20). This only chooses when a write is proposed. The shard judges it
-/// like any other.
+/// Hands a lease to the next waiter in the log entry that releases it, by placing the waiter's
+/// write right after the release (ADR 20). This only chooses when that write is proposed. The shard
+/// checks it like any other.
 final class LeaseHandover {
   /// The lane has filled the entry already. A waiter that does not fit writes by itself.
   static final int ADDED_BYTES_MAX = 64 * 1024;
@@ -43,15 +43,15 @@ final class LeaseHandover {
   private record Successor(Waiter waiter, int position) {}
 
   private final ShardMachine machine;
-  private final CommandLane.Proposer log;
+  private final GroupCommitQueue.Proposer log;
   private final Time time;
-  private final LeaseLines lines;
+  private final LeaseWaitQueues lines;
 
-  LeaseHandover(ShardMachine machine, CommandLane.Proposer log, Time time) {
+  LeaseHandover(ShardMachine machine, GroupCommitQueue.Proposer log, Time time) {
     this.machine = machine;
     this.log = log;
     this.time = time;
-    this.lines = new LeaseLines(time);
+    this.lines = new LeaseWaitQueues(time);
   }
 
   /// See [ShardReplica#acquire].

@@ -1,23 +1,23 @@
 package io.ringhold.server.raft.replica;
 
-import static io.ringhold.server.failure.Attempt.fork;
+import static io.ringhold.server.failure.BlockingTask.fork;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.txn.Attempt;
-import io.ringhold.txn.Command.Abort;
-import io.ringhold.txn.Command.Prepare;
-import io.ringhold.txn.Reply;
 import io.ringhold.txn.TxnId;
+import io.ringhold.txn.TxnLogCommand.Abort;
+import io.ringhold.txn.TxnLogCommand.Prepare;
+import io.ringhold.txn.TxnReply;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the writes and reads that have met a transaction's lock wait on the shard's leader, which
-/// is the first to know when their turn has come.
+/// Makes reads and writes that hit a transaction's lock wait and retry on the shard's leader, which
+/// is the first to know when they can proceed.
 final class LockWaits {
   /// Claims are renewed long before they look abandoned, and a lost leadership is noticed.
   private static final Duration AGAIN = Duration.ofMillis(250);
@@ -135,7 +135,7 @@ final class LockWaits {
     boolean prepares = command instanceof Command.Transact(Prepare _);
     Outcome outcome = first;
     while (isBlocked(outcome)
-        && !(outcome instanceof Outcome.Replied(_, Reply.Blocked(var younger))
+        && !(outcome instanceof Outcome.Replied(_, TxnReply.Blocked(var younger))
             && !younger.isEmpty())
         && await(
             leader,
@@ -147,23 +147,23 @@ final class LockWaits {
   }
 
   private static boolean isBlocked(Outcome outcome) {
-    return outcome instanceof Outcome.Replied(_, Reply.Blocked _)
+    return outcome instanceof Outcome.Replied(_, TxnReply.Blocked _)
         || (outcome instanceof Outcome.Refused(var refusal)
             && refusal.reason() == Refusal.Reason.LOCKED);
   }
 
   /// A follower hears late of a resolve, so it leaves the read to the leader.
-  Answer read(Leader leader, Query query, Deadline deadline) throws InterruptedException {
-    Answer answer = machine.answerUnlessLocked(query, null);
-    while (answer instanceof Answer.Locked(var awaited)) {
+  QueryResult read(Leader leader, Query query, Deadline deadline) throws InterruptedException {
+    QueryResult answer = machine.answerUnlessLocked(query, null);
+    while (answer instanceof QueryResult.Locked(var awaited)) {
       if (leader.notLeading() instanceof Refusal refusal) {
-        return new Answer.Refused(refusal);
+        return new QueryResult.Refused(refusal);
       }
       BooleanSupplier isFree =
           () -> machine.ask(shard -> shard.beforeRead(query.range(), awaited).isEmpty(), true);
       if (!await(leader, isFree, deadline)) {
         Bytes key = query instanceof Query.Get get ? get.key() : null;
-        return new Answer.Refused(Refusal.locked(machine.shard(), key));
+        return new QueryResult.Refused(Refusal.locked(machine.shard(), key));
       }
       answer = machine.answerUnlessLocked(query, awaited);
     }

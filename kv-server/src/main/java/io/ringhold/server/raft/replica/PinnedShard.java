@@ -4,9 +4,9 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
@@ -14,15 +14,15 @@ import io.ringhold.server.shard.ShardView;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.txn.Attempt;
-import io.ringhold.txn.Row;
-import io.ringhold.txn.Write;
-import io.ringhold.txn.Written;
+import io.ringhold.txn.TxnRow;
+import io.ringhold.txn.TxnWrite;
+import io.ringhold.txn.TxnWriteResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// One shard's part of a snapshot (ADR 37).
+/// A pinned read view of one shard, as its part of a consistent snapshot across shards (ADR 37).
 public final class PinnedShard implements AutoCloseable {
   private static final Duration HOLD_MAX = Duration.ofMillis(300);
 
@@ -38,7 +38,7 @@ public final class PinnedShard implements AutoCloseable {
   private volatile Open open;
 
   /// The transactions that were under way in the pinned state.
-  private record Open(List<Row.Intent> intents, Set<Attempt> unsettled) {
+  private record Open(List<TxnRow.Intent> intents, Set<Attempt> unsettled) {
     static final Open NONE = new Open(List.of(), Set.of());
   }
 
@@ -126,8 +126,8 @@ public final class PinnedShard implements AutoCloseable {
     } finally {
       release();
     }
-    for (Row.Intent intent : open.intents()) {
-      if (intent.write() instanceof Write write
+    for (TxnRow.Intent intent : open.intents()) {
+      if (intent.write() instanceof TxnWrite write
           && committed.contains(fingerprint(intent.attempt()))) {
         replica.awaitState(() -> !isStaged(intent), deadline);
         view.amend(
@@ -139,7 +139,8 @@ public final class PinnedShard implements AutoCloseable {
   }
 
   private void requireUnchanged(Deadline deadline) throws InterruptedException {
-    if (replica.reader().awaitFresh(new ReadLevel.Linearizable(), deadline) instanceof Refusal refusal) {
+    if (replica.reader().awaitFresh(new ReadLevel.Linearizable(), deadline)
+        instanceof Refusal refusal) {
       throw Errors.refused(refusal);
     }
     replica.requireOwner(arc);
@@ -153,12 +154,12 @@ public final class PinnedShard implements AutoCloseable {
 
   /// An intent can go without leaving its version here: with a split, or when its transaction is
   /// too old to be remembered.
-  private boolean isStaged(Row.Intent intent) {
+  private boolean isStaged(TxnRow.Intent intent) {
     var key = new KeyRange(intent.key(), intent.key().next());
     return replica.machine().ask(shard -> shard.intents(key).anyMatch(intent::equals), false);
   }
 
-  private Optional<Written> written(Row.Intent intent) {
+  private Optional<TxnWriteResult> written(TxnRow.Intent intent) {
     return replica
         .machine()
         .ask(
@@ -167,8 +168,8 @@ public final class PinnedShard implements AutoCloseable {
   }
 
   /// Fails with `CLOCKS_DIFFER` if a value in it had expired by one of two clocks.
-  public Answer.Page page(Query.Scan query) {
-    Answer.Page page = view.page(query);
+  public QueryResult.Page page(Query.Scan query) {
+    QueryResult.Page page = view.page(query);
     if (page.expiresAtMs() <= latestMs) {
       long doubtMs = latestMs - view.snapshot().position().timestampMs();
       throw Errors.refused(Refusal.clocksDiffer(replica.shard(), doubtMs));

@@ -3,7 +3,7 @@ package io.ringhold.server.raft.replica;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.KeyspaceSize;
 
-/// The keys and bytes in one range of stored keys.
+/// The number of live keys and their bytes in one range of storage keys, for keyspace quotas.
 ///
 /// @param to the first key behind the range
 /// @param atMs values that had expired by this time are left out

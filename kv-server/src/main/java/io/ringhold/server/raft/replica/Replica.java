@@ -5,34 +5,34 @@ import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.clock.EntryStopwatch;
 import io.ringhold.server.raft.clock.LeaderClock;
-import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.Standing;
 import io.ringhold.server.raft.log.AppliedIndex;
-import io.ringhold.server.raft.log.CommandLane;
-import io.ringhold.server.raft.log.Digests;
-import io.ringhold.server.raft.log.LogKeeping;
+import io.ringhold.server.raft.log.GroupCommitQueue;
+import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.log.RatisProposer;
 import io.ringhold.server.raft.log.ShardStateMachine;
-import io.ringhold.server.raft.log.Slowdown;
+import io.ringhold.server.raft.log.StateDigests;
+import io.ringhold.server.raft.log.WriteBackpressure;
+import io.ringhold.server.raft.ratis.HandoverStallTracker;
 import io.ringhold.server.raft.ratis.RaftGroups;
-import io.ringhold.server.raft.ratis.RefusedWrites;
-import io.ringhold.server.raft.reads.Cohort;
-import io.ringhold.server.raft.reads.Freshness;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.raft.reads.ReadBarrier;
+import io.ringhold.server.raft.reads.ReadBatch;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
-import io.ringhold.txn.Holder;
+import io.ringhold.txn.LockHolder;
 import io.ringhold.txn.Participant;
 import java.time.Duration;
 import java.util.List;
@@ -47,42 +47,46 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// This node's replica of one shard: writes through the log, reads at the level asked for.
+/// An open Raft replica of one shard: it proposes writes, and serves reads at each [ReadLevel].
 public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWaits.Leader {
   private final ShardGroup group;
-  private final Seat seat;
-  private final LocalReplica.Incarnation incarnation;
+  private final RaftMemberView seat;
+  private final ReplicaLifecycle.Incarnation incarnation;
   private final Shard store;
   private final ShardMachine machine;
-  private final KeyCounts counts;
+  private final KeyspaceUsageTracker counts;
   private final ShardStateMachine stateMachine;
   private final AppliedIndex applied = new AppliedIndex();
-  private final Digests digests = new Digests();
+  private final StateDigests digests = new StateDigests();
   private final RatisProposer proposer;
   private final LeaderClock clock;
   private final ReplicaReader reader;
   private final ReplicaStats stats;
-  private final DemandMeter meter;
+  private final RequestRateSampler meter;
   private final LeaseHandover handover;
   private final LockWaits waits;
-  private final TurnQueues turns = new TurnQueues(System::nanoTime);
-  private final CommandLane lane;
-  private final RefusedWrites refusedWrites;
+  private final ContentionQueues turns = new ContentionQueues(System::nanoTime);
+  private final GroupCommitQueue lane;
+  private final HandoverStallTracker refusedWrites;
   private final ReentrantLock votersChange = new ReentrantLock();
 
   /// Of its group; only for who closes it, one thread at a time.
   private @Nullable CompletableFuture<Void> removal;
 
   Replica(
-      ReplicaAssembly common, ShardGroup group, Shard store, LocalReplica.Incarnation incarnation) {
+      ReplicaDependencies common,
+      ShardGroup group,
+      Shard store,
+      ReplicaLifecycle.Incarnation incarnation) {
     this.group = group;
     this.incarnation = incarnation;
     this.store = store;
     this.machine = new ShardMachine(group.shard(), store);
-    this.counts = new KeyCounts(store, () -> machine.view(null).snapshot(), System::nanoTime);
+    this.counts =
+        new KeyspaceUsageTracker(store, () -> machine.view(null).snapshot(), System::nanoTime);
     store.beforeEachWrite(counts::beforeWrite);
     var keeping =
-        new LogKeeping(
+        new LogRetention(
             common.logs(),
             group.id(),
             common.logBytesForLate(),
@@ -98,10 +102,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
             incarnation::behind,
             common.division(),
             incarnation::halted);
-    this.seat = new Seat(group, common.self(), common.timing(), incarnation::problem);
-    this.refusedWrites = new RefusedWrites(common.timing().handover());
+    this.seat = new RaftMemberView(group, common.self(), common.timing(), incarnation::problem);
+    this.refusedWrites = new HandoverStallTracker(common.timing().handover());
     this.meter =
-        new DemandMeter(common.timing().loadPeriod(), System::nanoTime, ThreadLocalRandom::current);
+        new RequestRateSampler(
+            common.timing().loadPeriod(), System::nanoTime, ThreadLocalRandom::current);
     this.clock =
         new LeaderClock(
             seat.peerId(),
@@ -112,14 +117,15 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
     this.waits = new LockWaits(machine, Time.SYSTEM, common.conflicts());
-    var freshness = new Freshness(seat, applied, common.confirmation(), common.peers());
-    this.reader = new ReplicaReader(this, freshness, common.confirmation(), clock, waits, turns, meter);
+    var freshness = new ReadBarrier(seat, applied, common.confirmation(), common.peers());
+    this.reader =
+        new ReplicaReader(this, freshness, common.confirmation(), clock, waits, turns, meter);
     this.stats = new ReplicaStats(this, common.logs(), waits, meter);
     this.lane =
-        new CommandLane(
+        new GroupCommitQueue(
             shard(),
             commands -> handover.propose(commands, clock::stamp),
-            bytes -> Slowdown.nanos(store.pressure(), bytes));
+            bytes -> WriteBackpressure.nanos(store.pressure(), bytes));
     stateMachine.appenders().expectCommitsEvery(lane::stepIntervalNanos);
   }
 
@@ -163,7 +169,9 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
-    return seat.standing() instanceof Standing.Claim claim && clock.isKnown(claim) && pressure() < 1
+    return seat.standing() instanceof LeadershipStatus.Claim claim
+            && clock.isKnown(claim)
+            && pressure() < 1
         ? Optional.of(submit(command, deadline))
         : Optional.empty();
   }
@@ -181,33 +189,34 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   /// Only a leader knows the time. Returns why this replica does not, or null.
   @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
     return switch (seat.standing()) {
-      case Standing.NotLeading(var refusal) -> refusal;
-      case Standing.Claim claim when !clock.await(claim, deadline) ->
+      case LeadershipStatus.NotLeading(var refusal) -> refusal;
+      case LeadershipStatus.Claim claim when !clock.await(claim, deadline) ->
           Refusal.of(
               Refusal.Reason.NO_LEADER,
               "node %s leads shard %d, but could not ask a majority of its voters for the time; nothing was done, try again"
                   .formatted(seat.node(), shard()));
-      case Standing.Claim _ -> null;
+      case LeadershipStatus.Claim _ -> null;
     };
   }
 
-  public Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException {
-    return read(query, level, new Cohort(), deadline);
+  public QueryResult read(Query query, ReadLevel level, Deadline deadline)
+      throws InterruptedException {
+    return read(query, level, new ReadBatch(), deadline);
   }
 
   @Override
-  public Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline)
+  public QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline)
       throws InterruptedException {
     return reader.read(query, level, cohort, deadline);
   }
 
   @Override
-  public Optional<Answer> tryReadAsLeader(Query.Get get) {
+  public Optional<QueryResult> tryReadAsLeader(Query.Get get) {
     return reader.tryReadAsLeader(get);
   }
 
   @Override
-  public CompletableFuture<Boolean> take(Turn turn) {
+  public CompletableFuture<Boolean> take(ContentionRequest turn) {
     return turns.take(turn);
   }
 
@@ -218,7 +227,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public @Nullable Refusal notLeading() {
-    return seat.standing() instanceof Standing.NotLeading(var refusal) ? refusal : null;
+    return seat.standing() instanceof LeadershipStatus.NotLeading(var refusal) ? refusal : null;
   }
 
   @Override
@@ -234,27 +243,27 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   @Override
-  public History.Page history(
-      History.Query query,
-      History.Bounds bounds,
+  public ChangeHistory.Page history(
+      ChangeHistory.Query query,
+      ChangeHistory.Bounds bounds,
       OptionalInt recorded,
       long nowMs,
       Deadline deadline)
       throws InterruptedException {
-    return new ReplicaHistory(this, query, deadline).read(bounds, recorded, nowMs);
+    return new LeaderHistoryReader(this, query, deadline).read(bounds, recorded, nowMs);
   }
 
   /// Whether this replica takes itself for the leader.
   public boolean leads() {
-    return seat.standing() instanceof Standing.Claim;
+    return seat.standing() instanceof LeadershipStatus.Claim;
   }
 
-  /// See [Seat#term].
+  /// See [RaftMemberView#term].
   public long term() {
     return seat.term();
   }
 
-  /// See [Seat#leader].
+  /// See [RaftMemberView#leader].
   public @Nullable String leader() {
     return seat.leader();
   }
@@ -267,7 +276,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return stats;
   }
 
-  public Seat seat() {
+  public RaftMemberView seat() {
     return seat;
   }
 
@@ -282,7 +291,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return group;
   }
 
-  public LocalReplica.Incarnation incarnation() {
+  public ReplicaLifecycle.Incarnation incarnation() {
     return incarnation;
   }
 
@@ -308,11 +317,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return begun;
   }
 
-  public RefusedWrites refusedWrites() {
+  public HandoverStallTracker refusedWrites() {
     return refusedWrites;
   }
 
-  public Digests.@Nullable Digest digest(long index, Deadline deadline)
+  public StateDigests.@Nullable Digest digest(long index, Deadline deadline)
       throws InterruptedException {
     return applied.await(index, deadline) ? digests.await(index, deadline) : null;
   }
@@ -332,7 +341,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return store.pressure();
   }
 
-  public KeyCounts counts() {
+  public KeyspaceUsageTracker counts() {
     return counts;
   }
 
@@ -381,7 +390,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   /// See [Participant#overdue].
-  public List<Holder> overdue() {
+  public List<LockHolder> overdue() {
     return machine.ask(Participant::overdue, List.of());
   }
 
@@ -390,7 +399,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return machine.writtenAtMs();
   }
 
-  public CommandLane lane() {
+  public GroupCommitQueue lane() {
     return lane;
   }
 

@@ -4,15 +4,15 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.clock.LeaderClock;
 import io.ringhold.server.raft.clock.MedianTime;
 import io.ringhold.server.raft.group.GroupReport;
-import io.ringhold.server.raft.group.Standing;
-import io.ringhold.server.raft.reads.Cohort;
-import io.ringhold.server.raft.reads.Confirmation;
-import io.ringhold.server.raft.reads.Freshness;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.reads.ReadBarrier;
+import io.ringhold.server.raft.reads.ReadBatch;
+import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.reads.TermConfirmation;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
@@ -26,14 +26,21 @@ import org.jspecify.annotations.Nullable;
 /// [ReadLevel] asks, and takes locks and expiry into account.
 public final class ReplicaReader {
   private final Replica replica;
-  private final Freshness freshness;
+  private final ReadBarrier freshness;
   private final TermConfirmation confirmation;
   private final LeaderClock clock;
   private final LockWaits waits;
-  private final TurnQueues turns;
-  private final DemandMeter meter;
+  private final ContentionQueues turns;
+  private final RequestRateSampler meter;
 
-  ReplicaReader(Replica replica, Freshness freshness, TermConfirmation confirmation, LeaderClock clock, LockWaits waits, TurnQueues turns, DemandMeter meter) {
+  ReplicaReader(
+      Replica replica,
+      ReadBarrier freshness,
+      TermConfirmation confirmation,
+      LeaderClock clock,
+      LockWaits waits,
+      ContentionQueues turns,
+      RequestRateSampler meter) {
     this.replica = replica;
     this.freshness = freshness;
     this.confirmation = confirmation;
@@ -43,11 +50,11 @@ public final class ReplicaReader {
     this.meter = meter;
   }
 
-  Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline)
+  QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline)
       throws InterruptedException {
     Refusal refusal = freshness.await(level, cohort, deadline);
     if (refusal != null) {
-      return new Answer.Refused(refusal);
+      return new QueryResult.Refused(refusal);
     }
     meter.count(query);
     return switch (level) {
@@ -57,11 +64,11 @@ public final class ReplicaReader {
     };
   }
 
-  Optional<Answer> tryReadAsLeader(Query.Get get) {
+  Optional<QueryResult> tryReadAsLeader(Query.Get get) {
     try {
-      if (replica.seat().standing() instanceof Standing.Claim claim
+      if (replica.seat().standing() instanceof LeadershipStatus.Claim claim
           && replica.appliedIndex() >= claim.readIndex()
-          && replica.machine().answerUnlessLocked(get, null) instanceof Answer.Value found
+          && replica.machine().answerUnlessLocked(get, null) instanceof QueryResult.Value found
           && found.expiresAtMs() == Versioned.NEVER) {
         meter.count(get);
         return Optional.of(markIfContested(get, found));
@@ -74,7 +81,7 @@ public final class ReplicaReader {
 
   /// The value as this replica has it, which may be out of date.
   public Optional<Versioned> peek(Bytes key) {
-    return answer(new Query.Get(key)) instanceof Answer.Value found
+    return answer(new Query.Get(key)) instanceof QueryResult.Value found
         ? Optional.ofNullable(found.value())
         : Optional.empty();
   }
@@ -82,15 +89,15 @@ public final class ReplicaReader {
   /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
   public @Nullable Refusal awaitFresh(ReadLevel level, Deadline deadline)
       throws InterruptedException {
-    return freshness.await(level, new Cohort(), deadline);
+    return freshness.await(level, new ReadBatch(), deadline);
   }
 
   /// A read index of this shard that a majority confirms after this call; for the followers.
-  public CompletableFuture<Confirmation> confirmation() {
+  public CompletableFuture<ReadIndexResult> confirmation() {
     return confirmation
         .ask(replica.seat())
         .thenApply(answer -> {
-          if (answer instanceof Confirmation.Confirmed(var readIndex)) {
+          if (answer instanceof ReadIndexResult.Confirmed(var readIndex)) {
             replica.stateMachine().appenders().tell(readIndex);
           }
           return answer;
@@ -99,59 +106,61 @@ public final class ReplicaReader {
 
   /// The group as its leader knows it, confirmed by a majority after this call began.
   public GroupReport confirmedGroup(Deadline deadline) throws InterruptedException {
-    return confirmation.confirm(replica.seat(), deadline) instanceof Confirmation.Denied(var refusal)
+    return confirmation.confirm(replica.seat(), deadline)
+            instanceof ReadIndexResult.Denied(var refusal)
         ? new GroupReport.Unconfirmed(refusal.message())
         : replica.seat().report(replica.bytes());
   }
 
-  private Answer markIfContested(Query query, Answer answer) {
-    return answer instanceof Answer.Value found && turns.isContested(query.range().from())
-        ? new Answer.Value(found.receipt(), found.value(), true)
+  private QueryResult markIfContested(Query query, QueryResult answer) {
+    return answer instanceof QueryResult.Value found && turns.isContested(query.range().from())
+        ? new QueryResult.Value(found.receipt(), found.value(), true)
         : answer;
   }
 
-  private Answer answerAsOfNow(Query query, Deadline deadline) throws InterruptedException {
-    Answer answer = answerInTurn(query, deadline);
+  private QueryResult answerAsOfNow(Query query, Deadline deadline) throws InterruptedException {
+    QueryResult answer = answerInTurn(query, deadline);
     return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);
   }
 
-  private Answer answerInTurn(Query query, Deadline deadline) throws InterruptedException {
+  private QueryResult answerInTurn(Query query, Deadline deadline) throws InterruptedException {
     try {
       return waits.read(replica, query, deadline);
     } catch (StorageException e) {
-      return new Answer.Refused(unreadable(e));
+      return new QueryResult.Refused(unreadable(e));
     }
   }
 
-  private Answer atThisTime(Query query, Answer logged, Deadline deadline)
+  private QueryResult atThisTime(Query query, QueryResult logged, Deadline deadline)
       throws InterruptedException {
     if (replica.awaitTime(deadline) instanceof Refusal refusal) {
-      return new Answer.Refused(refusal);
+      return new QueryResult.Refused(refusal);
     }
     MedianTime now = clock.now();
-    Answer answer = now.earliestMs() < logged.expiresAtMs() ? logged : answerLater(query, deadline);
+    QueryResult answer =
+        now.earliestMs() < logged.expiresAtMs() ? logged : answerLater(query, deadline);
     // What is still there by the earliest time may have expired by the latest.
     return answer.expiresAtMs() < now.latestMs() - MedianTime.TOLERANCE_MS
-        ? new Answer.Refused(Refusal.clocksDiffer(replica.shard(), now.doubtMs()))
+        ? new QueryResult.Refused(Refusal.clocksDiffer(replica.shard(), now.doubtMs()))
         : answer;
   }
 
   /// A shard's time is that of its log and stands still while nobody writes: an entry that does
   /// nothing moves it on. Looking at the clock instead would show a value again after another
   /// leader, whose clock is ahead, had called it expired.
-  private Answer answerLater(Query query, Deadline deadline) throws InterruptedException {
+  private QueryResult answerLater(Query query, Deadline deadline) throws InterruptedException {
     return switch (replica.write(Command.Write.NOTHING, deadline)) {
       case Outcome.Written _ -> answerInTurn(query, deadline);
-      case Outcome.Refused(var refusal) -> new Answer.Refused(refusal);
-      default -> new Answer.Refused(replica.seat().noLeader());
+      case Outcome.Refused(var refusal) -> new QueryResult.Refused(refusal);
+      default -> new QueryResult.Refused(replica.seat().noLeader());
     };
   }
 
-  private Answer answer(Query query) {
+  private QueryResult answer(Query query) {
     try {
       return replica.machine().answerWeakly(query);
     } catch (StorageException e) {
-      return new Answer.Refused(unreadable(e));
+      return new QueryResult.Refused(unreadable(e));
     }
   }
 

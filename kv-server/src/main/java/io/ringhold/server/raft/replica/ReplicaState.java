@@ -2,7 +2,7 @@ package io.ringhold.server.raft.replica;
 
 import org.jspecify.annotations.Nullable;
 
-/// How this node stands to a shard. What leads from one state to the next is in [ReplicaLife].
+/// The lifecycle state of this node's replica of a shard; see [ReplicaTransitions].
 public sealed interface ReplicaState {
   /// Counts how often the replica was opened since the node started. What an earlier one says, or
   /// is said of it, is old news.

@@ -1,8 +1,8 @@
 package io.ringhold.server.raft.replica;
 
-import io.ringhold.server.cluster.Demand;
+import io.ringhold.server.cluster.RequestRates;
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.group.ReplicaReport;
-import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.shard.Leases;
 import java.io.IOException;
@@ -15,9 +15,9 @@ public final class ReplicaStats {
   private final Replica replica;
   private final LogDirectories logs;
   private final LockWaits waits;
-  private final DemandMeter meter;
+  private final RequestRateSampler meter;
 
-  ReplicaStats(Replica replica, LogDirectories logs, LockWaits waits, DemandMeter meter) {
+  ReplicaStats(Replica replica, LogDirectories logs, LockWaits waits, RequestRateSampler meter) {
     this.replica = replica;
     this.logs = logs;
     this.waits = waits;
@@ -43,7 +43,7 @@ public final class ReplicaStats {
         logs.bytes(replica.group().id()),
         replica.store().stats(),
         problem,
-        division == null ? List.of() : VotersOf.peerIds(division.getRaftConf()),
+        division == null ? List.of() : RaftVoters.peerIds(division.getRaftConf()),
         division == null ? List.of() : ReplicaReport.PeerProgress.of(division.getInfo()));
   }
 
@@ -64,10 +64,12 @@ public final class ReplicaStats {
 
   public LockReport locks() {
     var none = new LockReport(0, 0, waits.conflicts());
-    return replica.isAtRest() ? none : replica.machine().ask(shard -> LockReport.of(shard, none.conflicts()), none);
+    return replica.isAtRest()
+        ? none
+        : replica.machine().ask(shard -> LockReport.of(shard, none.conflicts()), none);
   }
 
-  public Demand demand() {
+  public RequestRates demand() {
     return meter.demand();
   }
 

@@ -1,6 +1,6 @@
 package io.ringhold.server.raft.replica;
 
-import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.log.LogDirectories;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -12,7 +12,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
-/// Looks at the Raft groups of this node's replicas, and says which have closed themselves.
+/// Detects Raft groups that Ratis has closed by itself, and records the synced index of idle logs.
 public final class ReplicaSupervisor {
   private static final Logger LOG = System.getLogger(ReplicaSupervisor.class.getName());
 
@@ -70,6 +70,7 @@ public final class ReplicaSupervisor {
   /// While voters change, a vote counts only for those who are in both configurations. A replica
   /// that was copied here knows none until its shard's leader has added it.
   static boolean votes(RaftConfiguration configuration, RaftPeerId self) {
-    return VotersOf.halves(configuration).stream().allMatch(half -> half.contains(self.toString()));
+    return RaftVoters.halves(configuration).stream()
+        .allMatch(half -> half.contains(self.toString()));
   }
 }

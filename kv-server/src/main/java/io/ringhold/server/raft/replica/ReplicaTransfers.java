@@ -2,20 +2,20 @@ package io.ringhold.server.raft.replica;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.server.failure.Causes;
-import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFetch;
-import io.ringhold.server.transfer.CheckpointList;
+import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.transfer.CheckpointSource;
-import io.ringhold.server.transfer.Checkpoints;
-import io.ringhold.server.transfer.Staging;
-import io.ringhold.server.transfer.Throttle;
+import io.ringhold.server.transfer.CheckpointStaging;
+import io.ringhold.server.transfer.RestoreUploads;
 import io.ringhold.server.transfer.TransferProgress;
-import io.ringhold.server.transfer.Uploads;
+import io.ringhold.server.transfer.TransferRateLimiter;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import java.io.IOException;
@@ -41,8 +41,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the state of this node's replicas to other nodes, and takes theirs for replicas that are
-/// new, or so far behind that the others' logs do not reach back to them.
+/// Sends and installs checkpoints (Raft snapshots) for replicas that are new, or further behind
+/// than the leader's log reaches. It also installs the tables that a restore has uploaded.
 public final class ReplicaTransfers implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ReplicaTransfers.class.getName());
 
@@ -58,7 +58,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   private final IntFunction<@Nullable Replica> replicas;
   private final Consumer<Replica> flush;
   private final Timing timing;
-  private final Checkpoints checkpoints;
+  private final CheckpointProvider checkpoints;
   private final LongAdder bytesReceived = new LongAdder();
   private final FetchQueue queue;
   private final FetchUrgency urgency;
@@ -74,10 +74,10 @@ public final class ReplicaTransfers implements AutoCloseable {
       Options options,
       IntFunction<@Nullable Replica> replicas,
       Consumer<Replica> flush,
-      Peers peers,
+      RaftPeerClient peers,
       Timing timing,
       InstantSource clock,
-      Checkpoints.Maker maker)
+      CheckpointProvider.Maker maker)
       throws IOException {
     this.options = options;
     this.replicas = replicas;
@@ -86,23 +86,25 @@ public final class ReplicaTransfers implements AutoCloseable {
     this.queue = new FetchQueue(timing.replicaPeriod());
     this.urgency = new FetchUrgency(peers);
     this.checkpoints =
-        new Checkpoints(
+        new CheckpointProvider(
             options.root().resolve("checkpoints"),
-            new Throttle(options.bytesPerSecond(), Time.SYSTEM),
+            new TransferRateLimiter(options.bytesPerSecond(), Time.SYSTEM),
             clock,
             maker);
   }
 
-  Staging staging(int shard) {
-    return new Staging(options.root().resolve("transfers").resolve(ShardGroup.storeName(shard)));
+  CheckpointStaging staging(int shard) {
+    return new CheckpointStaging(
+        options.root().resolve("transfers").resolve(ShardGroup.storeName(shard)));
   }
 
-  public Uploads uploads(int shard) {
-    return new Uploads(options.root().resolve("uploads").resolve(ShardGroup.storeName(shard)));
+  public RestoreUploads uploads(int shard) {
+    return new RestoreUploads(
+        options.root().resolve("uploads").resolve(ShardGroup.storeName(shard)));
   }
 
   /// What is kept for other nodes, for the service that they ask.
-  public Checkpoints checkpoints() {
+  public CheckpointProvider checkpoints() {
     return checkpoints;
   }
 
@@ -136,7 +138,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// For the reader of a checkpoint that is open already: so they are no older than it.
   public String voters(int shard) throws IOException {
     if (replicas.apply(shard) instanceof Replica replica) {
-      return VotersOf.text(replica.seat().division().getRaftConf());
+      return RaftVoters.text(replica.seat().division().getRaftConf());
     }
     throw notServed(shard);
   }
@@ -153,19 +155,19 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// Fetches a shard that this node does not have, and commits it as the one to open.
   public void fetch(ShardGroup group, String sourceNode, boolean votes, TransferProgress progress)
       throws IOException, InterruptedException {
-    Staging staging = staging(group.shard());
-    CheckpointList state =
+    CheckpointStaging staging = staging(group.shard());
+    CheckpointDescriptor state =
         bring(group, sourceNode, 0, staging, null, () -> FetchQueue.Priority.NORMAL, progress);
-    staging.commit(state.position(), Staging.Log.DISCARD, votes);
+    staging.commit(state.position(), CheckpointStaging.Log.DISCARD, votes);
   }
 
   /// All transfers of a shard use one directory. One that is still under way is for a replica that
   /// has been closed since; it gives way.
-  private CheckpointList bring(
+  private CheckpointDescriptor bring(
       ShardGroup group,
       String sourceNode,
       long indexMin,
-      Staging staging,
+      CheckpointStaging staging,
       @Nullable Shard local,
       FetchQueue.Waiter waiter,
       TransferProgress progress)
@@ -244,7 +246,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   }
 
   /// Lifts the speed limit of a checkpoint for as long as its shard needs a reader for a majority.
-  private void prioritize(Replica replica, Checkpoints.InUse checkpoint) {
+  private void prioritize(Replica replica, CheckpointProvider.InUse checkpoint) {
     try {
       checkpoints.setUrgent(
           checkpoint.id(),
@@ -257,7 +259,8 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// Sets the speed of what other nodes fetch, and goes on with what a restore has left here. It is
   /// called for each replica, again and again.
   public void look(Replica replica) {
-    for (Checkpoints.InUse checkpoint : checkpoints.inUse(ShardGroup.storeName(replica.shard()))) {
+    for (CheckpointProvider.InUse checkpoint :
+        checkpoints.inUse(ShardGroup.storeName(replica.shard()))) {
       Thread.startVirtualThread(() -> prioritize(replica, checkpoint));
     }
     resume(replica);
@@ -297,7 +300,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// A replica that has missed the upload asks any other: the leader may have missed it, too.
   private void installUpload(Replica replica, ShardStateMachine.Halt halt)
       throws IOException, InterruptedException {
-    Uploads uploads = uploads(replica.shard());
+    RestoreUploads uploads = uploads(replica.shard());
     if (uploads.has(halt.version())) {
       LOG.log(Level.INFO, "shard={0} installs the tables of a restore", replica.shard());
       replica
@@ -329,8 +332,8 @@ public final class ReplicaTransfers implements AutoCloseable {
         leader,
         firstIndex);
     long before = bytesReceived.sum();
-    Staging staging = staging(replica.shard());
-    CheckpointList state =
+    CheckpointStaging staging = staging(replica.shard());
+    CheckpointDescriptor state =
         bring(
             replica.group(),
             leader,
@@ -364,7 +367,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// have them from its own log, or from the notices of a leader that knew the state's term. The
   /// last notices may have been lost, and then the giver of the state knows other voters. The next
   /// try finds the files that have arrived.
-  private static void requireVoters(Replica replica, CheckpointList state, long noticeTerm)
+  private static void requireVoters(Replica replica, CheckpointDescriptor state, long noticeTerm)
       throws IOException {
     RaftServer.Division division = replica.seat().division();
     LogPosition position = state.position();
@@ -372,7 +375,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     boolean isTold =
         position.term() <= noticeTerm
             && (state.voters().isEmpty()
-                || state.voters().equals(VotersOf.text(division.getRaftConf())));
+                || state.voters().equals(RaftVoters.text(division.getRaftConf())));
     if (!isLogged && !isTold) {
       throw new IOException(
           "no leader has told it yet who votes at log index %d".formatted(position.index()));
@@ -387,7 +390,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// been confirmed to a leader; otherwise all of it goes (Raft, section 7). While the leader is
   /// told that a snapshot is being installed Ratis appends nothing; what it had begun to append
   /// before is looked for again when the log is closed.
-  private void install(Replica replica, Staging staging, LogPosition position)
+  private void install(Replica replica, CheckpointStaging staging, LogPosition position)
       throws IOException, InterruptedException {
     RaftServer.Division division = replica.seat().division();
     RaftLog log = division.getRaftLog();
@@ -405,13 +408,17 @@ public final class ReplicaTransfers implements AutoCloseable {
           boolean grew = log.getFlushIndex() > end;
           boolean newer = position.index() > replica.store().durable().index();
           if (newer && (keepLog || !grew)) {
-            commit(staging, position, keepLog ? Staging.Log.KEEP : Staging.Log.DISCARD);
+            commit(
+                staging,
+                position,
+                keepLog ? CheckpointStaging.Log.KEEP : CheckpointStaging.Log.DISCARD);
           }
         });
   }
 
   /// Committed or not, either state is whole.
-  private static void commit(Staging staging, LogPosition position, Staging.Log log) {
+  private static void commit(
+      CheckpointStaging staging, LogPosition position, CheckpointStaging.Log log) {
     try {
       staging.commit(position, log, true);
     } catch (IOException e) {

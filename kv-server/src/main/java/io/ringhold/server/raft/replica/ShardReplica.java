@@ -1,22 +1,22 @@
 package io.ringhold.server.raft.replica;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.raft.reads.Cohort;
-import io.ringhold.server.shard.Answer;
+import io.ringhold.server.raft.reads.ReadBatch;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/// What a shard's replica does for clients. It refuses what only the leader may do when it does not
-/// lead.
+/// The operations that client requests need from a shard's replica. A follower refuses those that
+/// only the leader may perform.
 public interface ShardReplica {
   /// Blocks until the command is applied or surely will not be, or the deadline passes.
   Outcome write(Command command, Deadline deadline) throws InterruptedException;
@@ -29,10 +29,10 @@ public interface ShardReplica {
   CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline);
 
   /// A read of the level `leader` that waits only for the store. Empty if [#read] has to answer.
-  Optional<Answer> tryReadAsLeader(Query.Get get);
+  Optional<QueryResult> tryReadAsLeader(Query.Get get);
 
   /// Blocks until the state is as fresh as the level asks, then answers from it.
-  Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline)
+  QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline)
       throws InterruptedException;
 
   /// Like [#write], for the put that acquires a lease. It first waits in line for the key.
@@ -42,8 +42,8 @@ public interface ShardReplica {
   Outcome acquire(Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException;
 
-  /// Completes with true when the transaction may go on; see [TurnQueues#take].
-  CompletableFuture<Boolean> take(Turn turn);
+  /// Completes with true when the transaction may go on; see [ContentionQueues#take].
+  CompletableFuture<Boolean> take(ContentionRequest turn);
 
   /// Whether a transaction keeps others from reading the key, or from writing it. The answer may be
   /// out of date.
@@ -53,9 +53,9 @@ public interface ShardReplica {
   ///
   /// @throws io.ringhold.server.failure.Failure when there is none
   /// @param recorded the keyspace that the shard shall go on recording; empty for all
-  History.Page history(
-      History.Query query,
-      History.Bounds bounds,
+  ChangeHistory.Page history(
+      ChangeHistory.Query query,
+      ChangeHistory.Bounds bounds,
       OptionalInt recorded,
       long nowMs,
       Deadline deadline)

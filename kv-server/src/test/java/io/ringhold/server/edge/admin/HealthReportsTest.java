@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.api.admin.v1.ReplicaStatus.Role;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Health;
+import io.ringhold.server.cluster.RaftHealth;
 import io.ringhold.server.cluster.States;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ class HealthReportsTest {
     List<String> stores = state.storesOf(0);
     List<Role> roles = List.of(Role.LEADER, Role.FOLLOWER, Role.QUARANTINED);
     List<String> voters = stores.stream().map(store -> state.nameOf(store) + "@" + store).toList();
-    Map<String, List<Health.Replica>> reports = new HashMap<>();
+    Map<String, List<RaftHealth.Replica>> reports = new HashMap<>();
     for (int i = 0; i < stores.size(); i++) {
       var status = StatusResponse.newBuilder();
       for (int shard : List.of(ClusterState.META, 0)) {
@@ -39,9 +39,9 @@ class HealthReportsTest {
       reports.put(stores.get(i), HealthReports.replicas(stores.get(i), status.build()));
     }
 
-    Health health = Health.of(state, reports);
+    RaftHealth health = RaftHealth.of(state, reports);
 
-    assertThat(health.level()).isEqualTo(Health.Level.AT_RISK);
+    assertThat(health.level()).isEqualTo(RaftHealth.Level.AT_RISK);
     assertThat(health.shards().getLast().why()).isEqualTo("node c: is opening its replica");
     assertThat(health.advice()).isEmpty();
   }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.ring.Weight;
-import io.ringhold.server.cluster.Demand;
-import io.ringhold.server.cluster.Demand.Minute;
-import io.ringhold.server.cluster.Health;
-import io.ringhold.server.cluster.Loads;
+import io.ringhold.server.cluster.RaftHealth;
+import io.ringhold.server.cluster.RequestRates;
+import io.ringhold.server.cluster.RequestRates.Minute;
+import io.ringhold.server.cluster.ShardLoads;
 import io.ringhold.server.cluster.States;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +16,16 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class LoadReportsTest {
-  private static final Demand LEADER =
-      new Demand(List.of(new Minute(100, 4_000), new Minute(0, 0)), OptionalLong.of(-7));
+  private static final RequestRates LEADER =
+      new RequestRates(List.of(new Minute(100, 4_000), new Minute(0, 0)), OptionalLong.of(-7));
 
   @Test
   void aShardKeepsItsLoadWhenItsLeaderChanges() {
-    var former = new Demand(List.of(new Minute(50, 0), new Minute(0, 3_000)), OptionalLong.empty());
-    Loads loads = loads(former);
-    var both = new Demand(List.of(new Minute(150, 4_000), new Minute(0, 3_000)), LEADER.border());
+    var former =
+        new RequestRates(List.of(new Minute(50, 0), new Minute(0, 3_000)), OptionalLong.empty());
+    ShardLoads loads = loads(former);
+    var both =
+        new RequestRates(List.of(new Minute(150, 4_000), new Minute(0, 3_000)), LEADER.border());
     assertThat(loads.shards().getFirst().demand()).isEqualTo(both);
     assertThat(loads.shards().getFirst().weight()).isEqualTo(new Weight(8, 3_000, 1_500));
     assertThat(loads.room()).containsEntry("disk-a", 30L);
@@ -31,7 +33,7 @@ class LoadReportsTest {
 
   @Test
   void aReplicaOfAnOlderBuildMakesTheLoadUnknown() {
-    Loads loads = loads(new Demand(List.of(), OptionalLong.empty()));
+    ShardLoads loads = loads(new RequestRates(List.of(), OptionalLong.empty()));
     assertThat(loads.shards().getFirst().demand().minutes()).isEmpty();
   }
 
@@ -40,7 +42,7 @@ class LoadReportsTest {
     var health = HealthResponse.newBuilder();
     health.addShardsBuilder().setShard(-1);
     health.addShardsBuilder().setShard(0);
-    LoadReports.add(loads(new Demand(List.of(), OptionalLong.empty())), health);
+    LoadReports.add(loads(new RequestRates(List.of(), OptionalLong.empty())), health);
     assertThat(health.getShards(1).hasLoad()).isFalse();
     LoadReports.add(loads(LEADER), health);
     assertThat(health.getShards(0).hasLoad()).isFalse();
@@ -50,13 +52,13 @@ class LoadReportsTest {
         .startsWith("it is hot, with 8,200 requests a second, but is not split because every node");
   }
 
-  private static Loads loads(Demand follower) {
+  private static ShardLoads loads(RequestRates follower) {
     var state = States.of(2, List.of("a", "b"), List.of(List.of("a", "b")));
     var answers = Map.of("disk-a", status(LEADER, 9), "disk-b", status(follower, 8));
-    return LoadReports.of(new Survey(state, answers), Health.Level.WHOLE);
+    return LoadReports.of(new NodeStatusSurvey(state, answers), RaftHealth.Level.WHOLE);
   }
 
-  private static StatusResponse status(Demand demand, long bytes) {
+  private static StatusResponse status(RequestRates demand, long bytes) {
     var status =
         StatusResponse.newBuilder().setReady(true).setDiskTotalBytes(100).setDiskFreeBytes(50);
     LoadReports.add(demand, status.addReplicasBuilder().setOwnBytes(bytes));

@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.access.AuditLog;
-import io.ringhold.server.edge.load.Inflow;
+import io.ringhold.server.edge.load.AdaptiveConcurrencyLimiter;
 import io.ringhold.server.edge.load.WithCallMemory;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -21,13 +21,14 @@ class HttpCallsTest {
 
   @Test
   void aClosedConnectionLowersTheLimitOfASlowNodeFurther() {
-    var inflow = new Inflow();
+    var inflow = new AdaptiveConcurrencyLimiter();
     inflow.measured(Duration.ofSeconds(1));
-    try (var context = Context.ROOT.withValue(Inflow.OF_CALL, inflow).withCancellation()) {
+    try (var context =
+        Context.ROOT.withValue(AdaptiveConcurrencyLimiter.OF_CALL, inflow).withCancellation()) {
       abandon(KvGrpc.getPutMethod(), context);
     }
     inflow.measured(Duration.ofSeconds(1));
-    assertThat(inflow.limit()).isLessThan(Inflow.LIMIT_MIN);
+    assertThat(inflow.limit()).isLessThan(AdaptiveConcurrencyLimiter.LIMIT_MIN);
   }
 
   private static boolean endsWithItsConnection(MethodDescriptor<?, ?> method) {
@@ -38,7 +39,7 @@ class HttpCallsTest {
   }
 
   private static void abandon(MethodDescriptor<?, ?> method, Context.CancellableContext context) {
-    var times = new OperationTimes(new SimpleMeterRegistry());
+    var times = new OperationMetrics(new SimpleMeterRegistry());
     var audit = new AuditLog(() -> 0);
     new HttpCalls.Call(method, context, WithCallMemory.oneCall().memory(), times, audit, 0)
         .abandon();

@@ -119,7 +119,7 @@ class LargeFramesTest {
   @SuppressWarnings("deprecation") // see Reads
   void readsGrowOnlyOnceTheyMayBeLarge() {
     var mayBeLarge = new AtomicBoolean();
-    var reads = new Reads(mayBeLarge::get).newHandle();
+    var reads = new ReadBufferAllocator(mayBeLarge::get).newHandle();
     IntSupplier fullRead =
         () -> {
           ByteBuf buffer = reads.allocate(new UnpooledByteBufAllocator(false));

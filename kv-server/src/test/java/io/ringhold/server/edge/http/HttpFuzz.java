@@ -7,7 +7,7 @@ import io.ringhold.server.access.Identity;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.CursorTag;
 import io.ringhold.server.request.PatientLine;
-import io.ringhold.server.request.Write;
+import io.ringhold.server.request.StrongWrite;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import java.lang.reflect.Proxy;
@@ -24,7 +24,7 @@ public final class HttpFuzz {
   /// Reads everything that an endpoint can ask of a request.
   ///
   /// @param text four lines: the key in the path, the query, `If-Match`, and the body of a batch
-  public static Write read(String text) {
+  public static StrongWrite read(String text) {
     String[] lines = text.split("\n", 4);
     String[] parts = Arrays.copyOf(lines, 4);
     Arrays.fill(parts, lines.length, 4, "");
@@ -44,7 +44,7 @@ public final class HttpFuzz {
                       default -> headers;
                     });
     var request =
-        new Request(
+        new ApiRequest(
             http,
             PARAMETERS,
             Bytes.wrap(parts[3].getBytes(ISO_8859_1)),

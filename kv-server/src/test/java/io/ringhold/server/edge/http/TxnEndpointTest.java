@@ -10,8 +10,8 @@ import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.PatientLine;
 import io.ringhold.server.request.Transaction;
 import io.ringhold.server.request.Transaction.In;
-import io.ringhold.txn.Condition;
-import io.ringhold.txn.Write;
+import io.ringhold.txn.TxnCondition;
+import io.ringhold.txn.TxnWrite;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -41,16 +41,16 @@ class TxnEndpointTest {
 
     assertThat(asked.checks())
         .containsExactly(
-            new In<>("shop", new Condition.IfVersion(A, 3)),
-            new In<>("shop", new Condition.IfAbsent(A)),
-            new In<>("shop", new Condition.IfValue(A, Bytes.utf8("[1.50]"))),
-            new In<>("shop", new Condition.IfValue(A, Bytes.EMPTY)),
-            new In<>("locks", new Condition.IfHeld(A, 7)));
+            new In<>("shop", new TxnCondition.IfVersion(A, 3)),
+            new In<>("shop", new TxnCondition.IfAbsent(A)),
+            new In<>("shop", new TxnCondition.IfValue(A, Bytes.utf8("[1.50]"))),
+            new In<>("shop", new TxnCondition.IfValue(A, Bytes.EMPTY)),
+            new In<>("locks", new TxnCondition.IfHeld(A, 7)));
     assertThat(asked.reads()).containsExactly(new In<>("shop", A));
     assertThat(asked.writes())
         .containsExactly(
-            new In<>("shop", new Write.Put(A, Bytes.utf8("1"), 5)),
-            new In<>("old", new Write.Delete(A)));
+            new In<>("shop", new TxnWrite.Put(A, Bytes.utf8("1"), 5)),
+            new In<>("old", new TxnWrite.Delete(A)));
   }
 
   @ParameterizedTest
@@ -102,6 +102,6 @@ class TxnEndpointTest {
                     });
     var caller = new Caller(Identity.NODE, false, new PatientLine());
     return TxnEndpoint.transaction(
-        new Request(http, Set.of("keyspace"), Bytes.utf8(body), caller), nowMs);
+        new ApiRequest(http, Set.of("keyspace"), Bytes.utf8(body), caller), nowMs);
   }
 }

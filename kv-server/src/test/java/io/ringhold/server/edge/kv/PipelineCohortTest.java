@@ -13,8 +13,8 @@ import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.OperationMetrics;
 import io.ringhold.server.edge.load.MessageBatcher;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.request.Caller;
@@ -31,19 +31,19 @@ class PipelineCohortTest {
   private final class Recording extends KvGrpc.KvImplBase {
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
-      Calls.unary(
+      CallRunner.unary(
           answer,
           () -> {
-            gets.add(Calls.caller());
+            gets.add(CallRunner.caller());
             return GetResponse.getDefaultInstance();
           });
     }
 
     @Override
     public void pipeline(PipelineRequest request, StreamObserver<PipelineResponse> answer) {
-      new Pipeline(
+      new PipelineHandler(
               this,
-              new OperationTimes(new SimpleMeterRegistry()),
+              new OperationMetrics(new SimpleMeterRegistry()),
               new MessageBatcher((_, _) -> () -> {}),
               answer)
           .run(request);

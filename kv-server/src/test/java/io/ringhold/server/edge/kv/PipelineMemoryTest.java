@@ -15,8 +15,8 @@ import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.OperationMetrics;
 import io.ringhold.server.edge.load.MessageBatcher;
 import io.ringhold.server.edge.load.WithCallMemory;
 import java.net.InetAddress;
@@ -39,14 +39,14 @@ class PipelineMemoryTest {
           Entry.newBuilder()
               .setValue(UnsafeByteOperations.unsafeWrap(new byte[VALUE_BYTES]))
               .build();
-      Calls.reading(answer, 0, () -> GetResponse.newBuilder().setEntry(entry).build());
+      CallRunner.reading(answer, 0, () -> GetResponse.newBuilder().setEntry(entry).build());
     }
 
     @Override
     public void pipeline(PipelineRequest request, StreamObserver<PipelineResponse> answer) {
-      new Pipeline(
+      new PipelineHandler(
               this,
-              new OperationTimes(new SimpleMeterRegistry()),
+              new OperationMetrics(new SimpleMeterRegistry()),
               new MessageBatcher((_, _) -> () -> {}),
               answer)
           .run(request);

@@ -19,8 +19,8 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.OperationMetrics;
 import io.ringhold.server.edge.load.MessageBatcher;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.request.Caller;
@@ -62,16 +62,16 @@ class StreamingPipelineTest {
   private final class HeldPuts extends KvGrpc.KvImplBase {
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-      var put = new Begun(Calls.caller(), new CompletableFuture<>());
-      Calls.later(answer, put::response);
+      var put = new Begun(CallRunner.caller(), new CompletableFuture<>());
+      CallRunner.later(answer, put::response);
       begun.add(put);
     }
 
     @Override
     public StreamObserver<PipelineRequest> streamingPipeline(
         StreamObserver<PipelineResponse> answers) {
-      var times = new OperationTimes(new SimpleMeterRegistry());
-      return new Pipeline(this, times, batcher, answers);
+      var times = new OperationMetrics(new SimpleMeterRegistry());
+      return new PipelineHandler(this, times, batcher, answers);
     }
   }
 
@@ -129,7 +129,7 @@ class StreamingPipelineTest {
   @Test
   void tooManyRequestsEndTheCallAfterTheEarlierOnesAreAnswered() throws Exception {
     Begun first = begin(0);
-    call.write(puts(Pipeline.REQUESTS_MAX, 0));
+    call.write(puts(PipelineHandler.REQUESTS_MAX, 0));
     assertThat(numberOfAnswerTo(first)).isZero();
     assertThat(reasonOfEnd()).isEqualTo("LIMIT_EXCEEDED");
   }

@@ -25,7 +25,7 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.ErrorReader;
 import java.net.InetAddress;
@@ -60,7 +60,7 @@ class CallLimitsTest {
   private final class Values extends KvGrpc.KvImplBase {
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
-      Calls.reading(
+      CallRunner.reading(
           answer,
           0,
           () ->
@@ -73,7 +73,7 @@ class CallLimitsTest {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-      Calls.unary(
+      CallRunner.unary(
           answer,
           () -> {
             puts.incrementAndGet();
@@ -83,7 +83,7 @@ class CallLimitsTest {
 
     @Override
     public void scan(ScanRequest request, StreamObserver<ScanPage> answer) {
-      Calls.streaming(
+      CallRunner.streaming(
           answer,
           pages -> {
             Entry entry =

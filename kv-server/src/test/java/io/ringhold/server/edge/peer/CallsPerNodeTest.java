@@ -1,17 +1,5 @@
 package io.ringhold.server.edge.peer;
 
-import io.ringhold.server.disk.DiskUse;
-import io.ringhold.server.time.Burst;
-import io.ringhold.server.shard.Command;
-import io.ringhold.txn.Command.Abort;
-import io.ringhold.txn.TxnId;
-import io.ringhold.txn.Attempt;
-import io.ringhold.txn.Reply;
-import io.ringhold.txn.Formats;
-import io.ringhold.server.wire.Responses;
-import io.ringhold.api.peer.v1.TransactResponse;
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,9 +19,10 @@ import io.ringhold.api.peer.v1.PinShardRequest;
 import io.ringhold.api.peer.v1.PinShardResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
+import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Identity;
@@ -43,44 +32,55 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.NodeWithoutShards;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
-import io.ringhold.server.request.Gate;
-import io.ringhold.server.request.Histories;
-import io.ringhold.server.request.Keyspaces;
+import io.ringhold.server.request.ChangeHistoryReader;
+import io.ringhold.server.request.KeyspaceResolver;
+import io.ringhold.server.request.PagedScan;
 import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.RequestAuthorizer;
 import io.ringhold.server.request.Requests;
-import io.ringhold.server.request.Scan;
-import io.ringhold.server.request.StrongKeys;
+import io.ringhold.server.request.StrongBackend;
 import io.ringhold.server.request.Watcher;
 import io.ringhold.server.routing.GrpcForwarding;
-import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.OneNode;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.Routes;
-import io.ringhold.server.routing.ShardCalls;
-import io.ringhold.server.shard.Answer;
-import io.ringhold.server.shard.History;
+import io.ringhold.server.routing.ShardDispatcher;
+import io.ringhold.server.shard.ChangeHistory;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.transaction.Cut;
-import io.ringhold.server.wire.ShardPages;
+import io.ringhold.server.transaction.SnapshotToken;
+import io.ringhold.server.wire.Responses;
+import io.ringhold.server.wire.ShardScanMessages;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.TxnCodec;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.TxnLogCommand.Abort;
+import io.ringhold.txn.TxnReply;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -120,30 +120,31 @@ class CallsPerNodeTest {
     server = builder.addService(new OtherPeers()).addService(new OtherAdmins()).build().start();
     peers = new PeerClients(new OneNode("127.0.0.1:" + server.getPort()), Optional.empty());
     var access =
-        new Access(
+        new AccessPolicy(
             Map.of("r", List.of(Grant.forCluster(Permission.ADMIN))),
-            Map.of("alice", new Access.User(List.of("r"), List.of(), new Quota(0, 0))));
+            Map.of("alice", new AccessPolicy.User(List.of("r"), List.of(), new Quota(0, 0))));
     state =
         States.with(States.of(1, List.of("a"), List.of(List.of("a"))), access)
             .withFeatureLevel(Feature.SINGLE_SHARD_READS.level());
     node = new NodeWithoutShards(root);
     Time time = new OneRound();
-    var keyspaces = new Keyspaces("a", () -> state, _ -> true);
-    Requests its = node.requests(keyspaces, new Gate(() -> state, new AuditLog(() -> 0), time));
+    var keyspaces = new KeyspaceResolver("a", () -> state, _ -> true);
+    Requests its =
+        node.requests(keyspaces, new RequestAuthorizer(() -> state, new AuditLog(() -> 0), time));
     var shards =
-        new ShardCalls(
+        new ShardDispatcher(
             "a", new EvenRoutes(), new GrpcForwarding(peers), new DiskGuard(root, 0), time);
-    var leaders = new LeaderCalls(shards, time);
+    var leaders = new LeaderDispatcher(shards, time);
     requests =
         new Requests(
             keyspaces,
             its.gate(),
-            new StrongKeys(shards, leaders, its.strong().snapshots().calls().here()),
+            new StrongBackend(shards, leaders, its.strong().snapshots().calls().here()),
             its.available(),
-            new Histories(
+            new ChangeHistoryReader(
                 keyspaces,
                 leaders,
-                new History.Bounds(1, 1),
+                new ChangeHistory.Bounds(1, 1),
                 time,
                 () -> 0,
                 new SimpleMeterRegistry()),
@@ -191,7 +192,7 @@ class CallsPerNodeTest {
 
   @Test
   void aSnapshotOfATagCallsOneShardAndServesNoOtherKeys() {
-    Scan.Page page = scan("{t}", "{t~", "");
+    PagedScan.Page page = scan("{t}", "{t~", "");
 
     assertThat(page.receipts().stream().map(Receipt::shard))
         .containsExactly(SHARDING.shardOf(Bytes.utf8("t").array()));
@@ -228,12 +229,13 @@ class CallsPerNodeTest {
     state = state.withFeatureLevel(Feature.TRANSACTIONS.level());
 
     assertThat(watch("k", "k\0")).isEqualTo(watch("", ""));
-    assertThat(Cut.of(scan("{t}", "{t~", "").snapshot()).nodes()).hasSize(SHARDS);
+    assertThat(SnapshotToken.of(scan("{t}", "{t~", "").snapshot()).nodes()).hasSize(SHARDS);
   }
 
-  private Scan.Page scan(String start, String end, @Nullable String snapshot) {
+  private PagedScan.Page scan(String start, String end, @Nullable String snapshot) {
     var options =
-        new Scan.Options("", Bytes.utf8(start), Bytes.utf8(end), false, 100, null, false, snapshot);
+        new PagedScan.Options(
+            "", Bytes.utf8(start), Bytes.utf8(end), false, 100, null, false, snapshot);
     return requests.scan(caller, options).orThrow().next().orThrow();
   }
 
@@ -245,19 +247,19 @@ class CallsPerNodeTest {
   }
 
   private void answerScan(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {
-    Calls.unary(
+    CallRunner.unary(
         answer,
         () -> {
           if (request.getShard() == failingShard) {
             throw Errors.overloaded("busy");
           }
-          return ShardPages.response(
-              new Answer.Page(new Receipt(request.getShard(), 1, 1), List.of(), false));
+          return ShardScanMessages.response(
+              new QueryResult.Page(new Receipt(request.getShard(), 1, 1), List.of(), false));
         });
   }
 
   private void answerHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
-    Calls.unary(
+    CallRunner.unary(
         answer,
         () -> {
           if (request.getWait()) {
@@ -271,11 +273,16 @@ class CallsPerNodeTest {
   @Test
   void theStepsOfABurstShareACallAndEachGetsItsOwnReply() {
     var others = new GrpcForwarding(peers);
-    var step = new Command.Transact(new Abort(new Attempt(new TxnId(1, Bytes.EMPTY, 1), Bytes.utf8("k"), 1, 0)));
+    var step =
+        new Command.Transact(
+            new Abort(new Attempt(new TxnId(1, Bytes.EMPTY, 1), Bytes.utf8("k"), 1, 0)));
     List<CompletableFuture<Integer>> shards = new ArrayList<>();
-    Burst.of(() -> {
+    BatchingScope.of(() -> {
       for (int shard = 0; shard < 3; shard++) {
-        shards.add(others.transact("b", shard, step, DiskUse.FREES, Deadline.in(Duration.ofMinutes(1))).thenApply(replied -> replied.receipt().shard()));
+        shards.add(
+            others
+                .transact("b", shard, step, DiskUse.FREES, Deadline.in(Duration.ofMinutes(1)))
+                .thenApply(replied -> replied.receipt().shard()));
       }
     });
     assertThat(shards).map(CompletableFuture::join).containsExactly(0, 1, 2);
@@ -283,14 +290,16 @@ class CallsPerNodeTest {
   }
 
   private final class OtherPeers extends PeerGrpc.PeerImplBase {
-    private final ShardRequests methods =
-        new ShardRequests(
+    private final AskShardsHandler methods =
+        new AskShardsHandler(
             CallsPerNodeTest.this::answerScan,
-            (_, answer) -> Calls.unary(answer, PinShardResponse::getDefaultInstance),
+            (_, answer) -> CallRunner.unary(answer, PinShardResponse::getDefaultInstance),
             CallsPerNodeTest.this::answerHistory,
             (step, answer) -> {
               // The reply names the shard, so that a mix-up shows.
-              var response = TransactResponse.newBuilder().setReply(Responses.wrap(Formats.encode(new Reply.Aborted())));
+              var response =
+                  TransactResponse.newBuilder()
+                      .setReply(Responses.wrap(TxnCodec.encode(new TxnReply.Aborted())));
               response.getReceiptBuilder().setShard(step.getShard());
               answer.onNext(response.build());
               answer.onCompleted();

@@ -15,7 +15,7 @@ import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
@@ -31,8 +31,8 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFile;
-import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -113,7 +113,7 @@ class CheckpointCallsTest {
   void whatWasWrittenLastIsInTheFilesThatArrive() throws Exception {
     assertThat(put("last")).isInstanceOf(Outcome.Written.class);
     long applied = raft.replicas().iterator().next().appliedIndex();
-    CheckpointList list = remote.open("a", 0, GROUP, applied);
+    CheckpointDescriptor list = remote.open("a", 0, GROUP, applied);
     assertThat(list.position().index()).isGreaterThanOrEqualTo(applied);
     assertThat(list.voters()).contains(raft.replicas().iterator().next().seat().peerId());
     for (CheckpointFile file : list.files()) {
@@ -145,7 +145,7 @@ class CheckpointCallsTest {
     assertThatThrownBy(() -> remote.open("a", 0, new UUID(0, 0), 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no replica of shard 0");
-    CheckpointList list = remote.open("a", 0, GROUP, 0);
+    CheckpointDescriptor list = remote.open("a", 0, GROUP, 0);
     assertThatThrownBy(() -> remote.read("a", list.id(), "../identity", _ -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("has no file");
@@ -165,7 +165,7 @@ class CheckpointCallsTest {
 
   @Test
   void aReaderThatStopsInTheMiddleEndsTheCall() throws Exception {
-    CheckpointList list = remote.open("a", 0, GROUP, 0);
+    CheckpointDescriptor list = remote.open("a", 0, GROUP, 0);
     String name = list.files().getFirst().name();
     assertThatThrownBy(() ->
             remote.read(
@@ -196,19 +196,21 @@ class CheckpointCallsTest {
     @Override
     public void openCheckpoint(
         OpenCheckpointRequest request, StreamObserver<OpenCheckpointResponse> answer) {
-      Calls.streaming(answer, stream -> CheckpointCalls.open(raft.transfers(), request, stream));
+      CallRunner.streaming(
+          answer, stream -> CheckpointCalls.open(raft.transfers(), request, stream));
     }
 
     @Override
     public void readCheckpoint(
         ReadCheckpointRequest request, StreamObserver<ReadCheckpointResponse> answer) {
-      Calls.streaming(answer, stream -> CheckpointCalls.read(raft.transfers(), request, stream));
+      CallRunner.streaming(
+          answer, stream -> CheckpointCalls.read(raft.transfers(), request, stream));
     }
 
     @Override
     public void closeCheckpoint(
         CloseCheckpointRequest request, StreamObserver<CloseCheckpointResponse> answer) {
-      Calls.unary(answer, () -> CheckpointCalls.close(raft.transfers(), request));
+      CallRunner.unary(answer, () -> CheckpointCalls.close(raft.transfers(), request));
     }
   }
 }

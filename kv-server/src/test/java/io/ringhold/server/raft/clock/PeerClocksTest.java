@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.TestCluster;
-import io.ringhold.server.raft.group.Peers;
-import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -87,14 +87,14 @@ class PeerClocksTest {
         new PeerClocks(new Clocks(others), wrong, TestCluster.TIMING, others::keySet, _ -> {})) {
       var stopwatch = new EntryStopwatch(() -> 0, () -> 0);
       var clock = new LeaderClock("self", clocks, () -> 0, stopwatch, _ -> true);
-      var claim = new Standing.Claim(1, 0, List.of(Set.of("self")));
+      var claim = new LeadershipStatus.Claim(1, 0, List.of(Set.of("self")));
       assertThat(clock.await(claim, Deadline.in(TestCluster.TIMEOUT))).isTrue();
       assertThat(clock.stamp(List.of()).timestampMs()).isLessThan(NOW_MS + SLACK_MS);
     }
   }
 
   /// Clocks that stand still.
-  private record Clocks(Map<String, Long> millis) implements Peers {
+  private record Clocks(Map<String, Long> millis) implements RaftPeerClient {
     @Override
     public CompletableFuture<OptionalLong> clock(String peerId) {
       return millis.get(peerId) instanceof Long ms

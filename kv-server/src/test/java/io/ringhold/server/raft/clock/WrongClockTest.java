@@ -14,18 +14,18 @@ import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.PinStep;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.transaction.Pins;
+import io.ringhold.server.transaction.SnapshotPins;
 import io.ringhold.storage.Direction;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,7 +132,7 @@ class WrongClockTest {
 
       assertThat(read(cluster, "brief")).isEqualTo("CLOCKS_DIFFER");
       assertThat(read(cluster, "lasting")).isEqualTo("v");
-      try (Pins pins = pinned(cluster)) {
+      try (SnapshotPins pins = pinned(cluster)) {
         assertThat(pins.page(PIN, 0, scanOf("lasting")).rows()).hasSize(1);
         assertThatExceptionOfType(Failure.class)
             .isThrownBy(() -> pins.page(PIN, 0, scanOf("brief")))
@@ -158,9 +158,10 @@ class WrongClockTest {
     }
   }
 
-  private static Pins pinned(TestCluster cluster) {
+  private static SnapshotPins pinned(TestCluster cluster) {
     var pins =
-        new Pins("node", _ -> cluster.replica(cluster.awaitLeader()), Time.SYSTEM, Long.MAX_VALUE);
+        new SnapshotPins(
+            "node", _ -> cluster.replica(cluster.awaitLeader()), Time.SYSTEM, Long.MAX_VALUE);
     await()
         .atMost(TestCluster.TIMEOUT)
         .ignoreException(Failure.class)
@@ -274,14 +275,15 @@ class WrongClockTest {
 
   /// The value, or the reason why it is not told.
   private static String read(TestCluster cluster, String key) {
-    Answer answer =
+    QueryResult answer =
         await()
             .atMost(TestCluster.TIMEOUT)
             .until(
                 () ->
                     cluster.get(cluster.awaitLeader(), key, new ReadLevel.Linearizable(), DEADLINE),
-                given -> !(given instanceof Answer.Refused(var refusal) && isElection(refusal)));
-    return answer instanceof Answer.Refused(var refusal)
+                given ->
+                    !(given instanceof QueryResult.Refused(var refusal) && isElection(refusal)));
+    return answer instanceof QueryResult.Refused(var refusal)
         ? refusal.reason().name()
         : String.valueOf(TestCluster.text(answer));
   }
@@ -305,12 +307,12 @@ class WrongClockTest {
                 instanceof Outcome.Written);
     cluster.wrongClocks.put(leader, Duration.ofDays(1));
     assertThat(write(cluster, leader)).isInstanceOf(Outcome.Written.class);
-    Answer answer =
+    QueryResult answer =
         await()
             .atMost(TestCluster.TIMEOUT)
             .until(
                 () -> cluster.get(leader, "k", new ReadLevel.Linearizable(), DEADLINE),
-                Answer.Value.class::isInstance);
+                QueryResult.Value.class::isInstance);
     return String.valueOf(TestCluster.text(answer));
   }
 

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 class SilenceLogTest {
   private static final Timing TIMING = Timing.PRODUCTION;
 
-  private final Logger log = Logger.getLogger(SilentPeers.class.getPackageName());
+  private final Logger log = Logger.getLogger(PeerOutageLogger.class.getPackageName());
   private final Level levelBefore = log.getLevel();
   private final List<String> levels = new ArrayList<>();
   private final Handler recorder = new Recorder();
   private final AtomicLong nanos = new AtomicLong();
-  private final ReturningPeers returning = new ReturningPeers(_ -> {}, TIMING, nanos::get);
-  private final SilentPeers silent = new SilentPeers(TIMING, returning);
+  private final PeerReconnector returning = new PeerReconnector(_ -> {}, TIMING, nanos::get);
+  private final PeerOutageLogger silent = new PeerOutageLogger(TIMING, returning);
 
   @BeforeEach
   void listen() {

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.ring.Arc;
 import io.ringhold.server.raft.TestCluster;
-import io.ringhold.server.raft.group.Seat;
-import io.ringhold.server.raft.replica.LocalReplica;
+import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.replica.ReplicaLifecycle;
 import io.ringhold.server.raft.replica.ReplicaState;
 import io.ringhold.server.shard.Command;
 import java.io.IOException;
@@ -167,12 +167,13 @@ class FetchedStateTest {
     }
 
     awaitState(5);
-    assertThat(Seat.lastEntry(seat().division())).isEqualTo(TermIndex.valueOf(TERM + 1, 8));
+    assertThat(RaftMemberView.lastEntry(seat().division()))
+        .isEqualTo(TermIndex.valueOf(TERM + 1, 8));
   }
 
   private static boolean isAboutToClose(Thread fetch) {
     return Stream.of(fetch.getStackTrace())
-        .anyMatch(frame -> frame.getClassName().equals(LocalReplica.class.getName()));
+        .anyMatch(frame -> frame.getClassName().equals(ReplicaLifecycle.class.getName()));
   }
 
   /// A leader that takes it for far behind sends no entries, though its log reaches back.
@@ -227,7 +228,7 @@ class FetchedStateTest {
     }
   }
 
-  private Seat seat() {
+  private RaftMemberView seat() {
     return cluster.replica("node-0").seat();
   }
 }

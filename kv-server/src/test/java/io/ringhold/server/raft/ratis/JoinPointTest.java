@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.server.raft.CatchUpTest;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
-import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.RaftMemberView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,6 +107,7 @@ class JoinPointTest {
     cluster.vote(leader, others);
     cluster.raft(COPY).local(cluster.group()).drop();
     cluster.raft(COPY).copyShard(cluster.group(), () -> leader);
-    return Objects.requireNonNull(Seat.lastEntry(cluster.replica(COPY).seat().division()));
+    return Objects.requireNonNull(
+        RaftMemberView.lastEntry(cluster.replica(COPY).seat().division()));
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.TestCluster;
-import io.ringhold.server.transfer.Checkpoints;
+import io.ringhold.server.transfer.CheckpointProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ class StoredVotersTest {
   void theLogIsNotCutBeforeTheVotersAreStored(@TempDir Path root) throws Exception {
     var shortLogs =
         new TestCluster.Weakness(
-            UnaryOperator.identity(), false, true, Checkpoints.Maker.HONEST, 0);
+            UnaryOperator.identity(), false, true, CheckpointProvider.Maker.HONEST, 0);
     try (var cluster = new TestCluster(root, shortLogs, List.of("node-0"));
         var leader = new FakeLeader(cluster, "node-0", TERM + 1)) {
       FakeLog changed = FakeLog.founded(cluster).voters("new");

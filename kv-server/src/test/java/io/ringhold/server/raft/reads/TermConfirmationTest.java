@@ -3,9 +3,9 @@ package io.ringhold.server.raft.reads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.raft.Caller;
-import io.ringhold.server.raft.group.Leader;
-import io.ringhold.server.raft.group.Peers;
-import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.LeadershipView;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class TermConfirmationTest {
   private final FakeLeader leader = new FakeLeader(0, List.of(Set.of(SELF, "b", "c")));
 
   /// Peers that answer when they are told to.
-  private static class HeldPeers implements Peers {
+  private static class HeldPeers implements RaftPeerClient {
     private final Map<String, BlockingQueue<Call>> calls =
         new HashMap<>(
             Map.of(
@@ -97,14 +97,14 @@ class TermConfirmationTest {
     }
   }
 
-  private static class FakeLeader implements Leader {
+  private static class FakeLeader implements LeadershipView {
     private final int shard;
-    volatile Standing standing;
+    volatile LeadershipStatus standing;
     volatile boolean deposed;
 
     FakeLeader(int shard, List<Set<String>> voters) {
       this.shard = shard;
-      this.standing = new Standing.Claim(TERM, READ_INDEX, voters);
+      this.standing = new LeadershipStatus.Claim(TERM, READ_INDEX, voters);
     }
 
     @Override
@@ -113,7 +113,7 @@ class TermConfirmationTest {
     }
 
     @Override
-    public Standing standing() {
+    public LeadershipStatus standing() {
       return standing;
     }
 
@@ -125,21 +125,22 @@ class TermConfirmationTest {
 
   @Test
   void aMajorityConfirmsThoughAPeerIsSilent() throws Exception {
-    Caller<Confirmation> read = read(leader);
+    Caller<ReadIndexResult> read = read(leader);
     peers.next("b").terms(TERM);
     assertConfirmed(read);
   }
 
   @Test
   void aPeerInAnOlderTermConfirms() throws Exception {
-    Caller<Confirmation> read = read(leader);
+    Caller<ReadIndexResult> read = read(leader);
     peers.next("c").terms(TERM - 2);
     assertConfirmed(read);
   }
 
   @Test
   void aMinorityDoesNot() throws Exception {
-    Caller<Confirmation> read = read(new FakeLeader(0, List.of(Set.of(SELF, "b", "c", "d", "e"))));
+    Caller<ReadIndexResult> read =
+        read(new FakeLeader(0, List.of(Set.of(SELF, "b", "c", "d", "e"))));
     peers.next("b").terms(TERM);
     for (String node : List.of("c", "d", "e")) {
       peers.next(node).fail();
@@ -149,7 +150,7 @@ class TermConfirmationTest {
 
   @Test
   void halfOfTheVotersAreNoMajority() throws Exception {
-    Caller<Confirmation> read = read(new FakeLeader(0, List.of(Set.of(SELF, "b", "c", "d"))));
+    Caller<ReadIndexResult> read = read(new FakeLeader(0, List.of(Set.of(SELF, "b", "c", "d"))));
     peers.next("b").terms(TERM);
     peers.next("c").fail();
     peers.next("d").fail();
@@ -158,7 +159,7 @@ class TermConfirmationTest {
 
   @Test
   void aPeerInANewerTermDoesNotCount() throws Exception {
-    Caller<Confirmation> read = read(leader);
+    Caller<ReadIndexResult> read = read(leader);
     peers.next("b").terms(TERM + 1);
     peers.next("c").terms(TERM + 1);
     assertDenied(read, Refusal.Reason.NO_LEADER);
@@ -166,7 +167,7 @@ class TermConfirmationTest {
 
   @Test
   void aPeerThatDoesNotServeTheShardDoesNotCount() throws Exception {
-    Caller<Confirmation> read = read(leader);
+    Caller<ReadIndexResult> read = read(leader);
     peers.next("b").terms(-1);
     peers.next("c").terms(-1);
     assertDenied(read, Refusal.Reason.NO_LEADER);
@@ -175,7 +176,7 @@ class TermConfirmationTest {
   /// It may have voted for another leader, and not have read that yet.
   @Test
   void aPeerOfAnOlderBuildThatReadsItsLogDoesNotCount() throws Exception {
-    Caller<Confirmation> read = read(leader);
+    Caller<ReadIndexResult> read = read(leader);
     peers.next("b").terms(0);
     peers.next("c").terms(0);
     assertDenied(read, Refusal.Reason.NO_LEADER);
@@ -183,7 +184,7 @@ class TermConfirmationTest {
 
   @Test
   void anAnswerThatIsTooShortDoesNotCount() throws Exception {
-    Caller<Confirmation> read = read(leader);
+    Caller<ReadIndexResult> read = read(leader);
     peers.next("b").terms();
     peers.next("c").terms();
     assertDenied(read, Refusal.Reason.NO_LEADER);
@@ -192,14 +193,14 @@ class TermConfirmationTest {
   @Test
   void bothHalvesOfAJointConfigurationMustConfirm() throws Exception {
     var joint = new FakeLeader(0, List.of(Set.of(SELF, "b", "c"), Set.of(SELF, "d", "e")));
-    Caller<Confirmation> first = read(joint);
+    Caller<ReadIndexResult> first = read(joint);
     peers.next("b").terms(TERM);
     peers.next("c").terms(TERM);
     peers.next("d").fail();
     peers.next("e").fail();
     assertDenied(first, Refusal.Reason.NO_LEADER);
 
-    Caller<Confirmation> second = read(joint);
+    Caller<ReadIndexResult> second = read(joint);
     peers.next("b").terms(TERM);
     peers.next("e").terms(TERM);
     assertConfirmed(second);
@@ -207,7 +208,7 @@ class TermConfirmationTest {
 
   @Test
   void aLeaderThatWasDeposedMeanwhileIsDenied() throws Exception {
-    Caller<Confirmation> read = read(leader);
+    Caller<ReadIndexResult> read = read(leader);
     leader.deposed = true;
     peers.next("b").terms(TERM);
     peers.next("c").terms(TERM);
@@ -217,7 +218,7 @@ class TermConfirmationTest {
   @Test
   void whoDoesNotLeadAsksNobody() throws Exception {
     leader.standing =
-        new Standing.NotLeading(new Refusal(Refusal.Reason.NOT_LEADER, "b leads", "b"));
+        new LeadershipStatus.NotLeading(new Refusal(Refusal.Reason.NOT_LEADER, "b leads", "b"));
     assertDenied(read(leader), Refusal.Reason.NOT_LEADER);
     assertThat(peers.callsTo("b")).isEmpty();
   }
@@ -241,7 +242,7 @@ class TermConfirmationTest {
     HeldPeers.Call together = peers.next("b");
     assertThat(together.shards()).containsExactlyInAnyOrder(0, 1);
     together.terms(TERM, TERM);
-    for (Caller<Confirmation> read : waiting) {
+    for (Caller<ReadIndexResult> read : waiting) {
       assertConfirmed(read);
     }
   }
@@ -250,7 +251,7 @@ class TermConfirmationTest {
   void onlyTheLastMajorityIsAskedAndASilentPeerDelaysNoRound() throws Exception {
     nobodyIsLate();
     for (int i = 0; i < 10; i++) {
-      Caller<Confirmation> read = read(leader);
+      Caller<ReadIndexResult> read = read(leader);
       peers.next("b").terms(TERM);
       assertConfirmed(read);
     }
@@ -259,24 +260,24 @@ class TermConfirmationTest {
 
   @Test
   void theOthersAreAskedWhenTheLastMajorityIsLate() throws Exception {
-    Caller<Confirmation> first = read(leader);
+    Caller<ReadIndexResult> first = read(leader);
     peers.next("b").terms(TERM);
     peers.next("c").fail();
     assertConfirmed(first);
 
-    Caller<Confirmation> second = read(leader);
+    Caller<ReadIndexResult> second = read(leader);
     peers.next("c").terms(TERM);
     assertConfirmed(second);
   }
 
   @Test
   void aSlowPeerGetsFewCallsAndLaterQuestionsShareTheNextOne() throws Exception {
-    TermCalls calls = new TermCalls(peers, "b");
+    TermRequestBatcher calls = new TermRequestBatcher(peers, "b");
     var answers = Stream.generate(() -> calls.terms(new int[] {0})).limit(100).toList();
-    var waiting = answers.subList(TermCalls.CALLS_MAX, 100);
-    assertThat(peers.callsTo("b")).hasSize(TermCalls.CALLS_MAX);
+    var waiting = answers.subList(TermRequestBatcher.CALLS_MAX, 100);
+    assertThat(peers.callsTo("b")).hasSize(TermRequestBatcher.CALLS_MAX);
 
-    for (int i = 0; i < TermCalls.CALLS_MAX; i++) {
+    for (int i = 0; i < TermRequestBatcher.CALLS_MAX; i++) {
       peers.next("b").terms(TERM);
     }
     assertThat(waiting).noneMatch(CompletableFuture::isDone);
@@ -290,24 +291,24 @@ class TermConfirmationTest {
     confirmation = new TermConfirmation(SELF, peers, Duration.ofDays(1));
   }
 
-  private HeldPeers.Call firstOf(Caller<Confirmation> read) throws InterruptedException {
+  private HeldPeers.Call firstOf(Caller<ReadIndexResult> read) throws InterruptedException {
     Caller.awaitAllBlocked(List.of(read));
     return peers.next("b");
   }
 
   @Test
   void aRoundThatCannotBeginDeniesItsReadsAndNoOthers() throws Exception {
-    Caller<Confirmation> read =
+    Caller<ReadIndexResult> read =
         read(
             new FakeLeader(0, List.of()) {
               @Override
-              public Standing standing() {
+              public LeadershipStatus standing() {
                 throw new IllegalStateException("closed");
               }
             });
     assertDenied(read, Refusal.Reason.NO_LEADER);
 
-    Caller<Confirmation> next = read(leader);
+    Caller<ReadIndexResult> next = read(leader);
     peers.next("b").terms(TERM);
     assertConfirmed(next);
   }
@@ -315,13 +316,13 @@ class TermConfirmationTest {
   @Test
   void aReadIsDeniedWhenItsTimeIsOver() throws Exception {
     assertThat(confirmation.confirm(leader, Deadline.in(Duration.ZERO)))
-        .isInstanceOf(Confirmation.Denied.class);
+        .isInstanceOf(ReadIndexResult.Denied.class);
   }
 
   @Test
   void aReadNeverJoinsARoundThatWasSent() throws Exception {
     assertThat(readAfterAnotherWasElected(peers, confirmation))
-        .isInstanceOf(Confirmation.Denied.class);
+        .isInstanceOf(ReadIndexResult.Denied.class);
   }
 
   @Test
@@ -329,17 +330,17 @@ class TermConfirmationTest {
     HeldPeers joining = new JoiningPeers();
     var unsafe = new TermConfirmation(SELF, joining, TermConfirmation.LATE_AFTER);
     assertThat(readAfterAnotherWasElected(joining, unsafe))
-        .isInstanceOf(Confirmation.Confirmed.class);
+        .isInstanceOf(ReadIndexResult.Confirmed.class);
   }
 
   /// The peers answer a first read, and the answers are slow to arrive. Meanwhile they elect
   /// another leader, of which this node has not heard, and a second read begins.
-  private Confirmation readAfterAnotherWasElected(HeldPeers held, TermConfirmation asked)
+  private ReadIndexResult readAfterAnotherWasElected(HeldPeers held, TermConfirmation asked)
       throws Exception {
     var _ = Caller.of(() -> asked.confirm(leader, Deadline.in(Caller.TIMEOUT)));
     HeldPeers.Call slow = held.next("b");
     held.next("c");
-    Caller<Confirmation> second =
+    Caller<ReadIndexResult> second =
         Caller.of(() -> asked.confirm(leader, Deadline.in(Caller.TIMEOUT)));
     HeldPeers.Call fresh = held.next("b");
     slow.terms(TERM);
@@ -348,19 +349,19 @@ class TermConfirmationTest {
     return second.get();
   }
 
-  private Caller<Confirmation> read(FakeLeader by) {
+  private Caller<ReadIndexResult> read(FakeLeader by) {
     return Caller.of(() -> confirmation.confirm(by, Deadline.in(Caller.TIMEOUT)));
   }
 
-  private static void assertConfirmed(Caller<Confirmation> read) throws Exception {
-    assertThat(read.get()).isEqualTo(new Confirmation.Confirmed(READ_INDEX));
+  private static void assertConfirmed(Caller<ReadIndexResult> read) throws Exception {
+    assertThat(read.get()).isEqualTo(new ReadIndexResult.Confirmed(READ_INDEX));
   }
 
-  private static void assertDenied(Caller<Confirmation> read, Refusal.Reason reason)
+  private static void assertDenied(Caller<ReadIndexResult> read, Refusal.Reason reason)
       throws Exception {
     assertThat(read.get())
         .isInstanceOfSatisfying(
-            Confirmation.Denied.class,
+            ReadIndexResult.Denied.class,
             denied -> assertThat(denied.refusal().reason()).isEqualTo(reason));
   }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
-import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.RaftMemberView;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +20,7 @@ class FetchUrgencyTest {
       String leader = cluster.awaitLeader();
       List<String> followers = TestCluster.othersThan(leader);
       Set<String> fetching = Set.of(followers.getFirst());
-      Seat seat = cluster.replica(leader).seat();
+      RaftMemberView seat = cluster.replica(leader).seat();
       var urgency = new FetchUrgency(cluster.peersOf(leader));
 
       await().atMost(TestCluster.TIMEOUT).until(() -> !urgency.isUrgent(seat, fetching, 0));

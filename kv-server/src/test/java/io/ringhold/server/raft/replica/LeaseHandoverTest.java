@@ -6,16 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.Caller;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.server.shard.Retention;
+import io.ringhold.server.shard.ShardCompactionFilter;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
@@ -59,7 +59,7 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
   void open(@TempDir Path directory) throws Exception {
     engine =
         Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
-    machine = new ShardMachine(0, engine.openShard("s", new Retention(0)));
+    machine = new ShardMachine(0, engine.openShard("s", new ShardCompactionFilter(0)));
     handover =
         new LeaseHandover(
             machine,
@@ -151,13 +151,13 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
   @Test
   void aClientThatAsksAgainTooLateGoesToTheEnd() throws Exception {
     askInVain("a");
-    pass(LeaseLines.PLACE_KEPT);
+    pass(LeaseWaitQueues.PLACE_KEPT);
     assertServedInOrder(List.of(waiting("b"), waiting("a")));
   }
 
   @Test
   void onlySoManyPlacesAreKept() throws Exception {
-    for (int i = 0; i <= LeaseLines.KEPT_PLACES_MAX; i++) {
+    for (int i = 0; i <= LeaseWaitQueues.KEPT_PLACES_MAX; i++) {
       askInVain("client " + i);
     }
     var forgotten = waiting("client 0");
@@ -390,7 +390,7 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
 
   @Override
   public synchronized boolean isTaken(Bytes key) {
-    return ((Answer.Value) machine.answer(new Query.Get(key))).value() != null;
+    return ((QueryResult.Value) machine.answer(new Query.Get(key))).value() != null;
   }
 
   @Override

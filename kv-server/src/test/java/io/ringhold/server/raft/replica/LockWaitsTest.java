@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
-import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.shard.Retention;
+import io.ringhold.server.shard.ShardCompactionFilter;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
@@ -23,10 +23,10 @@ import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.txn.Attempt;
-import io.ringhold.txn.Command.Prepare;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
-import io.ringhold.txn.Write;
+import io.ringhold.txn.TxnLogCommand.Prepare;
+import io.ringhold.txn.TxnWrite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ class LockWaitsTest implements LockWaits.Leader, Time {
   void open(@TempDir Path directory) {
     engine =
         Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
-    machine = new ShardMachine(0, engine.openShard("s", new Retention(0)));
+    machine = new ShardMachine(0, engine.openShard("s", new ShardCompactionFilter(0)));
     waits = new LockWaits(machine, this, new LongAdder());
   }
 
@@ -103,12 +103,12 @@ class LockWaitsTest implements LockWaits.Leader, Time {
 
   private void lock(String read, String written) {
     var attempt = new Attempt(new TxnId(NOW_MS, Bytes.utf8("client"), 1), key("anchor"), 1, 0);
-    var part = new Txn(List.of(), List.of(key(read)), List.of(new Write.Delete(key(written))));
+    var part = new Txn(List.of(), List.of(key(read)), List.of(new TxnWrite.Delete(key(written))));
     apply(new Command.Transact(new Prepare(attempt, part)));
   }
 
   private String refusal(Query query) throws InterruptedException {
-    return ((Answer.Refused) waits.read(this, query, after(Duration.ofSeconds(1))))
+    return ((QueryResult.Refused) waits.read(this, query, after(Duration.ofSeconds(1))))
         .refusal()
         .message();
   }

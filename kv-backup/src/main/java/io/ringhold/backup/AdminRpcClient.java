@@ -1,0 +1,235 @@
+package io.ringhold.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.MetadataUtils;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.ClusterRequest;
+import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.Member;
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.v1.ClusterMapRequest;
+import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.ring.Sharding;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/// Calls the nodes' admin gRPC API with failover; kv-client offers only a part of that API. All
+/// calls stay in one cluster, wherever the addresses of its members lead from here.
+final class AdminRpcClient implements AutoCloseable {
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final long CALL_SECONDS_MAX = 10;
+  private static final Set<Status.Code> FINAL =
+      Set.of(
+          Status.Code.INVALID_ARGUMENT,
+          Status.Code.PERMISSION_DENIED,
+          Status.Code.UNAUTHENTICATED,
+          Status.Code.UNIMPLEMENTED);
+
+  /// No frame is larger than what a connection may have unsent, which is 64 KiB by default.
+  private static final WriteBufferWaterMark UNSENT_BYTES =
+      new WriteBufferWaterMark(1 << 20, 2 << 20);
+
+  private static final Metadata.Key<String> CLUSTER_ID =
+      Metadata.Key.of("ringhold-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
+
+  final KvClientOptions options;
+  private final Map<String, ManagedChannel> channels = new HashMap<>();
+  private final Deque<String> addresses;
+
+  /// The addresses whose present connection is known to lead to the cluster.
+  private final Set<String> confirmed = new HashSet<>();
+
+  private volatile String clusterId;
+
+  AdminRpcClient(KvClientOptions options) {
+    this(options, options.endpoints(), "");
+  }
+
+  /// @param addresses of the nodes to ask, in place of the endpoints
+  /// @param clusterId empty for the cluster that answers [#cluster] first
+  AdminRpcClient(KvClientOptions options, Collection<String> addresses, String clusterId) {
+    this.options = options;
+    this.addresses = new ArrayDeque<>(addresses);
+    this.clusterId = clusterId;
+  }
+
+  String clusterId() {
+    return clusterId;
+  }
+
+  AdminGrpc.AdminBlockingStub at(String address) {
+    var headers = new Metadata();
+    headers.put(CLUSTER_ID, clusterId);
+    return AdminGrpc.newBlockingStub(channels.computeIfAbsent(address, this::connect))
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /// An older node ignores the header, so a learned address must tell its id before it gets a call.
+  private void confirm(String address) {
+    if (options.endpoints().contains(address) || confirmed.contains(address)) {
+      return;
+    }
+    try {
+      var node = at(address).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+      if (!node.cluster(ClusterRequest.getDefaultInstance()).getClusterId().equals(clusterId)) {
+        throw Status.UNAVAILABLE
+            .withDescription("it belongs to another cluster")
+            .asRuntimeException();
+      }
+    } catch (StatusRuntimeException e) {
+      // A node of another cluster may refuse our login, and that is no reason to give up.
+      throw Status.UNAVAILABLE
+          .withDescription(e.getStatus().getDescription())
+          .withCause(e.getCause())
+          .asRuntimeException();
+    }
+    confirmed.add(address);
+  }
+
+  private ManagedChannel connect(String address) {
+    ManagedChannelBuilder<?> channel = KvClient.channels(options).apply(address);
+    if (channel instanceof NettyChannelBuilder netty) {
+      netty.withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES);
+    }
+    return channel.build();
+  }
+
+  /// Asks node after node until one answers, or the client's deadline passes.
+  ///
+  /// @throws HistoryGone when a shard says so
+  <T> T ask(Function<AdminGrpc.AdminBlockingStub, T> call)
+      throws IOException, InterruptedException {
+    Set<String> ofOtherCluster = new HashSet<>();
+    for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {
+      String address = addresses.getFirst();
+      try {
+        confirm(address);
+        return call.apply(at(address).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS));
+      } catch (StatusRuntimeException e) {
+        if (isWrongCluster(e)
+            && ofOtherCluster.add(address)
+            && ofOtherCluster.containsAll(options.endpoints())) {
+          throw replaced();
+        }
+        IOException failure = failure(address, e);
+        if (failure instanceof HistoryGone
+            || System.nanoTime() - began > options.deadline().toNanos()) {
+          throw failure;
+        }
+        // A new connection reads the certificates again, and does not wait before it connects.
+        requireNonNull(channels.remove(address)).shutdown();
+        confirmed.remove(address);
+        addresses.add(addresses.remove());
+      }
+    }
+  }
+
+  private static boolean isWrongCluster(StatusRuntimeException e) {
+    try {
+      for (Any detail :
+          StatusProto.fromStatusAndTrailers(e.getStatus(), e.getTrailers()).getDetailsList()) {
+        if (detail.is(ErrorInfo.class)) {
+          return detail.unpack(ErrorInfo.class).getReason().equals("WRONG_CLUSTER");
+        }
+      }
+      return false;
+    } catch (InvalidProtocolBufferException _) {
+      return false;
+    }
+  }
+
+  private static BackupException replaced() {
+    return new BackupException(
+        "another cluster answers at this address now, so the work has stopped. Check the endpoints; a new cluster needs its own repository for its backups");
+  }
+
+  static final class HistoryGone extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    HistoryGone(String message) {
+      super(message);
+    }
+  }
+
+  /// @throws BackupException when a retry would be in vain
+  static IOException failure(String address, StatusRuntimeException e) {
+    String message =
+        "node %s: %s"
+            .formatted(
+                address,
+                e.getCause() == null ? e.getStatus().getDescription() : e.getCause().getMessage());
+    if (FINAL.contains(e.getStatus().getCode())) {
+      throw new BackupException(message);
+    }
+    return e.getStatus().getCode() == Status.Code.OUT_OF_RANGE
+        ? new HistoryGone(message)
+        : new IOException(message, e);
+  }
+
+  ClusterResponse cluster() throws IOException, InterruptedException {
+    ClusterResponse cluster = ask(admin -> admin.cluster(ClusterRequest.getDefaultInstance()));
+    if (clusterId.isEmpty()) {
+      clusterId = cluster.getClusterId();
+    } else if (!clusterId.equals(cluster.getClusterId())) {
+      throw replaced();
+    }
+    cluster.getMembersList().stream()
+        .filter(member -> member.getState() == Member.State.ACTIVE)
+        .map(Member::getGrpcAddress)
+        .filter(address -> !addresses.contains(address))
+        .forEach(addresses::add);
+    return cluster;
+  }
+
+  /// The shards as this node knows them.
+  static List<ShardArc> arcs(AdminGrpc.AdminBlockingStub node) {
+    ClusterMapResponse map =
+        KvGrpc.newBlockingStub(node.getChannel())
+            .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
+            .clusterMap(ClusterMapRequest.getDefaultInstance());
+    Sharding sharding =
+        map.getArcStartsCount() == 0
+            ? Sharding.equal(map.getShardsCount())
+            : Sharding.of(map.getArcStartsList());
+    return IntStream.range(0, sharding.shards())
+        .mapToObj(shard ->
+            ShardArc.newBuilder()
+                .setShard(shard)
+                .setStart(sharding.arcOf(shard).start())
+                .setEnd(sharding.arcOf(shard).end())
+                .build())
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+  }
+}

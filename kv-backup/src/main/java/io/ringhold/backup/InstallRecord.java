@@ -1,0 +1,46 @@
+package io.ringhold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.ring.KeyHash;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/// Records that a restore has installed the SSTables of a hash range. It is a key of the
+/// [RestoreMarker]'s keyspace in those same tables, so the cluster has both or neither.
+///
+/// @param targets a hash of the keyspaces' ids: the note is void once one is dropped and made anew
+record InstallRecord(Arc arc, long targets, long keys) {
+  /// The search for [#key] takes about a million tries in so narrow an arc.
+  static final double SHARE_MIN = 0x1p-20;
+
+  private static final int BYTES = 4 * Long.BYTES;
+
+  /// A key that lies in the arc.
+  byte[] key() {
+    for (long number = 0; ; number++) {
+      byte[] key = ("installed-" + number).getBytes(UTF_8);
+      if (arc.contains(KeyHash.of(key))) {
+        return key;
+      }
+    }
+  }
+
+  byte[] value() {
+    return ByteBuffer.allocate(BYTES)
+        .putLong(arc.start())
+        .putLong(arc.end())
+        .putLong(targets)
+        .putLong(keys)
+        .array();
+  }
+
+  static Optional<InstallRecord> parse(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value);
+    return value.length == BYTES
+        ? Optional.of(
+            new InstallRecord(new Arc(in.getLong(), in.getLong()), in.getLong(), in.getLong()))
+        : Optional.empty();
+  }
+}

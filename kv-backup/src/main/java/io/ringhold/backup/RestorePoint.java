@@ -1,0 +1,74 @@
+package io.ringhold.backup;
+
+import io.ringhold.api.backup.v1.Manifest;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The backup from which a [Replay] starts, and the point in the change log at which it ends.
+///
+/// @param atMs the moment; with a segment, the time of its upload
+/// @param segment if set, all changes up to its end are taken, whatever their time. See [LogTail]
+record RestorePoint(
+    Manifest backup, long atMs, @Nullable SegmentName segment, boolean maySplitTransactions) {
+  static RestorePoint of(Repository repository, Replay.Moment moment) throws IOException {
+    var tail = new LogTail(repository);
+    if (moment.segment() instanceof String asked) {
+      SegmentName end =
+          SegmentName.parse(asked)
+              .filter(repository.log()::contains)
+              .orElseThrow(() ->
+                  new BackupException(
+                      "%s has no segment '%s', so nothing was changed. Copy the name as kv has printed it"
+                          .formatted(repository.bucket, asked)));
+      Manifest backup =
+          backup(repository, moment.backup(), Instant.ofEpochMilli(end.newestAtMs() - 1));
+      return new RestorePoint(
+          backup, uploadedAtMs(tail, end, backup), end, tail.maySplitTransactions(backup, end));
+    }
+    Manifest backup = backup(repository, moment.backup(), moment.at());
+    if (!moment.equals(Replay.Moment.LATEST)) {
+      return new RestorePoint(
+          backup,
+          moment.at() == null ? backup.getTakenAtMs() : moment.at().toEpochMilli(),
+          null,
+          false);
+    }
+    long lastMs = new LogEndMarker(repository).lastMomentMs(backup.getTakenAtMs());
+    SegmentName end = tail.defaultEnd(backup, lastMs).orElse(null);
+    return new RestorePoint(
+        backup, end == null ? lastMs : uploadedAtMs(tail, end, backup), end, false);
+  }
+
+  /// By the time of the shards, values that are still alive would count as expired.
+  private static long uploadedAtMs(LogTail tail, SegmentName end, Manifest backup)
+      throws IOException {
+    return Math.max(tail.read(end).getKeyspacesAtMs(), backup.getTakenAtMs() + 1);
+  }
+
+  private static Manifest backup(
+      Repository repository, @Nullable String id, @Nullable Instant before) throws IOException {
+    List<Manifest> candidates =
+        id == null
+            ? repository.manifests(Repository.BACKUPS)
+            : List.of(Manifest.parseFrom(repository.read(repository.existing(id))));
+    return candidates.reversed().stream()
+        .filter(one -> before == null || one.getTakenAtMs() <= before.toEpochMilli())
+        .findFirst()
+        .orElseThrow(() ->
+            new BackupException(
+                "found no backup%s in %s; see: kv backup list"
+                    .formatted(before == null ? "" : " from before " + before, repository.bucket)));
+  }
+
+  /// Changes with a later time are left out.
+  long untilMs() {
+    return segment == null ? atMs : Long.MAX_VALUE;
+  }
+
+  boolean mayNeed(SegmentName name) {
+    return name.newestAtMs() >= backup.getTakenAtMs()
+        && (segment == null || !name.isAfter(segment));
+  }
+}

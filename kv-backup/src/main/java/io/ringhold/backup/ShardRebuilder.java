@@ -1,0 +1,60 @@
+package io.ringhold.backup;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Rebuilds the shards of a backup in small groups, called waves, so that memory and scratch space
+/// do not grow with their number.
+final class ShardRebuilder {
+  /// A wave has two shards, and more as long as they fit into this.
+  private static final long BYTES_MAX = 1L << 30;
+
+  private final List<List<SavedShard>> waves = new ArrayList<>();
+  private final Consumer<String> progress;
+  private List<SavedShard> open = List.of();
+  private List<ShardSlice> rebuilt = List.of();
+
+  interface Use<E extends Exception> {
+    /// @param wave a slice for each of its shards. They can be read until this returns
+    void of(List<ShardSlice> wave) throws IOException, E;
+  }
+
+  ShardRebuilder(List<SavedShard> shards, Consumer<String> progress) {
+    this.progress = progress;
+    long bytes = 0;
+    for (SavedShard shard : shards) {
+      if (waves.isEmpty() || (waves.getLast().size() > 1 && bytes + shard.bytes() > BYTES_MAX)) {
+        waves.add(new ArrayList<>());
+        bytes = 0;
+      }
+      waves.getLast().add(shard);
+      bytes += shard.bytes();
+    }
+  }
+
+  /// Rebuilds all shards as one wave, which stays.
+  void join() throws IOException {
+    List<SavedShard> all = waves.stream().flatMap(List::stream).toList();
+    waves.clear();
+    waves.add(all);
+    forEach(_ -> {});
+  }
+
+  <E extends Exception> void forEach(Use<E> use) throws IOException, E {
+    for (List<SavedShard> wave : waves) {
+      if (!wave.equals(open)) {
+        open.forEach(SavedShard::dropRebuilt);
+        rebuilt =
+            OrderedPrefetcher.ofShards(
+                wave, shard -> new ShardSlice(shard.rebuild(progress), shard.arc()));
+        open = wave;
+      }
+      use.of(rebuilt);
+    }
+    // The next pass begins with the wave that is still there.
+    Collections.reverse(waves);
+  }
+}

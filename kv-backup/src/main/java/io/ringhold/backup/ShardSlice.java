@@ -1,0 +1,27 @@
+package io.ringhold.backup;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Cursor;
+import java.util.Optional;
+
+/// The keys of a [RebuiltShard] that lie in one part of its hash range.
+record ShardSlice(RebuiltShard shard, Arc arc) {
+  /// Empty if the arcs do not meet.
+  Optional<ShardSlice> within(Arc other) {
+    long start = other.contains(arc.start()) ? arc.start() : other.start();
+    long end = other.contains(arc.end() - 1) ? arc.end() : other.end();
+    return arc.contains(start)
+        ? Optional.of(new ShardSlice(shard, new Arc(start, end)))
+        : Optional.empty();
+  }
+
+  /// Moves a cursor of the shard to the next entry that is to be restored.
+  boolean next(Cursor cursor) {
+    while (cursor.next()) {
+      if (shard.restores(cursor.key(), arc)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

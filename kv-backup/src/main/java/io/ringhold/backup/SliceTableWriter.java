@@ -1,0 +1,84 @@
+package io.ringhold.backup;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.storage.CheckpointWriter;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.entry.Entry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.SortedMap;
+
+/// Writes a [ShardSlice] as SSTables for the target cluster of a restore, with its keyspace ids.
+///
+/// @param saved the STRONG keyspaces of the backup, by the ids of their targets
+/// @param markerId of the keyspace that gets the [InstallRecord]
+record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int markerId) {
+  /// See [InstallRecord#targets].
+  long targets() {
+    Hasher hash = Hashing.sha256().newHasher();
+    saved.forEach((id, keyspace) -> hash.putInt(id).putInt(keyspace.getId()));
+    return hash.hash().asLong();
+  }
+
+  /// @param reserved is added to each version. So they are above all that the target has given out,
+  ///   and its next ones are above all of the backup
+  void write(ShardSlice slice, long reserved, CheckpointWriter out) throws IOException {
+    long keys = 0;
+    for (var keyspace : saved.headMap(markerId).entrySet()) {
+      keys += copy(slice, keyspace.getValue(), keyspace.getKey(), reserved, out);
+    }
+    // The note has the count, but comes before these in the order of keys.
+    for (Keyspace keyspace : saved.tailMap(markerId).values()) {
+      keys += count(slice, keyspace);
+    }
+    out.add(
+        entry(
+            new InstallRecord(slice.arc(), targets(), keys),
+            reserved + slice.shard().lastVersion() + 1));
+    for (var keyspace : saved.tailMap(markerId).entrySet()) {
+      var _ = copy(slice, keyspace.getValue(), keyspace.getKey(), reserved, out);
+    }
+    out.finish();
+  }
+
+  private long copy(
+      ShardSlice slice, Keyspace keyspace, int id, long reserved, CheckpointWriter out)
+      throws IOException {
+    long keys = 0;
+    var moved = new Entry();
+    try (Cursor cursor = replay.scan(slice, keyspace, "")) {
+      for (; slice.next(cursor); keys++) {
+        Entry old = cursor.current();
+        byte[] key = ByteBuffer.wrap(old.copyOfKey()).putInt(id).array();
+        long version = reserved + old.sequence();
+        long tag =
+            old.storedAt() == old.valueAt() ? Entry.put(version) : Entry.expiringPut(version);
+        moved.at(tag, key, 0, key.length, old.valueBytes(), old.storedAt(), old.storedLength());
+        out.add(moved);
+      }
+    }
+    return keys;
+  }
+
+  private long count(ShardSlice slice, Keyspace keyspace) {
+    long keys = 0;
+    try (Cursor cursor = replay.scan(slice, keyspace, "")) {
+      while (slice.next(cursor)) {
+        keys++;
+      }
+    }
+    return keys;
+  }
+
+  private Entry entry(InstallRecord note, long version) {
+    byte[] name = note.key();
+    byte[] key =
+        ByteBuffer.allocate(Integer.BYTES + name.length).putInt(markerId).put(name).array();
+    byte[] value = note.value();
+    var entry = new Entry();
+    entry.at(Entry.put(version), key, 0, key.length, value, 0, value.length);
+    return entry;
+  }
+}

@@ -1,0 +1,142 @@
+package io.ringhold.backup;
+
+import com.google.protobuf.Message;
+import io.ringhold.api.admin.v1.AccessRequest;
+import io.ringhold.api.admin.v1.AccessResponse;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.ClusterRequest;
+import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
+import io.ringhold.api.admin.v1.DropKeyspaceRequest;
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
+import io.ringhold.api.admin.v1.LimitUserRequest;
+import io.ringhold.api.admin.v1.Member;
+import io.ringhold.api.admin.v1.Quorums;
+import io.ringhold.api.admin.v1.Role;
+import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
+import io.ringhold.api.admin.v1.SetRoleRequest;
+import io.ringhold.api.admin.v1.SetUserRequest;
+import io.ringhold.api.admin.v1.User;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/// Reads and changes the keyspaces, roles and users of the target cluster of a restore. Each change
+/// is idempotent.
+record TargetCatalog(AdminRpcClient nodes) {
+  Map<String, Keyspace> keyspaces() throws IOException, InterruptedException {
+    return nodes.cluster().getKeyspacesList().stream()
+        .collect(Collectors.toMap(Keyspace::getName, keyspace -> keyspace));
+  }
+
+  private static Set<String> names(ClusterResponse cluster) {
+    return cluster.getKeyspacesList().stream().map(Keyspace::getName).collect(Collectors.toSet());
+  }
+
+  /// Creates a keyspace with the name and the mode of this one, unless the name exists. Returns the
+  /// keyspace that the cluster has then.
+  Keyspace create(Keyspace like) throws IOException, InterruptedException {
+    change((admin, now) ->
+        names(now).contains(like.getName()) ? now : admin.createKeyspace(creation(like, now)));
+    if (keyspaces().get(like.getName()) instanceof Keyspace created) {
+      return created;
+    }
+    throw new IOException("keyspace %s was dropped meanwhile".formatted(like.getName()));
+  }
+
+  /// In a cluster with fewer than N nodes, N, R and W are lowered to the number of nodes.
+  private static CreateKeyspaceRequest creation(Keyspace like, ClusterResponse cluster) {
+    var request =
+        CreateKeyspaceRequest.newBuilder().setName(like.getName()).setEpoch(cluster.getEpoch());
+    if (like.hasAvailable()) {
+      int nodes =
+          (int)
+              cluster.getMembersList().stream()
+                  .filter(member -> member.getState() == Member.State.ACTIVE)
+                  .count();
+      Quorums saved = like.getAvailable().getQuorums();
+      request
+          .getAvailableBuilder()
+          .setPolicy(like.getAvailable().getPolicy())
+          .getQuorumsBuilder()
+          .setN(Math.min(saved.getN(), nodes))
+          .setR(Math.min(saved.getR(), nodes))
+          .setW(Math.min(saved.getW(), nodes));
+    }
+    return request.build();
+  }
+
+  void drop(String name) throws IOException, InterruptedException {
+    change((admin, now) ->
+        names(now).contains(name)
+            ? admin.dropKeyspace(
+                DropKeyspaceRequest.newBuilder().setName(name).setEpoch(now.getEpoch()).build())
+            : now);
+  }
+
+  void limit(Keyspace keyspace) throws IOException, InterruptedException {
+    var limits =
+        LimitKeyspaceRequest.newBuilder()
+            .setName(keyspace.getName())
+            .setKeyBytesMax(keyspace.getKeyBytesMax())
+            .setValueBytesMax(keyspace.getValueBytesMax());
+    change((admin, now) -> admin.limitKeyspace(limits.setEpoch(now.getEpoch()).build()));
+    if (keyspace.hasAvailable()) {
+      return; // it has no quota
+    }
+    var quota =
+        SetKeyspaceQuotaRequest.newBuilder()
+            .setName(keyspace.getName())
+            .setQuota(keyspace.getQuota());
+    change((admin, now) -> admin.setKeyspaceQuota(quota.setEpoch(now.getEpoch()).build()));
+  }
+
+  /// Leaves the roles and users alone that the cluster has already. A backup has no passwords.
+  void addMissing(AccessResponse saved) throws IOException, InterruptedException {
+    AccessResponse existing = nodes.ask(admin -> admin.access(AccessRequest.getDefaultInstance()));
+    for (Role role : saved.getRolesList()) {
+      if (existing.getRolesList().stream()
+          .noneMatch(other -> other.getName().equals(role.getName()))) {
+        change((admin, now) ->
+            admin.setRole(
+                SetRoleRequest.newBuilder()
+                    .setRole(withoutDropped(role, now))
+                    .setEpoch(now.getEpoch())
+                    .build()));
+      }
+    }
+    for (User user : saved.getUsersList()) {
+      if (existing.getUsersList().stream()
+          .noneMatch(other -> other.getName().equals(user.getName()))) {
+        var roles =
+            SetUserRequest.newBuilder().setName(user.getName()).addAllRoles(user.getRolesList());
+        change((admin, now) -> admin.setUser(roles.setEpoch(now.getEpoch()).build()));
+        var quota =
+            LimitUserRequest.newBuilder()
+                .setUser(user.getName())
+                .setOperationsPerSecond(user.getOperationsPerSecond())
+                .setBytesPerSecond(user.getBytesPerSecond());
+        change((admin, now) -> admin.limitUser(quota.setEpoch(now.getEpoch()).build()));
+      }
+    }
+  }
+
+  /// The log may have dropped a keyspace since the roles were saved.
+  private static Role withoutDropped(Role role, ClusterResponse cluster) {
+    var grants =
+        role.getGrantsList().stream()
+            .filter(grant ->
+                Set.of("", "*").contains(grant.getKeyspace())
+                    || names(cluster).contains(grant.getKeyspace()));
+    return role.toBuilder().clearGrants().addAllGrants(grants.toList()).build();
+  }
+
+  private void change(BiFunction<AdminGrpc.AdminBlockingStub, ClusterResponse, Message> change)
+      throws IOException, InterruptedException {
+    var _ =
+        nodes.ask(admin -> change.apply(admin, admin.cluster(ClusterRequest.getDefaultInstance())));
+  }
+}

@@ -1,0 +1,57 @@
+package io.ringhold.client;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/// Chooses the timeout of each RPC attempt, and raises it while the cluster is slow.
+///
+/// A cluster whose answers take longer than an attempt works only on requests that were given up.
+/// It would never recover if each retry, and each new call, were as short. So after a timeout
+/// attempts wait longer, until an answer comes quickly again, or nothing has timed out for a while.
+final class AdaptiveTimeout {
+  private static final int TIMES_AS_LONG = 3;
+
+  /// A timeout says nothing about the cluster after so many usual attempts.
+  private static final int ATTEMPTS_REMEMBERED = 10;
+
+  private final Duration usual;
+  private final LongSupplier nanos;
+  private volatile boolean isSlow;
+  private volatile long timedOutAtNanos;
+
+  AdaptiveTimeout(Duration usual, LongSupplier nanos) {
+    this.usual = usual;
+    this.nanos = nanos;
+  }
+
+  Duration usual() {
+    return usual;
+  }
+
+  void timedOut() {
+    timedOutAtNanos = nanos.getAsLong();
+    isSlow = true;
+  }
+
+  void answeredAfter(long tookNanos) {
+    if (isSlow && tookNanos < usual.toNanos() / 2) {
+      isSlow = false;
+    }
+  }
+
+  /// The node may be dead instead of slow, so a longer attempt leaves time for a usual one.
+  ///
+  /// @param left of the call's deadline
+  /// @param hasTimedOut whether this call has timed out. It then keeps waiting longer, because
+  ///   quick answers to other calls may be from another shard
+  Duration next(Duration left, boolean hasTimedOut) {
+    Duration spare = left.minus(usual);
+    return (hasTimedOut || wasSlowLately()) && spare.compareTo(usual) > 0
+        ? Deadline.shorter(spare, usual.multipliedBy(TIMES_AS_LONG))
+        : Deadline.shorter(left, usual);
+  }
+
+  private boolean wasSlowLately() {
+    return isSlow && (nanos.getAsLong() - timedOutAtNanos) / ATTEMPTS_REMEMBERED < usual.toNanos();
+  }
+}

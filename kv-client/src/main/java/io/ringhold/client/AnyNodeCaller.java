@@ -1,0 +1,154 @@
+package io.ringhold.client;
+
+import io.grpc.MethodDescriptor;
+import io.ringhold.client.KvException.Kind;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Runs calls that any node can serve or forward, such as admin, SQL and AVAILABLE requests. It
+/// tries node after node until one succeeds, or the deadline passes.
+final class AnyNodeCaller {
+  private static final Set<String> MADE_BY_ITSELF =
+      Set.of("EPOCH_OLD", "UNAUTHENTICATED", "PERMISSION_DENIED");
+
+  private final ClusterBinding binding;
+  private final Duration deadline;
+  private final Duration attemptTimeout;
+  private final boolean staysWithOneNode;
+
+  /// @param attemptTimeout how long one node may take
+  AnyNodeCaller(ClusterBinding binding, Duration deadline, Duration attemptTimeout) {
+    this(binding, deadline, attemptTimeout, false);
+  }
+
+  /// @param staysWithOneNode until that fails. Then requests share calls, and a silent node delays
+  ///   only those that were under way
+  AnyNodeCaller(
+      ClusterBinding binding,
+      Duration deadline,
+      Duration attemptTimeout,
+      boolean staysWithOneNode) {
+    this.staysWithOneNode = staysWithOneNode;
+    this.binding = binding;
+    this.deadline = deadline;
+    this.attemptTimeout = attemptTimeout;
+  }
+
+  <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
+    return run(method, request, Effect.NONE);
+  }
+
+  /// A change that may be asked for twice: it names the epoch that it was decided on, so that it is
+  /// made once at most, or making it twice is the same as once.
+  <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
+    return run(method, request, Effect.REPEATABLE);
+  }
+
+  /// A change that must not be sent again once a node may have begun it.
+  <Q, R> R changeOnce(MethodDescriptor<Q, R> method, Q request) {
+    return run(method, request, Effect.ONCE);
+  }
+
+  private enum Effect {
+    NONE,
+    REPEATABLE,
+    ONCE
+  }
+
+  private <Q, R> R run(MethodDescriptor<Q, R> method, Q request, Effect effect) {
+    var end = Deadline.in(deadline);
+    // A change of the cluster was decided on the state and the epoch of one cluster.
+    return binding.run(
+        end,
+        () -> effect != Effect.REPEATABLE && RequestPortability.isPortable(request),
+        session -> runIn(session, method, request, effect, end));
+  }
+
+  private <Q, R> R runIn(
+      ClusterConnection session,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Effect effect,
+      Deadline end)
+      throws InterruptedException {
+    ClusterMapCache mapCache = session.mapCache();
+    boolean changes = effect != Effect.NONE;
+    var backoff = new Backoff();
+    if (staysWithOneNode) {
+      mapCache.clusterMap(end);
+    }
+    AttemptFailure doubt = null;
+    AttemptFailure told = null; // says more than the silence in which the time ran out
+    String avoid = null;
+    while (true) {
+      RpcTarget target = staysWithOneNode ? mapCache.favourite(avoid) : mapCache.anyone(avoid);
+      try {
+        R answer = session.channels().call(target, method, request, end.remaining(attemptTimeout));
+        mapCache.heardFrom(target);
+        return answer;
+      } catch (AttemptException e) {
+        var failure = e.failure();
+        avoid = failure.reason().equals(AttemptFailure.LOCKED) ? null : target.address();
+        switch (failure.verdict()) {
+          case REFUSED -> throw refused(failure, doubt);
+          case UNABLE -> throw givenUp(failure, doubt);
+          case NOT_NOW -> told = failure;
+          case UNREACHABLE, STRANGER -> mapCache.silent(target.address());
+          case LOST, IN_DOUBT -> {
+            if (effect == Effect.ONCE) {
+              if (staysWithOneNode) {
+                mapCache.silent(target.address());
+              }
+              throw failure.reason().equals("PARTIALLY_APPLIED")
+                  ? failure.as(Kind.INDETERMINATE, failure.message())
+                  : indeterminate(failure);
+            }
+            doubt = changes ? failure : null;
+            mapCache.silent(target.address());
+          }
+        }
+        // The rest of the time must do for a whole attempt: one that is cut off leaves its caller
+        // in
+        // doubt.
+        boolean tooLate =
+            changes
+                && failure.verdict() != AttemptFailure.Verdict.UNREACHABLE
+                && !failure.reason().equals(AttemptFailure.WRONG_CLUSTER)
+                && end.remaining().compareTo(attemptTimeout) < 0;
+        boolean inVain = mapCache.isInVain(target.address(), failure);
+        if (inVain || tooLate || !paused(end, backoff.next(failure.retryAfter()))) {
+          throw givenUp(told == null ? failure : told, doubt);
+        }
+      }
+    }
+  }
+
+  private static boolean paused(Deadline end, Duration wait) {
+    try {
+      return end.sleep(wait);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  // An attempt in doubt may have made the epoch old, or taken the caller's own rights away.
+  // Another cluster knows nothing of that attempt.
+  private static KvException refused(AttemptFailure failure, @Nullable AttemptFailure doubt) {
+    return doubt != null
+            && (MADE_BY_ITSELF.contains(failure.reason())
+                || failure.reason().equals(AttemptFailure.WRONG_CLUSTER))
+        ? indeterminate(doubt)
+        : failure.as(Kind.REFUSED, failure.message());
+  }
+
+  private static KvException givenUp(AttemptFailure failure, @Nullable AttemptFailure doubt) {
+    return doubt == null ? failure.as(Kind.UNAVAILABLE, failure.message()) : indeterminate(doubt);
+  }
+
+  private static KvException indeterminate(AttemptFailure doubt) {
+    return doubt.as(
+        Kind.INDETERMINATE, "it is not known whether the change was made: " + doubt.message());
+  }
+}

@@ -1,0 +1,48 @@
+package io.ringhold.client;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// Delays the next batch of requests to a busy node until the other nodes have responded. The
+/// callers who get those responses send again at once, and so fill the batch (ADR 44).
+final class BatchingBarrier {
+  private final Set<Object> awaited = new HashSet<>();
+
+  /// It closes when the first of several nodes answers, and opens when the last one does.
+  private volatile CountDownLatch gate = new CountDownLatch(0);
+
+  synchronized void enter(Object node) {
+    awaited.add(node);
+  }
+
+  synchronized void leave(Object node) {
+    awaited.remove(node);
+    if (awaited.isEmpty()) {
+      gate.countDown();
+    } else if (isOpen()) {
+      gate = new CountDownLatch(1);
+    }
+  }
+
+  boolean isOpen() {
+    return gate.getCount() == 0;
+  }
+
+  void await(long nanosMax) {
+    try {
+      if (!gate.await(nanosMax, TimeUnit.NANOSECONDS)) {
+        giveUp();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// All go on together. A node that is overdue delays nobody again until it has answered.
+  private synchronized void giveUp() {
+    awaited.clear();
+    gate.countDown();
+  }
+}

@@ -1,0 +1,306 @@
+package io.ringhold.client;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.client.AttemptFailure.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps one gRPC channel per node, opened on first use, and sends single RPC attempts over them.
+final class ChannelPool implements AutoCloseable {
+  private static final Metadata.Key<String> NO_FORWARD =
+      Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
+
+  /// The first TLS handshake of a JVM can take longer than one attempt. A new connection for each
+  /// attempt would then never get through.
+  static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(5);
+
+  private final Function<String, ManagedChannelBuilder<?>> connecting;
+  private final EpochInterceptor epochs;
+  private final Duration attemptTimeout;
+  private final Duration connectTimeout;
+  private final Map<String, Link> links = new ConcurrentHashMap<>();
+  private final BatchingBarrier writeBarrier = new BatchingBarrier();
+  private final TxnPacer<NodePipeline.Waiting> pacer = TxnPacer.of(NodePipeline::sendAll);
+  private final ClusterIdVerifier identity;
+  private final AtomicBoolean asksEndpoints = new AtomicBoolean();
+
+  /// What every attempt fails with once the client is closed, or has left this cluster.
+  private final AtomicReference<@Nullable AttemptFailure> end = new AtomicReference<>();
+
+  /// Connections to addresses, made by the given function.
+  ChannelPool(
+      Function<String, ManagedChannelBuilder<?>> connecting,
+      List<String> endpoints,
+      EpochInterceptor epochs,
+      Duration attemptTimeout,
+      Duration connectTimeout) {
+    this.connectTimeout = connectTimeout;
+    this.connecting = connecting;
+    this.epochs = epochs;
+    this.attemptTimeout = attemptTimeout;
+    identity = new ClusterIdVerifier(endpoints, this::send);
+  }
+
+  ClusterIdVerifier identity() {
+    return identity;
+  }
+
+  /// Whether the endpoints have been found to lead to another cluster. That is final.
+  boolean isReplaced() {
+    return AttemptFailure.OF_OTHER_CLUSTER.equals(end.get());
+  }
+
+  // A connection, how it is used, and the same with the header that forbids to forward.
+  private record Link(
+      ManagedChannel connection,
+      NodePipeline way,
+      NodePipeline direct,
+      AtomicReference<@Nullable Deadline> toSend) {
+    /// A request can be left unsent on a good connection, while a slow node takes no more calls.
+    /// But a channel can also call itself ready for ever without a connection (grpc-java 12958).
+    boolean isWorthKeeping(Duration patience) {
+      toSend.compareAndSet(null, Deadline.in(patience));
+      Deadline end = toSend.get();
+      ConnectivityState state = connection.getState(false);
+      return (state == ConnectivityState.READY || state == ConnectivityState.CONNECTING)
+          && (end == null || !end.remaining().isZero());
+    }
+
+    void sent() {
+      if (toSend.get() != null) {
+        toSend.set(null);
+      }
+    }
+
+    NodePipeline to(RpcTarget target) {
+      return target.direct() ? direct : way;
+    }
+  }
+
+  /// Ends the connections to all other addresses, after the calls that are under way there.
+  void retain(Set<String> addresses) {
+    links.forEach((address, link) -> {
+      if (!addresses.contains(address) && links.remove(address, link)) {
+        identity.disconnected(address);
+        link.connection().shutdown();
+      }
+    });
+  }
+
+  /// One attempt of a call with one answer.
+  <Q, R> R call(RpcTarget target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
+      throws AttemptException {
+    // The status changes nothing, and a node tells it even when it has no map to show.
+    if (!identity.needsConfirmation(target.address())
+        || method.equals(AdminGrpc.getStatusMethod())) {
+      return send(target, method, request, timeout);
+    }
+    var deadline = Deadline.in(timeout);
+    confirm(target.address(), deadline);
+    return send(target, method, request, deadline.remaining());
+  }
+
+  /// Returns the map at an address, if it is of this cluster.
+  ClusterMapResponse mapAt(String address, Deadline deadline) throws AttemptException {
+    try {
+      return identity.mapAt(address, deadline);
+    } catch (AttemptException e) {
+      throw unconfirmed(address, e.failure());
+    }
+  }
+
+  private void confirm(String address, Deadline deadline) throws AttemptException {
+    try {
+      identity.confirm(address, deadline);
+    } catch (AttemptException e) {
+      throw unconfirmed(address, e.failure());
+    }
+  }
+
+  /// The request that was to follow has not been sent, so it is not in doubt. And a refusal at a
+  /// learned address says nothing about it, because that may come from another cluster.
+  private AttemptException unconfirmed(String address, AttemptFailure failure)
+      throws AttemptException {
+    requireOpen();
+    Verdict verdict =
+        switch (failure.verdict()) {
+          case LOST, IN_DOUBT -> Verdict.UNREACHABLE;
+          case REFUSED -> identity.isEndpoint(address) ? Verdict.REFUSED : Verdict.STRANGER;
+          case NOT_NOW, UNABLE, UNREACHABLE, STRANGER -> failure.verdict();
+        };
+    return new AttemptException(
+        new AttemptFailure(
+            verdict,
+            failure.reason(),
+            failure.message(),
+            failure.metadata(),
+            failure.retryAfter(),
+            failure.cause()));
+  }
+
+  private <Q, R> R send(
+      RpcTarget target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
+      throws AttemptException {
+    var link = link(target.address());
+    try {
+      R answer = link.to(target).call(method, request, timeout);
+      link.sent();
+      return answer;
+    } catch (AttemptException e) {
+      throw failed(e, target.address(), link);
+    }
+  }
+
+  /// One attempt of a call with a stream of answers.
+  <Q, R> Answers<R> stream(
+      RpcTarget target, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
+      throws AttemptException {
+    if (identity.needsConfirmation(target.address())) {
+      confirm(target.address(), Deadline.in(deadline.remaining(attemptTimeout)));
+    }
+    var link = link(target.address());
+    var mark = new SendTracker();
+    var call =
+        ClientCalls.blockingV2ServerStreamingCall(
+            link.to(target).channel(),
+            method,
+            CallOptions.DEFAULT.withStreamTracerFactory(mark),
+            request);
+    return new Answers<>(target.address(), link, mark, call);
+  }
+
+  /// A stream of answers from one node.
+  final class Answers<R> {
+    private final String address;
+    private final Link link;
+    private final SendTracker mark;
+    private final BlockingClientCall<?, R> call;
+
+    private Answers(String address, Link link, SendTracker mark, BlockingClientCall<?, R> call) {
+      this.address = address;
+      this.link = link;
+      this.mark = mark;
+      this.call = call;
+    }
+
+    /// The next answer; null behind the last one.
+    @Nullable R next(Duration timeout) throws AttemptException, InterruptedException {
+      requireOpen();
+      try {
+        return call.read(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (StatusException e) {
+        throw failed(e);
+      } catch (TimeoutException e) {
+        cancel();
+        throw failed(Status.DEADLINE_EXCEEDED.asException());
+      }
+    }
+
+    private AttemptException failed(StatusException e) {
+      return ChannelPool.this.failed(
+          new AttemptException(GrpcErrorClassifier.of(e, mark.sent(), address)), address, link);
+    }
+
+    void cancel() {
+      call.cancel("no longer wanted", null);
+    }
+  }
+
+  private void requireOpen() throws AttemptException {
+    AttemptFailure why = end.get();
+    if (why != null) {
+      throw new AttemptException(why);
+    }
+  }
+
+  private Link link(String address) throws AttemptException {
+    requireOpen();
+    var link = links.computeIfAbsent(address, this::connect);
+    if (end.get() != null) { // meanwhile, perhaps without having seen this connection
+      link.connection().shutdown();
+    }
+    return link;
+  }
+
+  private Link connect(String address) {
+    var forbidding = new Metadata();
+    forbidding.put(NO_FORWARD, "1");
+    var connection = connecting.apply(address).build();
+    var channel = ClientInterceptors.intercept(connection, epochs, identity);
+    return new Link(
+        connection,
+        new NodePipeline(address, channel, attemptTimeout, writeBarrier, pacer),
+        new NodePipeline(
+            address,
+            ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(forbidding)),
+            attemptTimeout,
+            writeBarrier,
+            pacer),
+        new AtomicReference<>(Deadline.in(connectTimeout)));
+  }
+
+  private AttemptException failed(AttemptException e, String address, Link link) {
+    if (e.failure().mayBeAnotherNodeNext()) {
+      identity.disconnected(address);
+    }
+    if (e.failure().reason().equals(AttemptFailure.WRONG_CLUSTER)) {
+      // The name may have other addresses, which only a new connection can reach.
+      links.remove(address, link);
+      link.connection().shutdown();
+      if (identity.isEndpoint(address) && asksEndpoints.compareAndSet(false, true)) {
+        DaemonThreads.start("ringhold-endpoints", this::endIfReplaced);
+      }
+    }
+    if (e.failure().verdict() != Verdict.UNREACHABLE) {
+      link.sent();
+      return e;
+    }
+    // gRPC would wait longer and longer before it connects again; a new channel tries at once, when
+    // we decide to.
+    if (!link.isWorthKeeping(connectTimeout) && links.remove(address, link)) {
+      link.connection().shutdown();
+    }
+    return e;
+  }
+
+  /// Calls that are under way may finish, because cutting them off would leave them in doubt.
+  private void endIfReplaced() {
+    try {
+      if (identity.haveEndpointsLeft()
+          && end.compareAndSet(null, AttemptFailure.OF_OTHER_CLUSTER)) {
+        retain(Set.of());
+      }
+    } finally {
+      asksEndpoints.set(false);
+    }
+  }
+
+  @Override
+  public void close() {
+    end.set(AttemptFailure.CLOSED);
+    links.values().forEach(link -> link.connection().shutdownNow());
+  }
+}

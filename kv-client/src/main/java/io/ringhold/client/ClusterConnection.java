@@ -1,0 +1,27 @@
+package io.ringhold.client;
+
+import io.grpc.ManagedChannelBuilder;
+import java.util.function.Function;
+
+/// The client's channels and cached map for one cluster. None of its calls runs in another cluster.
+record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache) {
+  static ClusterConnection open(
+      KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
+    var epochs = new EpochInterceptor();
+    var channels =
+        new ChannelPool(
+            connecting,
+            options.endpoints(),
+            epochs,
+            options.attemptTimeout(),
+            ChannelPool.CONNECT_TIME_MAX);
+    return new ClusterConnection(
+        channels, new ClusterMapCache(channels, epochs, options.endpoints()));
+  }
+
+  /// The id is empty if the nodes are older, and do not tell it to this user.
+  String clusterId(Deadline deadline) throws InterruptedException {
+    mapCache.clusterMap(deadline);
+    return channels.identity().id();
+  }
+}

@@ -1,0 +1,384 @@
+package io.ringhold.client;
+
+import io.ringhold.client.AttemptFailure.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Caches and refreshes the client's [ClusterMap], and picks the node for each request.
+final class ClusterMapCache {
+
+  private static final Duration MAP_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration BETWEEN_REFRESHES = Duration.ofMillis(100);
+
+  private final ChannelPool channels;
+  private final EpochInterceptor epochs;
+  private final List<String> endpoints;
+  private final ReentrantLock fetching = new ReentrantLock();
+  private final NodeReachability reachability;
+  private final Set<String> asked = ConcurrentHashMap.newKeySet();
+  private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
+  private final Set<String> deserted = ConcurrentHashMap.newKeySet();
+  private final Set<String> formerMembers = new HashSet<>();
+  private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
+  private volatile boolean reached;
+  private volatile @Nullable String favourite;
+  private volatile @Nullable ClusterMap known;
+
+  ClusterMapCache(ChannelPool channels, EpochInterceptor epochs, List<String> endpoints) {
+    this.channels = channels;
+    this.epochs = epochs;
+    this.endpoints = endpoints;
+    reachability = new NodeReachability(endpoints, System::nanoTime);
+    epochs.whenOutdated(this::refresh);
+  }
+
+  /// The map, as it is known; asks for it if it is not.
+  ClusterMap clusterMap(Deadline deadline) throws InterruptedException {
+    ClusterMap map = known;
+    return map != null ? map : first(deadline);
+  }
+
+  // One caller asks, the others wait for what it learns.
+  private ClusterMap first(Deadline deadline) throws InterruptedException {
+    boolean alone = fetching.tryLock(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
+    try {
+      ClusterMap map = known;
+      return map != null ? map : fetch(deadline);
+    } finally {
+      if (alone) {
+        fetching.unlock();
+      }
+    }
+  }
+
+  /// Asks node after node for the map until one answers.
+  ClusterMap fetch(Deadline deadline) throws InterruptedException {
+    var backoff = new Backoff();
+    while (true) {
+      var failures = new ArrayList<AttemptFailure>();
+      boolean inVain = false;
+      for (String address : addresses()) {
+        try {
+          return ask(address, deadline.remaining(MAP_TIMEOUT));
+        } catch (AttemptException e) {
+          if (e.failure().verdict() == Verdict.REFUSED) { // whoever calls may not even see the map
+            throw e.failure().as(KvException.Kind.REFUSED, e.failure().message());
+          }
+          failures.add(e.failure());
+          reachability.failed(address);
+          inVain = isInVain(address, e.failure());
+        }
+      }
+      if (inVain || !deadline.sleep(backoff.next(Duration.ZERO))) {
+        throw failures.get(0).as(KvException.Kind.UNAVAILABLE, describe(failures));
+      }
+    }
+  }
+
+  /// Whether a failure shows that there is no use in going on: the client is closed, or nobody is
+  /// at any endpoint and no node has ever answered. Nodes that have are waited for.
+  boolean isInVain(String address, AttemptFailure failure) {
+    if (failure.isNobodyThere()) {
+      deserted.add(address);
+    } else {
+      deserted.remove(address);
+    }
+    return failure.verdict() == Verdict.UNABLE || (!reached && deserted.containsAll(endpoints));
+  }
+
+  private static String describe(List<AttemptFailure> failures) {
+    return String.join("; ", failures.stream().map(AttemptFailure::message).distinct().toList());
+  }
+
+  private ClusterMap ask(String address, Duration timeout) throws AttemptException {
+    var answer = channels.mapAt(address, Deadline.in(timeout));
+    answered(address);
+    for (var shard : answer.getShardsList()) {
+      guessedLeaders.put(shard.getShard(), shard.getGuessedLeader());
+    }
+    return adopt(ProtoMapper.clusterMap(answer), address);
+  }
+
+  private synchronized ClusterMap adopt(ClusterMap news, String from) {
+    ClusterMap old = known;
+    ClusterMap adopted = old == null ? news : old.updatedBy(news);
+    known = adopted;
+    epochs.use(adopted.epoch());
+    // Another thread may have chosen a node just before it left, and connected to it again.
+    if (old != null && (!old.nodes().equals(adopted.nodes()) || formerMembers.contains(from))) {
+      forgetNodesThatLeft(old, adopted);
+    }
+    return adopted;
+  }
+
+  /// An endpoint that is no node's own address is kept, because it may be the only way in.
+  private void forgetNodesThatLeft(ClusterMap old, ClusterMap map) {
+    old.nodes().forEach(node -> formerMembers.add(node.address()));
+    map.nodes().forEach(node -> formerMembers.remove(node.address()));
+    var kept = new HashSet<>(endpoints);
+    kept.removeAll(formerMembers);
+    map.nodes().forEach(node -> kept.add(node.address()));
+    channels.retain(kept);
+    reachability.retain(kept);
+  }
+
+  // Null: it has become doubtful who leads.
+  private synchronized void leaderIs(int shard, @Nullable String node) {
+    ClusterMap map = known;
+    if (map != null) {
+      known = map.withLeader(shard, node);
+    }
+    if (node == null) {
+      refresh();
+    }
+  }
+
+  /// Learns the map anew in the background, unless that was begun a moment ago.
+  void refresh() {
+    refresh(null);
+  }
+
+  /// @param first the address to ask before the others
+  private void refresh(@Nullable String first) {
+    long now = System.nanoTime();
+    long due = nextRefresh.get();
+    if (now - due >= 0 && nextRefresh.compareAndSet(due, now + BETWEEN_REFRESHES.toNanos())) {
+      DaemonThreads.start("ringhold-map", () -> refreshOnce(first));
+    }
+  }
+
+  // A node that has not answered the last question yet gets no further one.
+  private void refreshOnce(@Nullable String first) {
+    var addresses = new ArrayList<>(addresses());
+    if (first != null && addresses.remove(first)) {
+      addresses.add(0, first);
+    }
+    for (String address : addresses) {
+      if (asked.add(address)) {
+        try {
+          if (refreshFrom(address, MAP_TIMEOUT)) {
+            return;
+          }
+        } finally {
+          asked.remove(address);
+        }
+      }
+    }
+  }
+
+  /// Whether a request can go to an address now. If not, it is tried in the background.
+  private boolean useOrProbe(String address) {
+    if (reachability.isUsable(address)) {
+      return true;
+    }
+    if (reachability.isProbeDue(address) && asked.add(address)) {
+      DaemonThreads.start(
+          "ringhold-probe",
+          () -> {
+            try {
+              refreshFrom(address, ChannelPool.CONNECT_TIME_MAX);
+            } finally {
+              asked.remove(address);
+            }
+          });
+    }
+    return false;
+  }
+
+  private boolean refreshFrom(String address, Duration timeout) {
+    try {
+      ask(address, timeout);
+      return true;
+    } catch (AttemptException e) {
+      reachability.failed(address);
+      return false;
+    }
+  }
+
+  /// The node to ask about a shard: its leader, otherwise any node, which passes the request on.
+  ///
+  /// @param avoid an address that has just failed
+  RpcTarget target(int shard, @Nullable String avoid) {
+    ClusterMap map = known;
+    if (map == null) {
+      return anyone(avoid);
+    }
+    var leader = map.leaderOf(shard).map(ClusterMap.Node::address);
+    if (leader.isPresent() && useOrProbe(leader.get())) {
+      return new RpcTarget(leader.get(), true);
+    }
+    var guess =
+        map.guessedLeaderOf(shard, guessedLeaders.getOrDefault(shard, ""))
+            .map(ClusterMap.Node::address);
+    if (guess.isPresent() && !guess.get().equals(avoid) && useOrProbe(guess.get())) {
+      return new RpcTarget(guess.get(), false);
+    }
+    // Replicas first: they know their leader best.
+    var replicas = map.shards().get(shard).replicas().stream();
+    var there = replicas.flatMap(name -> map.node(name).stream()).map(ClusterMap.Node::address);
+    return new RpcTarget(pick(there.toList(), avoid), false);
+  }
+
+  /// Addresses of a shard's replicas that answer, its leader's first; none when that is not known.
+  List<String> replicas(int shard) {
+    ClusterMap map = known;
+    if (map == null) {
+      return List.of();
+    }
+    var addresses = new ArrayList<String>();
+    map.leaderOf(shard).ifPresent(leader -> addresses.add(leader.address()));
+    if (addresses.isEmpty() || !useOrProbe(addresses.get(0))) {
+      return List.of();
+    }
+    for (String name : map.shards().get(shard).replicas()) {
+      map.node(name)
+          .map(ClusterMap.Node::address)
+          .filter(address -> !address.equals(addresses.get(0)) && useOrProbe(address))
+          .ifPresent(addresses::add);
+    }
+    return addresses;
+  }
+
+  /// Some node that answers.
+  RpcTarget anyone(@Nullable String avoid) {
+    return new RpcTarget(pick(List.of(), avoid), false);
+  }
+
+  /// The same node as last time, unless that has failed.
+  RpcTarget favourite(@Nullable String avoid) {
+    String chosen = favourite;
+    if (chosen == null || chosen.equals(avoid) || reachability.hasFailed(chosen)) {
+      // Untried nodes take part, or all clients would stay with their common endpoint.
+      chosen =
+          candidates(List.of(), shuffled(endpoints)).stream()
+              .filter(address -> !address.equals(avoid) && !reachability.hasFailed(address))
+              .findFirst()
+              .orElse(null);
+      favourite = chosen;
+    }
+    return chosen != null && useOrProbe(chosen) ? new RpcTarget(chosen, false) : anyone(avoid);
+  }
+
+  /// While some address works, only the first choice is probed, so that a short program does not
+  /// connect to every node.
+  private String pick(List<String> preferred, @Nullable String avoid) {
+    List<String> candidates = candidates(preferred, shuffled(endpoints));
+    String best = reachability.bestFirst(candidates, avoid).get(0);
+    boolean works = reachability.isUsable(best) && !best.equals(avoid);
+    (works ? candidates.subList(0, 1) : candidates).forEach(this::useOrProbe);
+    return best;
+  }
+
+  private static List<String> shuffled(Collection<String> addresses) {
+    var shuffled = new ArrayList<>(addresses);
+    Collections.shuffle(shuffled);
+    return shuffled;
+  }
+
+  private List<String> addresses() {
+    return reachability.bestFirst(candidates(List.of(), endpoints), null);
+  }
+
+  /// The preferred addresses and then the other nodes, each in random order, and then `last`.
+  private List<String> candidates(List<String> preferred, List<String> last) {
+    var addresses = new LinkedHashSet<>(shuffled(preferred));
+    ClusterMap map = known;
+    if (map != null) {
+      addresses.addAll(shuffled(map.nodes().stream().map(ClusterMap.Node::address).toList()));
+    }
+    addresses.addAll(last);
+    return List.copyOf(addresses);
+  }
+
+  /// A node did not answer; others are asked first until it does, and may know more.
+  void silent(String address) {
+    reachability.failed(address);
+    refresh();
+  }
+
+  /// An attempt got no answer. A node that has answered others during it, and lately, is only slow:
+  /// the way round it, through a follower, would cost it more.
+  ///
+  /// @param usual timeout of an attempt
+  void unanswered(String address, long beganAtNanos, Duration usual) {
+    if (!reachability.hasAnsweredSince(address, beganAtNanos, usual.dividedBy(2))) {
+      reachability.failed(address);
+    }
+    refresh();
+  }
+
+  /// A node cannot answer for a shard now.
+  void notNow(RpcTarget target, int shard, AttemptFailure failure) {
+    switch (failure.reason()) {
+      case "NOT_LEADER" -> leaderIs(shard, elsewhere(target, failure.metadata().get("leader")));
+      case "NO_LEADER", "SHARD_UNAVAILABLE" -> leaderIs(shard, null);
+      case "NOT_READY" -> silent(target.address());
+      default -> answered(target.address()); // it leads and is well, only busy
+    }
+  }
+
+  /// A node refuses, since the shard has moved after the map was made: learns the map anew before
+  /// the call goes on, from that node, which knows more. Of many calls that meet this together, one
+  /// asks.
+  void moved(RpcTarget target, int shard, AttemptFailure failure, Deadline deadline)
+      throws InterruptedException {
+    long wanted = EpochInterceptor.parse(failure.metadata().getOrDefault("epoch", ""));
+    if (fetching.tryLock(deadline.remaining(MAP_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS)) {
+      try {
+        ClusterMap map = known;
+        if ((map == null || map.epoch() < wanted) && !refreshFrom(target.address(), MAP_TIMEOUT)) {
+          refreshOnce(null);
+        }
+      } finally {
+        fetching.unlock();
+      }
+    }
+    if (target(shard, null).equals(target)) {
+      leaderIs(shard, null); // whoever leads now, it is not that node
+    }
+  }
+
+  // The named leader, unless that is the node itself, or one that is not on the map.
+  private @Nullable String elsewhere(RpcTarget target, @Nullable String leader) {
+    ClusterMap map = known;
+    return leader == null || map == null
+        ? null
+        : map.node(leader)
+            .filter(node -> !node.address().equals(target.address()))
+            .map(ClusterMap.Node::name)
+            .orElse(null);
+  }
+
+  /// A node answered what any node can.
+  void heardFrom(RpcTarget target) {
+    answered(target.address());
+  }
+
+  /// A node answered for a shard.
+  void answered(RpcTarget target) {
+    answered(target.address());
+    if (!target.direct()) {
+      // That node has just found the leader, of which most nodes of a large cluster know nothing.
+      refresh(target.address());
+    }
+  }
+
+  private void answered(String address) {
+    if (!reached) { // this runs for every answer
+      reached = true;
+    }
+    reachability.answered(address);
+  }
+}

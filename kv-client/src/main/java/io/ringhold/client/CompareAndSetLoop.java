@@ -1,0 +1,54 @@
+package io.ringhold.client;
+
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Reads, changes and conditionally writes one key, and retries conflicts within one deadline.
+record CompareAndSetLoop<V>(KvClient client, String keyspace, StoreEncoding<V> layout, String key) {
+  V run(byte @Nullable [] initial, UnaryOperator<V> change) {
+    var rounds = new ConflictRetryTimer(client, this::outOfTime);
+    while (true) {
+      Entry found =
+          rounds
+              .client()
+              .get(keyspace, layout.key(key), ReadLevel.LINEARIZABLE)
+              .entry()
+              .orElse(null);
+      byte[] old = found == null ? initial : found.value();
+      if (old == null) {
+        throw missing();
+      }
+      V value = change.apply(layout.decode(key, old));
+      Condition unchanged =
+          found == null ? Condition.IF_ABSENT : Condition.ifVersion(found.version());
+      if (write(layout.encode(key, value), unchanged, rounds)) {
+        return value;
+      }
+      rounds.pause();
+    }
+  }
+
+  private boolean write(byte[] value, Condition unchanged, ConflictRetryTimer rounds) {
+    try {
+      rounds.client().putKeepingTtl(keyspace, layout.key(key), value, unchanged);
+      return true;
+    } catch (ConditionFailedException e) {
+      return false;
+    }
+  }
+
+  private KvException missing() {
+    return new RefusedException(
+        "KEY_MISSING",
+        "the key '%s' does not exist, so nothing was written; put it first, or give update an initial value"
+            .formatted(layout.fullKey(key)),
+        Map.of(),
+        null);
+  }
+
+  private String outOfTime() {
+    return "the update of '%s' ran out of time, because others kept writing the key or the function is slow"
+        .formatted(layout.fullKey(key));
+  }
+}

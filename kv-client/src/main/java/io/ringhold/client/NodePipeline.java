@@ -1,0 +1,331 @@
+package io.ringhold.client;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.EditRequest;
+import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.GetResponse;
+import io.ringhold.api.v1.GetSiblingsRequest;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PipelineRequest;
+import io.ringhold.api.v1.PipelineResponse;
+import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.TxnRequest;
+import io.ringhold.api.v1.UpdateRequest;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Sends requests to one node. Small concurrent requests are batched into one RPC, whose overhead
+/// costs both sides more than they do. A request goes alone if no other is in flight.
+final class NodePipeline {
+  /// The method `Get`, for a read that [TxnPacer] may hold.
+  static final MethodDescriptor<GetRequest, GetResponse> PACED_GET =
+      KvGrpc.getGetMethod().toBuilder().build();
+
+  private static final int REQUESTS_MAX = 256;
+  private static final int REQUEST_BYTES_MAX = 16 * 1024;
+
+  /// The longest time that a request waits for earlier calls to be answered.
+  private static final long TURN_NANOS_MAX = 5_000_000;
+
+  /// A busy node would not answer sooner if it got more calls.
+  private static final long BUSY_TURN_NANOS_MAX = 50_000_000;
+
+  /// With more open calls than this the node is behind, and each further call waits longer for
+  /// requests to join it. Otherwise requests that come one by one, as retries do, cost the node so
+  /// much that it never catches up.
+  private static final int CALLS_WITHOUT_LINGER = 16;
+
+  private static final long LINGER_NANOS_PER_CALL = 500_000;
+  private static final long LINGER_NANOS_MAX = 25_000_000;
+
+  private final AtomicInteger openCalls = new AtomicInteger();
+  private final String address;
+  private final Channel channel;
+  private final Duration timeout;
+  private final AtomicInteger underWay = new AtomicInteger();
+  private final RequestBatcher<Waiting> reads = new RequestBatcher<>(new BatchingBarrier());
+  private final RequestBatcher<Waiting> writes;
+  private final TxnPacer<Waiting> pacer;
+
+  /// Those that wait longer than usual share calls of their own, which would hold up the others.
+  private final RequestBatcher<Waiting> patient = new RequestBatcher<>(new BatchingBarrier());
+
+  /// Older nodes do not know shared calls.
+  private volatile boolean isUnknown;
+
+  /// Whether the node has said in its last answer that it is busy.
+  private volatile boolean isBusy;
+
+  record Waiting(
+      NodePipeline node,
+      PipelineRequest.One request,
+      Duration timeout,
+      CompletableFuture<Object> answer)
+      implements TxnPacer.Request {
+    @Override
+    public boolean isCommit() {
+      return request.hasTxn();
+    }
+  }
+
+  /// @param timeout that most requests have
+  /// @param writeBarrier is common to all nodes. Reads have not gained from one
+  NodePipeline(
+      String address,
+      Channel channel,
+      Duration timeout,
+      BatchingBarrier writeBarrier,
+      TxnPacer<Waiting> pacer) {
+    this.pacer = pacer;
+    this.writes = new RequestBatcher<>(writeBarrier);
+    this.address = address;
+    this.channel = channel;
+    this.timeout = timeout;
+  }
+
+  Channel channel() {
+    return channel;
+  }
+
+  /// Blocks until the request is answered.
+  <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout)
+      throws AttemptException {
+    boolean isAlone = underWay.getAndIncrement() == 0;
+    try {
+      boolean isPaced =
+          (request instanceof TxnRequest || method.equals(PACED_GET))
+              && timeout.compareTo(this.timeout) <= 0
+              && pacer.paces(timeout);
+      PipelineRequest.One small = (isAlone && !isPaced) || isUnknown ? null : small(request);
+      @SuppressWarnings("unchecked") // the node answers each request with its kind of answer
+      R answer = small == null ? null : (R) together(small, timeout, isPaced);
+      return answer == null ? alone(method, request, timeout) : answer;
+    } finally {
+      underWay.decrementAndGet();
+    }
+  }
+
+  private <Q, R> R alone(MethodDescriptor<Q, R> method, Q request, Duration timeout)
+      throws AttemptException {
+    var mark = new SendTracker();
+    // A blocking call would wake this thread for each event of the call, not only for its end.
+    var call = channel.newCall(method, mark.options(timeout).withExecutor(Runnable::run));
+    boolean isInterrupted = false;
+    try {
+      Future<R> answer = ClientCalls.futureUnaryCall(call, request);
+      while (true) {
+        try {
+          return answer.get();
+        } catch (InterruptedException e) {
+          isInterrupted = true;
+          call.cancel("interrupted", e); // only its end shows whether it was sent
+        }
+      }
+    } catch (ExecutionException | StatusRuntimeException e) {
+      throw failed(
+          Status.fromThrowable(e).asRuntimeException(Status.trailersFromThrowable(e)), mark.sent());
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Null when the request is large, or none for a shared call.
+  private static PipelineRequest.@Nullable One small(Object request) {
+    var one = PipelineRequest.One.newBuilder();
+    if (request instanceof PutRequest put) {
+      one.setPut(put);
+    } else if (request instanceof GetRequest get) {
+      one.setGet(get);
+    } else if (request instanceof DeleteRequest delete) {
+      one.setDelete(delete);
+    } else if (request instanceof EditRequest edit) {
+      one.setEdit(edit);
+    } else if (request instanceof TxnRequest txn) {
+      one.setTxn(txn);
+    } else if (request instanceof GetSiblingsRequest get) {
+      one.setGetSiblings(get);
+    } else if (request instanceof UpdateRequest update) {
+      one.setUpdate(update);
+    } else {
+      return null;
+    }
+    var small = one.build();
+    return small.getSerializedSize() <= REQUEST_BYTES_MAX ? small : null;
+  }
+
+  /// Null when the node does not know shared calls, and has done nothing.
+  @SuppressWarnings(
+      "ThreadPriorityCheck") // whatever yield does, only the groups are of other sizes
+  private @Nullable Object together(PipelineRequest.One request, Duration timeout, boolean isPaced)
+      throws AttemptException {
+    var waiting = new Waiting(this, request, timeout, new CompletableFuture<>());
+    RequestBatcher<Waiting> batcher = batcherOf(waiting);
+    if (isPaced) {
+      pacer.submit(waiting);
+    } else if (batcher.add(waiting)) {
+      batcher.awaitTurn(
+          Math.min(isBusy ? BUSY_TURN_NANOS_MAX : TURN_NANOS_MAX, timeout.toNanos() / 8));
+      if (isBusy) {
+        batcher.barrier().await(Math.min(BUSY_TURN_NANOS_MAX, timeout.toNanos() / 8));
+      }
+      // Lets those come that are about to make a request, too.
+      Thread.yield();
+      LockSupport.parkNanos(
+          Math.min(
+              LINGER_NANOS_MAX, (openCalls.get() - CALLS_WITHOUT_LINGER) * LINGER_NANOS_PER_CALL));
+      var batch = batcher.take();
+      sendInCalls(batch.requests(), () -> batcher.answered(batch.number()));
+    }
+    try {
+      // The call ends in time for most; a timer for each request would cost as much as the rest.
+      return timeout.equals(this.timeout)
+          ? waiting.answer().get()
+          : waiting.answer().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw failed(Status.DEADLINE_EXCEEDED.withCause(e).asRuntimeException(), true);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof AttemptException failed) {
+        throw failed;
+      }
+      throw new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failed(Status.CANCELLED.withCause(e).asRuntimeException(), true);
+    }
+  }
+
+  private RequestBatcher<Waiting> batcherOf(Waiting waiting) {
+    if (waiting.timeout().compareTo(timeout) > 0) {
+      return patient;
+    }
+    return waiting.request().hasGet() || waiting.request().hasGetSiblings() ? reads : writes;
+  }
+
+  /// Sends each request to its node. No call ends with the context of the thread that sends it.
+  static void sendAll(List<Waiting> requests) {
+    var byNode = requests.stream().collect(Collectors.groupingBy(Waiting::node));
+    Context.ROOT.run(() -> byNode.forEach((node, its) -> node.sendInCalls(its, () -> {})));
+  }
+
+  private void sendInCalls(List<Waiting> all, Runnable onAnswer) {
+    for (int i = 0; i < all.size(); i += REQUESTS_MAX) {
+      send(all.subList(i, Math.min(i + REQUESTS_MAX, all.size())), onAnswer);
+    }
+  }
+
+  private void send(List<Waiting> group, Runnable onAnswer) {
+    var request = PipelineRequest.newBuilder();
+    group.forEach(waiting -> request.addRequests(waiting.request()));
+    Duration longest = Collections.max(group, Comparator.comparing(Waiting::timeout)).timeout();
+    var mark = new SendTracker();
+    var answers = new Answers(group, mark, onAnswer);
+    openCalls.incrementAndGet();
+    try {
+      ClientCalls.asyncServerStreamingCall(
+          channel.newCall(
+              KvGrpc.getPipelineMethod(), mark.options(longest).withExecutor(Runnable::run)),
+          request.build(),
+          answers);
+    } catch (RuntimeException
+        | Error e) { // the others, and whoever comes next, must not wait for ever
+      answers.onError(e);
+    }
+  }
+
+  private AttemptException failed(StatusRuntimeException error, boolean sent) {
+    return new AttemptException(GrpcErrorClassifier.of(error, sent, address));
+  }
+
+  /// Comes on the event loop, where nothing may wait.
+  private final class Answers implements StreamObserver<PipelineResponse> {
+    private final List<Waiting> group;
+    private final SendTracker mark;
+    private final Runnable onAnswer;
+
+    Answers(List<Waiting> group, SendTracker mark, Runnable onAnswer) {
+      this.onAnswer = onAnswer;
+      this.group = group;
+      this.mark = mark;
+    }
+
+    @Override
+    public void onNext(PipelineResponse some) {
+      isBusy = some.getBusy();
+      if (isBusy) {
+        pacer.noteBusy();
+      }
+      for (PipelineResponse.One one : some.getResponsesList()) {
+        var answer = group.get(one.getRequest()).answer();
+        switch (one.getResponseCase()) {
+          case PUT -> answer.complete(one.getPut());
+          case GET -> answer.complete(one.getGet());
+          case DELETE -> answer.complete(one.getDelete());
+          case EDIT -> answer.complete(one.getEdit());
+          case TXN -> answer.complete(one.getTxn());
+          case SIBLINGS -> answer.complete(one.getSiblings());
+          case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(error(one), true));
+        }
+      }
+      onAnswer.run();
+    }
+
+    private static StatusRuntimeException error(PipelineResponse.One answer) {
+      try {
+        return StatusProto.toStatusRuntimeException(
+            com.google.rpc.Status.parseFrom(answer.getError()));
+      } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+        return Status.INTERNAL.withCause(e).asRuntimeException();
+      }
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      onAnswer.run();
+      openCalls.decrementAndGet();
+      var status = Status.fromThrowable(error);
+      if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+        isUnknown = true;
+        group.forEach(waiting -> waiting.answer().complete(null));
+        return;
+      }
+      var failed =
+          failed(
+              error instanceof StatusRuntimeException known ? known : status.asRuntimeException(),
+              mark.sent());
+      group.forEach(waiting -> waiting.answer().completeExceptionally(failed));
+    }
+
+    /// Whatever was not answered by now never will be.
+    @Override
+    public void onCompleted() {
+      if (group.stream().allMatch(waiting -> waiting.answer().isDone())) {
+        openCalls.decrementAndGet();
+      } else {
+        onError(
+            Status.INTERNAL.withDescription("the node left out an answer").asRuntimeException());
+      }
+    }
+  }
+}

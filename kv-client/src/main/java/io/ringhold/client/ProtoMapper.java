@@ -1,0 +1,242 @@
+package io.ringhold.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.ringhold.api.admin.v1.CopyStatus;
+import io.ringhold.api.admin.v1.PeerProgress;
+import io.ringhold.api.admin.v1.ReplicaStatus;
+import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.api.v1.BatchOperation;
+import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.GetResponse;
+import io.ringhold.ring.Sharding;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Converts between the records of the client API and protobuf messages.
+final class ProtoMapper {
+  private ProtoMapper() {}
+
+  // Not copied: the caller hands the array over for the time of the call.
+  static ByteString bytes(byte[] bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  /// What all writes of a client require in addition to their own condition.
+  record Guard(io.ringhold.api.v1.Condition wire) {
+    static final Guard NONE = new Guard(io.ringhold.api.v1.Condition.getDefaultInstance());
+
+    static Guard of(Fence fence, boolean attach) {
+      var wire = NONE.wire().toBuilder();
+      wire.getFenceBuilder()
+          .setLease(ByteString.copyFromUtf8(fence.lease()))
+          .setToken(fence.token())
+          .setAttach(attach);
+      return new Guard(wire.build());
+    }
+
+    /// The fence, for a check.
+    io.ringhold.api.v1.Fence inTransaction() {
+      if (wire.getFence().getAttach()) {
+        throw new IllegalArgumentException(
+            "a transaction cannot attach keys to a lease; nothing was changed. Use a fence that does not attach, or a put or a batch");
+      }
+      return wire.getFence();
+    }
+  }
+
+  static Change change(io.ringhold.api.v1.Change wire) {
+    return new Change(
+        wire.getKey().toByteArray(),
+        wire.hasValue() ? wire.getValue().toByteArray() : null,
+        wire.getVersion(),
+        Instant.ofEpochMilli(wire.getWrittenAtMs()),
+        wire.getExpiresAtMs() == 0 ? null : Instant.ofEpochMilli(wire.getExpiresAtMs()),
+        wire.hasOldValue() ? wire.getOldValue().toByteArray() : null,
+        wire.getOldValueUnknown());
+  }
+
+  static io.ringhold.api.v1.Condition condition(Condition condition, Guard guard) {
+    var wire = guard.wire().toBuilder();
+    if (condition instanceof Condition.IfAbsent) {
+      wire.setIfAbsent(true);
+    } else if (condition instanceof Condition.IfVersion is) {
+      wire.setIfVersion(is.version());
+    }
+    return wire.build();
+  }
+
+  static io.ringhold.api.v1.ReadLevel level(ReadLevel level) {
+    var wire = io.ringhold.api.v1.ReadLevel.newBuilder();
+    if (level instanceof ReadLevel.Session session) {
+      wire.setSession(receipt(session.receipt()));
+    } else if (level instanceof ReadLevel.Bounded bounded) {
+      wire.setBoundedMs(bounded.age().toMillis());
+    } else if (level instanceof ReadLevel.Stale) {
+      wire.setStale(true);
+    } else {
+      wire.setLinearizable(true);
+    }
+    return wire.build();
+  }
+
+  /// Whole milliseconds, away from 0, which is "for ever".
+  static long ttlMs(Duration ttl) {
+    long whole = ttl.toMillis();
+    return whole + Integer.signum(ttl.compareTo(Duration.ofMillis(whole)));
+  }
+
+  static BatchOperation operation(Mutation mutation, Guard guard) {
+    var wire = BatchOperation.newBuilder();
+    ByteString key = bytes(mutation.key());
+    var condition = condition(mutation.condition(), guard);
+    if (mutation instanceof Operation.Put put) {
+      wire.getPutBuilder().setValue(bytes(put.value())).setTtlMs(ttlMs(put.ttl()));
+      wire.getPutBuilder().setKey(key).setCondition(condition);
+    } else if (mutation instanceof Edit.Increment add) {
+      var edit = wire.getEditBuilder().setKey(key).setCondition(condition);
+      edit.getIncrementBuilder().setBy(add.by()).setTtlMs(ttlMs(add.ttlIfNew()));
+    } else if (mutation instanceof Edit.SetTtl set) {
+      wire.getEditBuilder().setKey(key).setCondition(condition).setTtlMs(ttlMs(set.ttl()));
+    } else {
+      wire.getDeleteBuilder().setKey(key).setCondition(condition);
+    }
+    return wire.build();
+  }
+
+  static io.ringhold.api.v1.Receipt receipt(Receipt receipt) {
+    return io.ringhold.api.v1.Receipt.newBuilder()
+        .setShard(receipt.shard())
+        .setTerm(receipt.term())
+        .setIndex(receipt.index())
+        .build();
+  }
+
+  static Receipt receipt(io.ringhold.api.v1.Receipt wire) {
+    return new Receipt(wire.getShard(), wire.getTerm(), wire.getIndex());
+  }
+
+  static Entry entry(io.ringhold.api.v1.Entry wire) {
+    return new Entry(
+        wire.getKey().toByteArray(),
+        wire.getValue().toByteArray(),
+        wire.getVersion(),
+        wire.getExpiresAtMs() == 0 ? null : Instant.ofEpochMilli(wire.getExpiresAtMs()),
+        wire.getSiblingsCount() == 0
+            ? List.of()
+            : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList());
+  }
+
+  /// An older node sends values that nobody has asked for.
+  static Entry keyOnly(io.ringhold.api.v1.Entry wire) {
+    return entry(wire.toBuilder().clearValue().clearSiblings().build());
+  }
+
+  static Read read(GetResponse wire) {
+    return new Read(
+        receipt(wire.getReceipt()),
+        wire.hasEntry() ? Optional.of(entry(wire.getEntry())) : Optional.empty());
+  }
+
+  /// An older node tells only the expiry, so the clock of this machine has to do.
+  static Duration timeLeft(GetResponse wire, long nowMs) {
+    long expiresAtMs = wire.getEntry().getExpiresAtMs();
+    boolean isTold = wire.getTtlMs() != 0 || expiresAtMs == 0;
+    return Duration.ofMillis(isTold ? wire.getTtlMs() : Math.max(1, expiresAtMs - nowMs));
+  }
+
+  static ClusterMap clusterMap(ClusterMapResponse wire) {
+    return new ClusterMap(
+        wire.getCluster(),
+        wire.getEpoch(),
+        wire.getNodesList().stream()
+            .map(node -> new ClusterMap.Node(node.getName(), node.getAddress()))
+            .toList(),
+        wire.getShardsList().stream()
+            .map(ProtoMapper::shard)
+            .sorted(Comparator.comparingInt(ClusterMap.Shard::shard))
+            .toList(),
+        wire.getArcStartsCount() == 0
+            ? Sharding.equal(wire.getShardsCount())
+            : Sharding.of(wire.getArcStartsList()));
+  }
+
+  private static ClusterMap.Shard shard(ClusterMapResponse.Shard wire) {
+    String leader = wire.getLeader().isEmpty() ? null : wire.getLeader();
+    return new ClusterMap.Shard(
+        wire.getShard(), List.copyOf(wire.getReplicasList()), leader, wire.getTerm());
+  }
+
+  static NodeStatus status(StatusResponse wire) {
+    return new NodeStatus(
+        wire.getCluster(),
+        wire.getNode(),
+        wire.getStoreId(),
+        wire.getVersion(),
+        wire.getReady(),
+        wire.getNotReadyReason(),
+        wire.getUptimeMs(),
+        wire.getDiskFreeBytes(),
+        wire.getDiskTotalBytes(),
+        wire.getReplicasList().stream().map(ProtoMapper::replica).toList(),
+        wire.getEpoch(),
+        wire.getZone(),
+        wire.getCopiesList().stream().map(ProtoMapper::copy).toList(),
+        Map.copyOf(wire.getGossipMap()),
+        wire.getAvailableList().stream()
+            .map(one ->
+                new NodeStatus.AvailableReplica(
+                    one.getKeyspace(),
+                    one.getShard(),
+                    one.getDigest(),
+                    Duration.ofMillis(one.getStalenessMs())))
+            .toList(),
+        wire.getHintBytes());
+  }
+
+  private static NodeStatus.Copy copy(CopyStatus wire) {
+    return new NodeStatus.Copy(
+        wire.getShard(),
+        wire.getSource(),
+        wire.getBytesDone(),
+        wire.getBytesTotal(),
+        wire.getBytesReused());
+  }
+
+  private static NodeStatus.Replica replica(ReplicaStatus wire) {
+    return new NodeStatus.Replica(
+        wire.getShard(),
+        role(wire.getRole()),
+        wire.getTerm(),
+        wire.getLeader(),
+        wire.getCommittedIndex(),
+        wire.getAppliedIndex(),
+        wire.getFlushedIndex(),
+        wire.getLastSequence(),
+        wire.getLogBytes(),
+        wire.getTableBytes(),
+        wire.getTables(),
+        wire.getMemtableBytes(),
+        wire.getProblem(),
+        wire.getPeersList().stream().map(ProtoMapper::peer).toList(),
+        List.copyOf(wire.getVotersList()));
+  }
+
+  private static NodeStatus.Role role(ReplicaStatus.Role wire) {
+    return switch (wire) {
+      case LEADER -> NodeStatus.Role.LEADER;
+      case FOLLOWER -> NodeStatus.Role.FOLLOWER;
+      case CANDIDATE -> NodeStatus.Role.CANDIDATE;
+      case QUARANTINED -> NodeStatus.Role.QUARANTINED;
+      case ROLE_UNSPECIFIED, UNRECOGNIZED -> NodeStatus.Role.UNKNOWN;
+    };
+  }
+
+  private static NodeStatus.Peer peer(PeerProgress wire) {
+    return new NodeStatus.Peer(wire.getNode(), wire.getMatchIndex(), wire.getLastResponseMs());
+  }
+}

@@ -1,0 +1,87 @@
+package io.ringhold.client;
+
+import io.ringhold.api.v1.SqlRequest;
+import io.ringhold.api.v1.SqlResponse;
+import io.ringhold.api.v1.SqlValue;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Runs an SQL statement with parameters, and follows its cursor page by page to the end.
+record SqlPager(Function<SqlRequest, SqlResponse> node) {
+  /// After any spaces and comments.
+  private static final Pattern SELECT =
+      Pattern.compile("(?i)(?:[\\s\\h\\x{feff}]|--[^\\n]*+)*+select\\b");
+
+  SqlSummary of(String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    var request = SqlRequest.newBuilder().setStatement(statement);
+    parameters.forEach(parameter -> request.addParameters(value(parameter)));
+    long read = 0;
+    long changed = 0;
+    SqlResponse page;
+    do {
+      try {
+        page = node.apply(request.build());
+      } catch (KvException e) {
+        throw changed == 0 ? e : halfway(changed, e);
+      }
+      read += page.getRead();
+      changed += page.getChanged();
+      pages.accept(SqlResult.of(page, true));
+      request.setCursor(page.getCursor());
+    } while (!page.getCursor().isEmpty());
+    return new SqlSummary(page.getColumnsList(), read, changed, page.getNoticesList());
+  }
+
+  SqlSummary inSnapshot(String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    // An older node would carry a write out before its answer shows that it knows no snapshots.
+    if (!SELECT.matcher(statement).lookingAt()) {
+      throw new IllegalArgumentException(
+          "only a SELECT can read a snapshot; nothing was changed. Run this statement without one");
+    }
+    return new SqlPager(this::fromSnapshot).of(statement, parameters, pages);
+  }
+
+  private SqlResponse fromSnapshot(SqlRequest request) {
+    SqlResponse page = node.apply(request.toBuilder().setSnapshot(true).build());
+    if (!page.getSnapshot()) {
+      throw Scan.snapshotUnsupported();
+    }
+    return page;
+  }
+
+  /// The failure of one call may say that nothing was changed, which is false for the statement.
+  private static KvException halfway(long before, KvException why) {
+    long changed = before + Long.parseLong(why.metadata().getOrDefault("changed", "0"));
+    return KvException.of(
+        KvException.Kind.INDETERMINATE,
+        "PARTIALLY_APPLIED",
+        "the statement failed after it had changed at least %d rows, which stay changed: %s"
+            .formatted(changed, why.getMessage()),
+        Map.of("changed", Long.toString(changed)),
+        why);
+  }
+
+  private static SqlValue.Builder value(@Nullable Object parameter) {
+    var wire = SqlValue.newBuilder();
+    if (parameter == null) {
+      return wire;
+    } else if (parameter instanceof String text) {
+      return wire.setText(text);
+    } else if (parameter instanceof Number number) {
+      return wire.setDecimal(number.toString());
+    } else if (parameter instanceof Boolean flag) {
+      return wire.setFlag(flag);
+    } else if (parameter instanceof byte[] bytes) {
+      return wire.setBinary(ProtoMapper.bytes(bytes));
+    } else if (parameter instanceof SqlResult.Json json) {
+      return wire.setJson(json.text());
+    }
+    throw new IllegalArgumentException(
+        "a parameter must be null, a String, Number, Boolean, byte[] or SqlResult.Json, not a "
+            + parameter.getClass().getName());
+  }
+}

@@ -1,0 +1,131 @@
+package io.ringhold.client;
+
+import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.GetResponse;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.TurnRequest;
+import io.ringhold.api.v1.TurnResponse;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Makes one [Ringhold#transact] wait in the leaders' queues for contended keys. The transaction
+/// keeps its queue positions and its age from one retry to the next (ADR 45).
+final class TxnQueueClient {
+  /// A place that is not given back in this time lapses by itself.
+  private static final Duration LEAVE_WITHIN = Duration.ofMillis(500);
+
+  /// A node answers a question for the turn within 500 ms, so longer retries would only use up the
+  /// deadline.
+  private static final Duration ASK_WITHIN = Duration.ofSeconds(3);
+
+  private final KvClient client;
+  private final ConflictRetryTimer rounds;
+  private final Map<QualifiedKey, TurnRequest.Step> joined = new LinkedHashMap<>();
+  private long ticket;
+  private int reads;
+  private @Nullable QualifiedKey contested;
+
+  /// The queues are only advice, so after an error the transaction does without them.
+  private boolean hasFailed;
+
+  TxnQueueClient(KvClient client) {
+    this.client = client.inOneCluster();
+    rounds = new ConflictRetryTimer(this.client, this::whyOutOfTime);
+  }
+
+  ConflictRetryTimer rounds() {
+    return rounds;
+  }
+
+  private String whyOutOfTime() {
+    return "the transaction ran out of time, because "
+        + (contested == null
+            ? ""
+            : "others kept writing '%s' or ".formatted(contested.key().toStringUtf8()))
+        + "the function is slow";
+  }
+
+  /// Reads a key when no older transaction is ahead, or when the time for waiting is over. The
+  /// commit has to check the result.
+  GetResponse read(QualifiedKey place) {
+    TurnRequest.Step step = joined.get(place);
+    while (step != null && !hasFailed && rounds.hasTime() && isWaiting(place, step)) {
+      contested = place;
+    }
+    var get = GetRequest.newBuilder().setKeyspace(place.keyspace()).setKey(place.key());
+    get.getLevelBuilder().setLeader(true);
+    // A long function would run out of time in the rounds, and one in a queue would hold up others.
+    boolean isPaced = ++reads <= TxnPacer.READ_ROUNDS_MAX && joined.isEmpty();
+    var method = isPaced ? NodePipeline.PACED_GET : KvGrpc.getGetMethod();
+    GetResponse answer = rounds.client().calls().read(method, to(place), get.build());
+    if (step != null || hasFailed || answer.getTicket() == 0) {
+      return answer;
+    }
+    join(place, TurnRequest.Step.JOIN, answer.getTicket());
+    return read(place);
+  }
+
+  /// Ignoring an interrupt here is safe, because the next get reports it again.
+  private boolean isWaiting(QualifiedKey place, TurnRequest.Step step) {
+    Duration half = rounds.client().options().deadline().dividedBy(2);
+    try {
+      return turn(client.withDeadline(Deadline.shorter(ASK_WITHIN, half)), place, step)
+          .getWaiting();
+    } catch (KvException e) {
+      hasFailed = true;
+      return false;
+    }
+  }
+
+  /// Gets ready for the next run after a conflict. Older nodes have no queues, and give no ticket.
+  ///
+  /// @param checked for each check of the commit, the key at which its losers queue
+  void lost(ConditionFailedException conflict, List<QualifiedKey> checked) {
+    String position = conflict.metadata().getOrDefault("operation", "");
+    if (position.matches("\\d{1,9}") && Integer.parseInt(position) < checked.size()) {
+      contested = checked.get(Integer.parseInt(position));
+    }
+    String offered = conflict.metadata().get("ticket");
+    if (contested == null || offered == null || hasFailed) {
+      rounds.pause();
+    } else {
+      join(contested, TurnRequest.Step.JOIN_AFTER_CONFLICT, Long.parseLong(offered));
+      rounds.requireTime();
+    }
+  }
+
+  private void join(QualifiedKey place, TurnRequest.Step step, long offered) {
+    ticket = ticket == 0 ? offered : ticket;
+    joined.put(place, step);
+  }
+
+  void leave(Set<QualifiedKey> written) {
+    try {
+      for (QualifiedKey place : joined.keySet()) {
+        var step =
+            written.contains(place) ? TurnRequest.Step.LEAVE_AFTER_WRITE : TurnRequest.Step.LEAVE;
+        turn(client.withDeadline(LEAVE_WITHIN), place, step);
+      }
+    } catch (KvException e) {
+      // The places lapse, and the outcome of the transaction must not be hidden.
+    }
+  }
+
+  private TurnResponse turn(KvClient kv, QualifiedKey place, TurnRequest.Step step) {
+    var request =
+        TurnRequest.newBuilder()
+            .setKeyspace(place.keyspace())
+            .setKey(place.key())
+            .setTicket(ticket)
+            .setStep(step);
+    return kv.calls().readWithoutPlace(KvGrpc.getTurnMethod(), to(place), request.build());
+  }
+
+  private static ShardCaller.Routing to(QualifiedKey place) {
+    return map -> map.shardOf(place.key().toByteArray());
+  }
+}

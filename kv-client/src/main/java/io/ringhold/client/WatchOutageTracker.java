@@ -1,0 +1,42 @@
+package io.ringhold.client;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks how long the streams of a watch have kept failing. Changes between the failures prove
+/// nothing: a node sends those of healthy shards before it reports one that it cannot read.
+final class WatchOutageTracker {
+  /// A busy watch gets no empty page, so this long without a failure also ends an outage.
+  private static final Duration CALM = Duration.ofSeconds(10);
+
+  private final LongSupplier nanos;
+  private @Nullable AttemptFailure last;
+  private long firstAtNanos;
+  private long lastAtNanos;
+
+  WatchOutageTracker(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  void failed(AttemptFailure failure) {
+    lastAtNanos = nanos.getAsLong();
+    if (last == null) {
+      firstAtNanos = lastAtNanos;
+    }
+    last = failure;
+  }
+
+  void received(int changes) {
+    if (changes == 0 || nanos.getAsLong() - lastAtNanos >= CALM.toNanos()) {
+      last = null;
+    }
+  }
+
+  /// Null unless the failures have gone on for longer than is tolerated.
+  @Nullable KvException lasting(Duration tolerated) {
+    return last == null || lastAtNanos - firstAtNanos < tolerated.toNanos()
+        ? null
+        : last.as(KvException.Kind.UNAVAILABLE, last.message());
+  }
+}

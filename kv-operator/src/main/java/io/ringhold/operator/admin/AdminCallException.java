@@ -1,0 +1,76 @@
+package io.ringhold.operator.admin;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.time.Duration;
+
+/// Signals that the cluster refused an admin RPC of the operator, or that no member responded.
+public final class AdminCallException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final String reason;
+
+  private AdminCallException(String reason, String message, Throwable cause) {
+    super(message, cause);
+    this.reason = reason;
+  }
+
+  static AdminCallException of(String member, Duration timeout, StatusRuntimeException e) {
+    return new AdminCallException(reason(e), member + said(timeout, e), e);
+  }
+
+  /// What gRPC itself says of a member that does not answer is for programmers.
+  private static String said(Duration timeout, StatusRuntimeException e) {
+    if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      return " did not answer within %d s".formatted(timeout.toSeconds());
+    }
+    String why = e.getStatus().getDescription();
+    // Only what has come from a server has headers.
+    Metadata headers = e.getTrailers();
+    if (e.getStatus().getCode() == Status.Code.UNAVAILABLE
+        && (headers == null || headers.keys().isEmpty())) {
+      return " cannot be reached (%s)".formatted(root(e));
+    }
+    return ": " + (why == null ? e.getStatus().getCode() : why);
+  }
+
+  static AdminCallException nobody() {
+    return new AdminCallException(
+        "UNREACHABLE", "no member runs", new IllegalStateException("no pods"));
+  }
+
+  /// As the server names it, such as `EPOCH_OLD`, or gRPC's code when no server has answered.
+  public String reason() {
+    return reason;
+  }
+
+  /// Without the address, which stands for the member, and the names of functions.
+  private static String root(StatusRuntimeException e) {
+    Throwable cause = e;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return String.valueOf(cause.getMessage()).replaceFirst("^.*: ", "");
+  }
+
+  private static String reason(StatusRuntimeException e) {
+    com.google.rpc.Status status = StatusProto.fromThrowable(e);
+    if (status != null) {
+      for (Any detail : status.getDetailsList()) {
+        if (detail.is(ErrorInfo.class)) {
+          try {
+            return detail.unpack(ErrorInfo.class).getReason();
+          } catch (InvalidProtocolBufferException _) {
+            break;
+          }
+        }
+      }
+    }
+    return e.getStatus().getCode().name();
+  }
+}

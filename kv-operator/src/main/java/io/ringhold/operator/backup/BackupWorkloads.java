@@ -1,0 +1,133 @@
+package io.ringhold.operator.backup;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
+import io.fabric8.kubernetes.client.CustomResource;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.ringhold.operator.api.BackupStatus;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.objects.ResourceNames;
+import io.ringhold.operator.observe.NoOpApplyCache;
+import io.ringhold.operator.report.ReadyCondition;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the Jobs, CronJobs and Deployments of backups and restores, and reports their status.
+record BackupWorkloads(KubernetesClient client) {
+  /// What a resource waits for, or why it has failed.
+  static final class Unfinished extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    Unfinished(String why) {
+      super(why);
+    }
+  }
+
+  interface Work {
+    /// Returns the message of success.
+    String run(BackupStatus status) throws Unfinished;
+  }
+
+  /// @param patch a new, empty resource of the same kind. It gets the new status
+  static <R extends CustomResource<?, BackupStatus>> UpdateControl<R> report(
+      R resource, R patch, Work work) {
+    BackupStatus before = requireNonNullElse(resource.getStatus(), new BackupStatus());
+    BackupStatus status = new BackupStatus();
+    status.lastBackup = before.lastBackup;
+    status.lastVerifiedRestore = before.lastVerifiedRestore;
+    try {
+      status.conditions =
+          List.of(
+              ReadyCondition.of(resource, before.conditions, true, "Succeeded", work.run(status)));
+    } catch (Unfinished | KubernetesClientException e) {
+      status.conditions =
+          List.of(ReadyCondition.of(resource, before.conditions, false, "Unfinished", why(e)));
+    }
+    patch.getMetadata().setNamespace(resource.getMetadata().getNamespace());
+    patch.getMetadata().setName(resource.getMetadata().getName());
+    patch.setStatus(status);
+    return Serialization.asJson(before).equals(Serialization.asJson(status))
+        ? UpdateControl.noUpdate()
+        : UpdateControl.patchStatus(patch);
+  }
+
+  static String why(Exception e) {
+    return String.valueOf(
+        e instanceof KubernetesClientException refusal && refusal.getStatus() != null
+            ? refusal.getStatus().getMessage()
+            : e.getMessage());
+  }
+
+  /// A cluster that exists, and is not half restored.
+  KvCluster cluster(HasMetadata resource, String name) throws Unfinished {
+    KvCluster cluster =
+        client
+            .resources(KvCluster.class)
+            .inNamespace(resource.getMetadata().getNamespace())
+            .withName(name)
+            .get();
+    if (cluster == null) {
+      throw new Unfinished("there is no KvCluster %s in this namespace".formatted(name));
+    }
+    KvClusterStatus status = cluster.getStatus();
+    if (status == null
+        || status.clusterId == null
+        || (cluster.getSpec().restoreFrom != null && status.restoreTime == null)) {
+      throw new Unfinished("waiting until the KvCluster %s is created".formatted(name));
+    }
+    return cluster;
+  }
+
+  /// Creates the job unless it exists, and returns when it was completed.
+  ///
+  /// @param advice what the user should do if the job has failed
+  String completion(Job wanted, String advice) throws Unfinished {
+    Job job = existing(wanted) instanceof Job running ? running : client.resource(wanted).create();
+    JobStatus status = requireNonNullElse(job.getStatus(), new JobStatus());
+    if (status.getCompletionTime() != null) {
+      return status.getCompletionTime();
+    }
+    boolean failed =
+        status.getConditions().stream().anyMatch(condition -> condition.getType().equals("Failed"));
+    throw new Unfinished(
+        (failed ? "the job has failed. " + advice : "the job is running")
+            + ". See: kubectl logs job/"
+            + job.getMetadata().getName());
+  }
+
+  /// Writes only if the wish or the object has changed since the last write. A comparison of the
+  /// two would miss a field that is no longer wanted.
+  <T extends HasMetadata> T apply(T wanted, NoOpApplyCache unchanged) throws Unfinished {
+    T found = existing(wanted);
+    if (found != null && unchanged.of(List.of(found)).contains(wanted)) {
+      return found;
+    }
+    T applied =
+        client
+            .resource(wanted)
+            .fieldManager(ResourceNames.OPERATOR)
+            .forceConflicts()
+            .serverSideApply();
+    unchanged.add(wanted, applied);
+    return applied;
+  }
+
+  private <T extends HasMetadata> @Nullable T existing(T wanted) throws Unfinished {
+    T found = client.resource(wanted).get();
+    if (found != null
+        && !found.hasOwnerReferenceFor(
+            wanted.getMetadata().getOwnerReferences().getFirst().getUid())) {
+      throw new Unfinished(
+          "the %s %s belongs to somebody else"
+              .formatted(wanted.getKind(), wanted.getMetadata().getName()));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,91 @@
+package io.ringhold.operator.backup;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.api.RestoreFrom;
+import io.ringhold.operator.objects.BackupObjects;
+import io.ringhold.operator.objects.Services;
+import io.ringhold.operator.observe.ObservedState;
+import io.ringhold.operator.report.ReadyCondition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Runs the job of `spec.restoreFrom`. The job refuses a cluster that has keys, so a second one
+/// cannot overwrite data.
+public record RestoreJobRunner(KubernetesClient client) {
+  private static final String AFTER_FAILURE =
+      "If its log says that the data was restored but something is missing, another run cannot help: remove restoreFrom to accept the data and let clients in. Otherwise delete the job to try again";
+
+  /// Adds the state of the restore to the new status of a cluster.
+  public void advance(ObservedState seen, KvClusterStatus status) {
+    status.restoreTime = seen.status().restoreTime;
+    RestoreFrom from = seen.spec().restoreFrom;
+    if (from == null || status.conditions.stream().noneMatch(RestoreJobRunner::isReady)) {
+      return;
+    }
+    if (status.restoreTime == null) {
+      runJob(seen, from, status);
+    }
+    if (status.restoreTime != null && Services.areClosed(seen.kube())) {
+      notReady(seen, status, "the job has finished, and the Services are opened next");
+    } else if (status.restoreTime != null && from.segment != null) {
+      status.message +=
+          "; restored up to a segment, so the last transactions and batches may be incomplete. Check the keys that were written last, and remove restoreFrom";
+    }
+  }
+
+  private void runJob(ObservedState seen, RestoreFrom from, KvClusterStatus status) {
+    List<String> options = new ArrayList<>();
+    if (from.segment != null) {
+      options.add("--to=" + from.segment);
+    } else if (from.time != null) {
+      options.add("--to=" + from.time);
+    }
+
+    if (from.backup != null) {
+      options.add("--backup=" + from.backup);
+    }
+    try {
+      Job wanted =
+          new BackupObjects(seen.cluster(), seen.cluster(), from.repository, from.scratch)
+              .job("restore", options);
+      if (client.resource(wanted).get() instanceof Job job && !source(job).equals(source(wanted))) {
+        throw new BackupWorkloads.Unfinished(
+            "restoreFrom has changed since the job %s started. To restore from the new source, delete the job. If its log shows that it has written keys, delete the KvCluster and its volumes, and create it again"
+                .formatted(job.getMetadata().getName()));
+      }
+      status.restoreTime = new BackupWorkloads(client).completion(wanted, AFTER_FAILURE);
+    } catch (BackupWorkloads.Unfinished | KubernetesClientException e) {
+      notReady(seen, status, BackupWorkloads.why(e));
+    }
+  }
+
+  private static void notReady(ObservedState seen, KvClusterStatus status, String why) {
+    status.message = "restoring: " + why;
+    Condition restoring =
+        ReadyCondition.of(
+            seen.cluster(), seen.status().conditions, false, "Restoring", status.message);
+    status.conditions =
+        status.conditions.stream()
+            .map(condition -> isReady(condition) ? restoring : condition)
+            .toList();
+  }
+
+  /// The repository and the moment that a job restores.
+  private static List<String> source(Job job) {
+    Container kv = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
+    return Stream.concat(
+            kv.getCommand().stream(),
+            kv.getArgs().stream().filter(option -> option.matches("--(to|backup)=.*")))
+        .toList();
+  }
+
+  private static boolean isReady(Condition condition) {
+    return condition.getType().equals("Ready") && condition.getStatus().equals("True");
+  }
+}

@@ -1,0 +1,137 @@
+package io.ringhold.operator.objects;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterSpec;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Defines the names, labels, annotations and ports of a cluster's Kubernetes objects.
+public final class ResourceNames {
+  public static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+  public static final String OPERATOR = "kv-operator";
+  public static final String INSTANCE = "app.kubernetes.io/instance";
+
+  /// On a pod template and its pods: from which wish it was made.
+  public static final String REVISION = "ringhold.io/revision";
+
+  /// On a stateful set: who founded the cluster, for ever.
+  public static final String FOUNDERS = "ringhold.io/founders";
+
+  /// On a stateful set: what the user could see and change went into this.
+  public static final String WISH = "ringhold.io/wish";
+
+  /// On a volume claim: the store id of the disk that is on it.
+  public static final String STORE = "ringhold.io/store-id";
+
+  /// On the objects of an application: whose they are. Owner references cannot name an owner in
+  /// another namespace.
+  public static final String OWNER = "ringhold.io/owner";
+
+  /// On an application's copy of the authorities: when the operator last changed it.
+  public static final String CHANGE_TIME = "ringhold.io/change-time";
+
+  /// The volume claim of a member is `data-MEMBER`.
+  public static final String VOLUME = "data";
+
+  public static final String CONTAINER = "kv-server";
+  public static final int GRPC = 7400;
+  public static final int RAFT = 7500;
+  public static final int HTTP = 7600;
+  public static final int MANAGEMENT = 7700;
+
+  private ResourceNames() {}
+
+  public static String peers(KvCluster cluster) {
+    return cluster.getMetadata().getName() + "-peers";
+  }
+
+  /// The number that a member, its pod and its volume claim end with; -1 for a name without one.
+  public static int ordinal(String name) {
+    try {
+      return Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
+    } catch (NumberFormatException _) {
+      return -1;
+    }
+  }
+
+  /// Whether the stateful set gives its pods such a name. Pods that a person has made, and nodes
+  /// that a person has joined to the cluster, may be called otherwise.
+  public static boolean isMember(KvCluster cluster, String name) {
+    return name.equals(cluster.getMetadata().getName() + "-" + ordinal(name));
+  }
+
+  /// Whether a pod of the stateful set gets the volume claim of this name, whoever has made it.
+  /// There never was a member with a higher number than a cluster may have.
+  public static boolean isVolume(KvCluster cluster, String name) {
+    return name.startsWith(VOLUME + "-")
+        && isMember(cluster, name.substring(VOLUME.length() + 1))
+        && ordinal(name) < KvClusterSpec.REPLICAS_MAX;
+  }
+
+  /// As its nodes know it.
+  public static String clusterName(KvCluster cluster) {
+    return cluster.getMetadata().getNamespace() + "." + cluster.getMetadata().getName();
+  }
+
+  /// Under which clients find it, and which its nodes' certificate must have.
+  public static String host(KvCluster cluster) {
+    return "%s.%s.svc"
+        .formatted(cluster.getMetadata().getName(), cluster.getMetadata().getNamespace());
+  }
+
+  /// The Secret with the nodes' certificate: the user's, or the operator's own.
+  public static String certificate(KvCluster cluster) {
+    return cluster.getSpec().tls == null || cluster.getSpec().tls.secretName == null
+        ? cluster.getMetadata().getName() + "-tls"
+        : cluster.getSpec().tls.secretName;
+  }
+
+  /// The Secret with a certificate for administrators.
+  static String admin(KvCluster cluster) {
+    return cluster.getMetadata().getName() + "-admin";
+  }
+
+  /// What others trust, a ConfigMap; and the key of the authority, a Secret.
+  public static String trust(KvCluster cluster) {
+    return cluster.getMetadata().getName() + "-ca";
+  }
+
+  static String clusterInfo(KvCluster cluster) {
+    return cluster.getMetadata().getName() + "-cluster-info";
+  }
+
+  /// The ones that never change, by which a cluster's pods are found.
+  public static Map<String, String> selector(KvCluster cluster) {
+    Map<String, String> labels = new LinkedHashMap<>();
+    labels.put("app.kubernetes.io/name", "ringhold");
+    labels.put(INSTANCE, cluster.getMetadata().getName());
+    labels.put(MANAGED_BY, OPERATOR);
+    return labels;
+  }
+
+  /// Named, labelled, and collected by Kubernetes when the cluster's resource is deleted.
+  static ObjectMeta owned(KvCluster cluster, String name) {
+    return new ObjectMetaBuilder()
+        .withName(name)
+        .withNamespace(cluster.getMetadata().getNamespace())
+        .withLabels(selector(cluster))
+        .withOwnerReferences(owner(cluster))
+        .build();
+  }
+
+  static OwnerReference owner(HasMetadata resource) {
+    return new OwnerReferenceBuilder()
+        .withApiVersion(resource.getApiVersion())
+        .withKind(resource.getKind())
+        .withName(resource.getMetadata().getName())
+        .withUid(resource.getMetadata().getUid())
+        .withController(true)
+        .withBlockOwnerDeletion(true)
+        .build();
+  }
+}

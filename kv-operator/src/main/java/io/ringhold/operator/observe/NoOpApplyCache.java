@@ -1,0 +1,32 @@
+package io.ringhold.operator.observe;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Remembers desired objects that need no further server-side apply. A webhook or another API
+/// server version may alter an object on every apply, so a comparison would always find a
+/// difference. Losing this cache costs one more apply.
+public final class NoOpApplyCache {
+  private record Answer(String version, HasMetadata wanted) {}
+
+  private final Map<String, Answer> byUid = new ConcurrentHashMap<>();
+
+  /// @param there what the API server answered, and would leave as it is
+  public void add(HasMetadata wanted, HasMetadata there) {
+    byUid.put(
+        there.getMetadata().getUid(), new Answer(there.getMetadata().getResourceVersion(), wanted));
+  }
+
+  /// What was wanted of these objects when they became what they still are.
+  public List<HasMetadata> of(List<HasMetadata> objects) {
+    return objects.stream()
+        .flatMap(there ->
+            Optional.ofNullable(byUid.get(there.getMetadata().getUid())).stream()
+                .filter(a -> a.version().equals(there.getMetadata().getResourceVersion()))
+                .map(Answer::wanted))
+        .toList();
+  }
+}

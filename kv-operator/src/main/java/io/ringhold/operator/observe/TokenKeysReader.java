@@ -1,0 +1,44 @@
+package io.ringhold.operator.observe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.ResourceNames;
+import java.io.IOException;
+
+/// Reads the public keys (JWKS) that verify Kubernetes service account tokens. The operator hands
+/// them to the nodes, which then need not reach the API server.
+final class TokenKeysReader {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private TokenKeysReader() {}
+
+  /// The file for the nodes.
+  ///
+  /// @throws IOException when the API server does not tell
+  static String read(KubeReader reads, KvCluster cluster) throws IOException {
+    ObjectNode one = JSON.createObjectNode();
+    one.set("issuer", document(reads, "/.well-known/openid-configuration", "issuer").get("issuer"));
+    one.put("audience", "ringhold://" + ResourceNames.clusterName(cluster));
+    one.set("keys", document(reads, "/openid/v1/jwks", "keys"));
+    ObjectNode all = JSON.createObjectNode();
+    all.putArray("issuers").add(one);
+    return JSON.writeValueAsString(all);
+  }
+
+  /// @param field that it must have
+  private static JsonNode document(KubeReader reads, String path, String field) throws IOException {
+    try {
+      JsonNode document = JSON.readTree(reads.document(path));
+      if (!document.hasNonNull(field)) {
+        throw new IOException("%s has no %s".formatted(path, field));
+      }
+      return document;
+    } catch (KubernetesClientException e) {
+      throw new IOException(
+          path + ": " + (e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage()), e);
+    }
+  }
+}

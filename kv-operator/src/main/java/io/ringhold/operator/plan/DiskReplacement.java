@@ -1,0 +1,204 @@
+package io.ringhold.operator.plan;
+
+import io.ringhold.operator.api.KvClusterSpec.Mode;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.observe.KvView;
+import io.ringhold.operator.observe.ObservedState;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/// Plans the replacement of a member's disk. The volume and pod are deleted, the new pod asks to
+/// join, and the cluster admits it and rebuilds the old disk's replicas on it.
+final class DiskReplacement {
+  private DiskReplacement() {}
+
+  static Optional<Plan> next(ObservedState seen) {
+    // One that has to wait for another must not keep it waiting.
+    return IntStream.range(0, seen.kube().size())
+        .mapToObj(ordinal -> member(seen, ordinal))
+        .flatMap(Optional::stream)
+        .min(
+            Comparator.comparing((Plan plan) -> plan.action() instanceof Action.Nothing)
+                .thenComparing(plan -> plan.operation().type() == Operation.Type.Blocked));
+  }
+
+  private static Optional<Plan> member(ObservedState seen, int ordinal) {
+    KvView.Known kv = Planner.known(seen);
+    String name = seen.member(ordinal);
+    Optional<KvView.Member> old = kv.member(name);
+    if (old.isPresent() && kv.waiting(name).filter(KvView.Member::answers).isPresent()) {
+      // Replacing a volume that was set back erases it, so wait until the maintenance has ended.
+      return seen.spec().maintenance.contains(name)
+          ? Optional.empty()
+          : Optional.of(give(kv, old.get()));
+    }
+    if (seen.kube().isDeleted(ordinal)) {
+      return freeVolume(seen, ordinal, name);
+    }
+    return seen.kube()
+        .volume(ordinal)
+        .flatMap(was -> why(seen, ordinal, old, was).map(why -> throwAway(seen, name, was, why)))
+        .or(() -> old.filter(member -> isAskedFor(seen, member)).map(_ -> awaitNewDisk(name)));
+  }
+
+  /// Its set makes a volume, and the pod that comes with it asks for the place.
+  private static Plan awaitNewDisk(String name) {
+    return Plan.await(
+        Operation.Type.Replace, name, "AwaitNewDisk", "waits for the new disk to ask");
+  }
+
+  /// The new disk waits; the old one must not be there any more.
+  private static Plan give(KvView.Known kv, KvView.Member old) {
+    if (old.answers()) {
+      return blocked(
+          old.name(),
+          "another disk asks for the place of %s, whose own disk %s still answers; nothing is done. Find out which pod is which"
+              .formatted(old.name(), old.storeId()));
+    }
+    Optional<String> danger = LastReplicaGuard.danger(kv, old.name());
+    if (danger.isPresent()) {
+      return blocked(
+          old.name(), "%s has a new disk, which waits: %s".formatted(old.name(), danger.get()));
+    }
+    return Plan.act(
+        new Action.ReplaceMember(old.name(), "", kv.epoch()),
+        Operation.Type.Replace,
+        old.name(),
+        "GivePlace",
+        "gives the place of the lost disk %s to the new one of %s"
+            .formatted(old.storeId(), old.name()));
+  }
+
+  /// Its claim was deleted, by us or by somebody else. Volume and data stay while a pod uses them,
+  /// so that pod goes only when the others can do without it.
+  private static Optional<Plan> freeVolume(ObservedState seen, int ordinal, String name) {
+    Optional<KubeView.Pod> pod = seen.kube().pod(ordinal).filter(p -> !p.terminating());
+    if (pod.isEmpty()) {
+      return Optional.of(
+          Plan.await(
+              Operation.Type.Replace,
+              name,
+              "AwaitVolumeGone",
+              "waits until the old volume is gone"));
+    }
+    if (whyKept(seen, pod.get()).isPresent()) {
+      return Optional.empty();
+    }
+    return LastReplicaGuard.danger(Planner.known(seen), name).isPresent()
+        ? LastReplicaGuard.empty(Planner.known(seen), name)
+        : Optional.of(
+            Plan.act(
+                new Action.FreeVolume(name, pod.get().uid()),
+                Operation.Type.Replace,
+                name,
+                "FreeVolume",
+                "ends the pod of %s, whose volume claim was deleted; the others hold all that it held"
+                    .formatted(name)));
+  }
+
+  private static Optional<String> whyKept(ObservedState seen, KubeView.Pod pod) {
+    return MemberLoss.danger(seen, pod.name()).or(() -> unready(seen, pod));
+  }
+
+  /// Another member for which the disruption budget would not let a pod go.
+  private static Optional<String> unready(ObservedState seen, KubeView.Pod pod) {
+    return seen.kube().pods().stream()
+        .filter(_ -> pod.machine() != null)
+        .filter(other -> !other.ready() && !other.name().equals(pod.name()))
+        .findFirst()
+        .map(other -> other.name() + " is not ready");
+  }
+
+  /// Volumes that somebody has deleted and that cannot go yet. Nothing else waits for them.
+  static Optional<Plan> kept(ObservedState seen) {
+    return seen.kube().volumes().stream()
+        .filter(KubeView.Volume::terminating)
+        .flatMap(volume -> seen.kube().pod(volume.ordinal()).stream())
+        .flatMap(pod ->
+            whyKept(seen, pod)
+                .or(() -> LastReplicaGuard.danger(Planner.known(seen), pod.name()))
+                .map(why ->
+                    Plan.await(
+                        Operation.Type.Replace,
+                        pod.name(),
+                        "AwaitOthers",
+                        "the volume claim of %s was deleted: do not delete its pod, which keeps the data. It gets a new disk when the others can do without it; now %s"
+                            .formatted(pod.name(), why)))
+                .stream())
+        .findFirst();
+  }
+
+  /// Why the disk is lost; empty when it is not, or not for long enough.
+  private static Optional<String> why(
+      ObservedState seen, int ordinal, Optional<KvView.Member> old, KubeView.Volume volume) {
+    if (old.filter(member -> isAskedFor(seen, member) && MemberLoss.isOn(volume, member))
+        .isPresent()) {
+      return Optional.of("spec.replaceDisks names it");
+    }
+    if (seen.spec().failover.mode == Mode.Manual
+        || old.filter(KvView.Member::answers).isPresent()) {
+      return Optional.empty();
+    }
+    if (volume.lost()) {
+      return Optional.of("Kubernetes has lost what was behind its volume");
+    }
+    return MemberLoss.goneMachine(seen, ordinal)
+        .filter(_ -> isWaitedForLongEnough(seen, seen.member(ordinal)))
+        .map("its volume is bound to machine %s, which is gone"::formatted);
+  }
+
+  private static boolean isWaitedForLongEnough(ObservedState seen, String name) {
+    return seen.status().lostMembers.stream()
+        .filter(member -> member.name.equals(name))
+        .anyMatch(member -> !MemberLoss.waitedForUntil(seen, member).isAfter(seen.now()));
+  }
+
+  /// A member that a person works on keeps its disk until the work is done.
+  private static boolean isAskedFor(ObservedState seen, KvView.Member member) {
+    return seen.spec().replaceDisks.contains(member.storeId())
+        && !seen.spec().maintenance.contains(member.name());
+  }
+
+  private static Plan throwAway(
+      ObservedState seen, String name, KubeView.Volume volume, String why) {
+    KvView.Known kv = Planner.known(seen);
+    Function<String, Plan> waits =
+        danger -> blocked(name, "%s waits to be replaced (%s): %s".formatted(name, why, danger));
+    return MemberLoss.danger(seen, name)
+        .or(() -> whyNotNow(seen, name, volume))
+        .map(danger -> LastReplicaGuard.giveWay(seen, name, danger).orElse(waits.apply(danger)))
+        .or(() ->
+            LastReplicaGuard.danger(kv, name)
+                .map(danger -> LastReplicaGuard.empty(kv, name).orElse(waits.apply(danger))))
+        .orElseGet(() ->
+            Plan.act(
+                new Action.DeleteVolume(volume.name(), volume.uid()),
+                Operation.Type.Replace,
+                name,
+                "DeleteVolume",
+                "deletes the volume of %s: %s".formatted(name, why)));
+  }
+
+  /// A disk that is well waits for its turn: nobody else may be away, or be about to lose a disk.
+  private static Optional<String> whyNotNow(
+      ObservedState seen, String name, KubeView.Volume volume) {
+    if (Planner.known(seen).member(name).filter(KvView.Member::answers).isEmpty()) {
+      return Optional.empty();
+    }
+    return seen.kube().volumes().stream()
+        .filter(other -> other.terminating() && other.ordinal() != volume.ordinal())
+        .findFirst()
+        .map(other ->
+            "the volume claim of %s was deleted, too".formatted(seen.member(other.ordinal())))
+        .or(() -> seen.kube().pod(volume.ordinal()).flatMap(pod -> unready(seen, pod)));
+  }
+
+  static Plan blocked(String name, String message) {
+    return new Plan(
+        new Action.Nothing(),
+        new Operation(Operation.Type.Blocked, name, "QuorumAtRisk", message),
+        Plan.SOON.multipliedBy(5));
+  }
+}

@@ -1,0 +1,84 @@
+package io.ringhold.operator.plan;
+
+import io.ringhold.operator.api.DeprecatedFields;
+import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.observe.KvView;
+import io.ringhold.operator.observe.ObservedState;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Tells the planner whether a member's disk is lost, and whether the cluster can spare a member.
+public final class MemberLoss {
+  private MemberLoss() {}
+
+  /// The machine that a member's volume is bound to, when that machine is gone.
+  public static Optional<String> goneMachine(ObservedState seen, int ordinal) {
+    return seen.kube()
+        .volume(ordinal)
+        .map(KubeView.Volume::boundTo)
+        .filter(machine ->
+            seen.kube().machines().stream()
+                .filter(m -> m.hostname().equals(machine))
+                .allMatch(KubeView.Machine::outOfService));
+  }
+
+  /// When its disk is given up.
+  public static Instant waitedForUntil(ObservedState seen, KvClusterStatus.LostMember member) {
+    return Instant.parse(member.lostTime).plus(DeprecatedFields.failoverAfter(seen.spec()));
+  }
+
+  /// Whether a member is silent and its disk is gone, or out of reach with its machine.
+  static boolean isLost(ObservedState seen, int ordinal) {
+    return Planner.known(seen)
+        .member(seen.member(ordinal))
+        .filter(member -> !member.answers())
+        .filter(member ->
+            goneMachine(seen, ordinal).isPresent()
+                || seen.kube()
+                    .volume(ordinal)
+                    .filter(volume -> !volume.lost() && isOn(volume, member))
+                    .isEmpty())
+        .isPresent();
+  }
+
+  /// Not the volume that was made in the place of the old one, before anything is on it.
+  static boolean isOn(KubeView.Volume volume, KvView.Member member) {
+    return member.storeId().equals(volume.storeId());
+  }
+
+  /// Why the cluster cannot do without a member now; empty when it can.
+  static Optional<String> danger(ObservedState seen, String name) {
+    KvView.Known kv = Planner.known(seen);
+    Optional<KvView.Member> member = kv.member(name);
+    if (member.isEmpty()) {
+      return kv.isStillNeeded(name)
+          ? Optional.of("shards still have to move away from its removed disk")
+          : Optional.empty();
+    }
+    if (kv.level() == KvView.Level.UNKNOWN) {
+      return Optional.of("not every shard could be judged");
+    }
+    // Of those that are lost already, several can be replaced at once.
+    List<String> away =
+        kv.belonging().stream()
+            .filter(other -> !other.name().equals(name))
+            .filter(
+                other -> other.answers() ? isEnding(seen, other.name()) : member.get().answers())
+            .map(KvView.Member::name)
+            .toList();
+    if (!away.isEmpty()) {
+      return Optional.of(String.join(", ", away) + " cannot be reached");
+    }
+    return kv.health().stream()
+        .filter(shard -> shard.voters().contains(name) && !shard.survives(name))
+        .findFirst()
+        .map(shard -> "shard %s has no majority without it".formatted(shard.label()));
+  }
+
+  private static boolean isEnding(ObservedState seen, String name) {
+    return seen.kube().pods().stream()
+        .anyMatch(pod -> pod.name().equals(name) && pod.terminating());
+  }
+}

@@ -1,0 +1,245 @@
+package io.ringhold.operator.plan;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringhold.operator.api.KvClusterSpec.OnOperatorUpgrade;
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.objects.ObjectDiff;
+import io.ringhold.operator.objects.ObjectOwner;
+import io.ringhold.operator.objects.ResourceNames;
+import io.ringhold.operator.objects.Services;
+import io.ringhold.operator.objects.StatefulSets;
+import io.ringhold.operator.objects.SupportObjects;
+import io.ringhold.operator.objects.TlsObjects;
+import io.ringhold.operator.objects.TlsStage;
+import io.ringhold.operator.observe.ObservedState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Plans the writes that bring a cluster's Kubernetes objects to their desired state. It leaves
+/// scaling to [ScaleIn] and [ScaleOut].
+public final class ObjectSync {
+  private ObjectSync() {}
+
+  static Optional<Plan> objects(ObservedState seen) {
+    return takenNames(seen).or(() -> around(seen)).or(() -> set(seen));
+  }
+
+  /// The volume template of a stateful set cannot be changed, so a set that an earlier operator has
+  /// made goes on making claims without the annotation.
+  static Optional<Plan> protectVolumes(ObservedState seen) {
+    return seen.kube().volumes().stream()
+        .filter(volume -> volume.unprotected() && !volume.terminating())
+        .findFirst()
+        .map(volume ->
+            Plan.act(
+                new Action.ProtectVolume(volume.name(), volume.uid()),
+                Operation.Type.Repair,
+                volume.name(),
+                "ProtectVolume",
+                "annotates %s so that Argo CD does not delete it".formatted(volume.name())));
+  }
+
+  /// Nothing is made before all names are free: the cluster may get another one.
+  private static Optional<Plan> takenNames(ObservedState seen) {
+    String strangers =
+        seen.kube().others().stream()
+            .filter(there -> !there.isMarkedForDeletion())
+            .filter(there -> ObjectOwner.of(seen.cluster(), there) == ObjectOwner.OTHER)
+            .map(ObjectSync::name)
+            .collect(Collectors.joining(", "));
+    if (strangers.isEmpty()) {
+      return seen.kube().others().stream().findFirst().map(ObjectSync::awaitGone);
+    }
+    return Optional.of(
+        new Plan(
+            new Action.Nothing(),
+            new Operation(
+                Operation.Type.Blocked,
+                "",
+                "ForeignObject",
+                "%s: there already, and not made for this cluster, which needs the name. It is left alone, and nothing else is done. Delete it or give it another name, or make the KvCluster under another one"
+                    .formatted(strangers)),
+            Plan.LATER));
+  }
+
+  private static Optional<Plan> around(ObservedState seen) {
+    List<HasMetadata> all = new ArrayList<>(TlsObjects.of(seen.cluster(), seen.kube(), seen.now()));
+    all.addAll(
+        SupportObjects.around(seen.cluster(), seen.kube().machines(), seen.status().clusterId));
+    for (HasMetadata wanted : all) {
+      Optional<HasMetadata> actual = seen.kube().object(wanted);
+      if (actual.filter(HasMetadata::isMarkedForDeletion).isPresent()) {
+        return Optional.of(awaitGone(wanted));
+      }
+      if (actual.filter(there -> isAsWanted(seen, wanted, there)).isEmpty()) {
+        return Optional.of(apply(seen, wanted));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Plan> set(ObservedState seen) {
+    Optional<StatefulSet> actual = seen.kube().set();
+    if (actual.isEmpty()) {
+      return Optional.of(apply(seen, wanted(seen, firstSize(seen))));
+    }
+    if (actual.get().isMarkedForDeletion()) {
+      return Optional.of(awaitGone(actual.get()));
+    }
+    if (tls(seen) == TlsStage.SEND && seen.kube().tls().certificate() == null) {
+      return Optional.of(
+          Plan.await(
+              Operation.Type.Blocked,
+              "",
+              "NoCertificate",
+              "the Secret %s does not exist, so no member is restarted with TLS. Create it"
+                  .formatted(ResourceNames.certificate(seen.cluster()))));
+    }
+    StatefulSet wanted = sized(seen, actual.get().getSpec().getReplicas());
+    return isAsWanted(seen, wanted, actual.get())
+        ? Optional.empty()
+        : Optional.of(apply(seen, wanted));
+  }
+
+  private static StatefulSet wanted(ObservedState seen, int replicas) {
+    return StatefulSets.of(seen.cluster(), replicas, founders(seen), tls(seen));
+  }
+
+  private static TlsStage tls(ObservedState seen) {
+    return TlsStage.next(seen.cluster(), seen.kube().tls().lowest());
+  }
+
+  private static boolean isAsWanted(ObservedState seen, HasMetadata wanted, HasMetadata there) {
+    return ObjectDiff.isNone(wanted, there)
+        || seen.kube().unchanged().contains(wanted)
+        || Services.wouldClose(wanted, there);
+  }
+
+  private static Plan awaitGone(HasMetadata old) {
+    return Plan.await(
+        Operation.Type.Repair,
+        "",
+        "AwaitGone",
+        "waits until the old %s is gone".formatted(name(old)));
+  }
+
+  private static String name(HasMetadata object) {
+    return object.getKind() + " " + object.getMetadata().getName();
+  }
+
+  /// Whether a rollout waits for the user's word, because only the operator itself has changed.
+  public static boolean isDeferred(ObservedState seen) {
+    return isDeferred(seen, () -> wanted(seen, 0));
+  }
+
+  private static boolean isDeferred(ObservedState seen, Supplier<StatefulSet> wanted) {
+    return seen.spec().rollout.onOperatorUpgrade == OnOperatorUpgrade.Defer
+        && seen.kube()
+            .set()
+            .filter(set -> !revision(set).equals(revision(wanted.get())))
+            .filter(set ->
+                StatefulSets.isWish(seen.cluster(), annotations(set).get(ResourceNames.WISH)))
+            .filter(set -> TlsStage.of(set.getSpec().getTemplate().getSpec()) == tls(seen))
+            .isPresent();
+  }
+
+  /// The set with so many members. Its volume template stays what it was, for it cannot be changed,
+  /// and so does that of its pods while a rollout waits for the user's word.
+  static StatefulSet sized(ObservedState seen, int replicas) {
+    StatefulSet actual = seen.kube().set().orElseThrow();
+    StatefulSet sized = wanted(seen, replicas);
+    if (isDeferred(seen, () -> sized)) {
+      sized.getSpec().setTemplate(actual.getSpec().getTemplate());
+    }
+    sized.getSpec().setVolumeClaimTemplates(actual.getSpec().getVolumeClaimTemplates());
+    return sized;
+  }
+
+  /// Members to begin with: as many as are wished for, and one for each volume that was left by an
+  /// earlier cluster of this name, for it may hold the last copy of something.
+  static int firstSize(ObservedState seen) {
+    return Math.max(
+        seen.spec().replicas,
+        seen.kube().volumes().stream().mapToInt(volume -> volume.ordinal() + 1).max().orElse(0));
+  }
+
+  /// Decided when the set was first made. The status remembers it while the set is made anew.
+  public static int founders(ObservedState seen) {
+    return seen.kube()
+        .set()
+        .map(set -> annotations(set).get(ResourceNames.FOUNDERS))
+        .map(Integer::parseInt)
+        .or(() -> Optional.ofNullable(seen.status().founders))
+        .orElse(seen.spec().replicas);
+  }
+
+  /// A pod that cannot run as it is may go at once: it serves nobody, and whatever is wrong with it
+  /// may be mended in the newest template.
+  static Optional<Plan> stuckPods(ObservedState seen) {
+    return seen.kube().pods().stream()
+        .filter(pod -> !pod.terminating() && isOld(seen, pod))
+        .filter(pod -> !seen.kube().isDeleted(pod.ordinal()))
+        .flatMap(pod -> whyStuck(pod).map(why -> renew(pod, why)).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> whyStuck(KubeView.Pod pod) {
+    return Optional.ofNullable(pod.stuck())
+        .or(() -> Optional.ofNullable(pod.unschedulableSince()).map(_ -> "no machine can take it"));
+  }
+
+  private static Plan renew(KubeView.Pod pod, String why) {
+    return Plan.act(
+        new Action.DeletePod(pod.name(), pod.uid()),
+        Operation.Type.Repair,
+        pod.name(),
+        "DeleteStuckPod",
+        "%s cannot run (%s) and its template is old: it is made anew".formatted(pod.name(), why));
+  }
+
+  /// Somebody has scaled the stateful set down by hand, and so far that nobody can be asked:
+  /// members that have volumes get their pods back.
+  static Optional<Plan> restore(ObservedState seen) {
+    int size = seen.kube().size();
+    return seen.kube().volumes().stream()
+        .map(KubeView.Volume::ordinal)
+        .filter(ordinal -> ordinal >= size && ordinal < seen.spec().replicas)
+        .max(Comparator.naturalOrder())
+        .map(highest ->
+            Plan.act(
+                new Action.Apply(sized(seen, highest + 1)),
+                Operation.Type.Repair,
+                seen.member(highest),
+                "RestorePods",
+                "the stateful set was scaled down by hand: its members get their pods back"));
+  }
+
+  static String revision(StatefulSet set) {
+    String revision = StatefulSets.revision(set);
+    return revision == null ? "" : revision;
+  }
+
+  static boolean isOld(ObservedState seen, KubeView.Pod pod) {
+    return !pod.revision().equals(seen.kube().set().map(ObjectSync::revision).orElse(""));
+  }
+
+  private static Map<String, String> annotations(HasMetadata object) {
+    Map<String, String> annotations = object.getMetadata().getAnnotations();
+    return annotations == null ? Map.of() : annotations;
+  }
+
+  private static Plan apply(ObservedState seen, HasMetadata object) {
+    return Plan.act(
+        new Action.Apply(object),
+        seen.status().clusterId == null ? Operation.Type.Create : Operation.Type.Repair,
+        "",
+        "Apply",
+        "writes " + name(object));
+  }
+}

@@ -1,0 +1,92 @@
+package io.ringhold.operator.tls;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+
+/// An X.509 certificate and its private key, with conversion to and from PEM.
+public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
+  private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+
+  /// @throws GeneralSecurityException when one of them cannot be read
+  public static TlsKeyPair read(String certificate, String key) throws GeneralSecurityException {
+    String encoded = key.replaceAll("-----[^-]*-----|\\s", "");
+    try {
+      return new TlsKeyPair(
+          certificate(certificate),
+          KeyFactory.getInstance("EC")
+              .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(encoded))));
+    } catch (IllegalArgumentException e) {
+      throw new GeneralSecurityException(e);
+    }
+  }
+
+  private static X509Certificate certificate(String pem) throws GeneralSecurityException {
+    try (var in = new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII))) {
+      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+    } catch (IOException e) {
+      throw new GeneralSecurityException(e);
+    }
+  }
+
+  boolean isValidFor(Duration time, Instant now) {
+    return certificate.getNotAfter().toInstant().isAfter(now.plus(time));
+  }
+
+  public boolean isFrom(X509Certificate authority) {
+    try {
+      certificate.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException _) {
+      return false;
+    }
+  }
+
+  /// All certificates of a text in PEM form; none when it cannot be read.
+  public static List<X509Certificate> certificates(String pem) {
+    try (var in = new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII))) {
+      return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
+          .map(X509Certificate.class::cast)
+          .toList();
+    } catch (IOException | GeneralSecurityException _) {
+      return List.of();
+    }
+  }
+
+  /// In PEM form, as all below.
+  public static String text(X509Certificate certificate) {
+    try {
+      return pem("CERTIFICATE", certificate.getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  public String certificateText() {
+    return text(certificate);
+  }
+
+  public String keyText() {
+    return pem("PRIVATE KEY", key.getEncoded());
+  }
+
+  private static String pem(String what, byte[] content) {
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+        .formatted(what, LINES.encodeToString(content), what);
+  }
+
+  @Override
+  public String toString() {
+    return "Identity[" + certificate.getSubjectX500Principal() + "]";
+  }
+}

@@ -1,0 +1,360 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.Coordinator;
+import io.ringhold.available.Gossip;
+import io.ringhold.available.Peers;
+import io.ringhold.available.Reply;
+import io.ringhold.available.Request;
+import io.ringhold.available.Siblings;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.AvailableLayout;
+import io.ringhold.server.cluster.AvailablePlacement;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.membership.ClusterView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The single-threaded event loop of all AVAILABLE shards of this node. Each iteration runs the
+/// queued tasks, syncs the disk once (group commit), and then sends the replies.
+final class AvailableEventLoop implements Executor, AutoCloseable {
+  private static final Logger LOG = System.getLogger(AvailableEventLoop.class.getName());
+  private static final long TICK_NANOS = Duration.ofMillis(Gossip.TICK_MS).toNanos();
+  private static final int TICKS_PER_HEALING = 4;
+  private static final long TICKS_PER_RECLAIM = 3_000 / Gossip.TICK_MS;
+  private static final int TASKS_PER_TURN = 4_096;
+  private static final long BYTES_PER_TURN = 2 << 20;
+
+  /// What the throttle charges for a page of anti-entropy besides its bytes.
+  private static final long PAGE_COST_BYTES = 16 << 10;
+
+  /// What waits for the next sync.
+  private record Held(Runnable ifSynced, Runnable ifFailed) {}
+
+  private final Member self;
+  private final ClusterView view;
+  private final DiskGuard guard;
+  private final AvailableTransport transport;
+  private final CoordinatorMemoryBudget room;
+  private final AvailableStorage disk;
+  private final AvailableReplicas replicas;
+  private final QuorumCoordinators coordinators = new QuorumCoordinators(ShardPeers::new);
+  private final Gossip gossip;
+  private final Map<String, ReplicaRequestBatcher> links = new HashMap<>();
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final Deque<Held> held = new ArrayDeque<>();
+  private final AtomicBoolean isReporting = new AtomicBoolean();
+  private final Thread thread = Thread.ofPlatform().name("available").daemon().unstarted(this::run);
+  private volatile AvailableNodeReport report = AvailableNodeReport.NONE;
+  private volatile boolean hasStarted;
+  private volatile boolean closed;
+  private long ticks;
+  private long nextPageAtNanos = System.nanoTime();
+  private long keysPulled;
+
+  AvailableEventLoop(
+      Member self,
+      Path root,
+      ClusterView view,
+      DiskGuard guard,
+      AvailableTransport transport,
+      CoordinatorMemoryBudget room)
+      throws IOException {
+    this.self = self;
+    this.view = view;
+    this.guard = guard;
+    this.transport = transport;
+    this.room = room;
+    disk = new AvailableStorage(root, cause -> execute(() -> fail(cause)));
+    replicas =
+        new AvailableReplicas(
+            self.storeId(), disk, ShardPeers::new, room, new DiskAdmission(guard::admits));
+    gossip =
+        new Gossip(
+            self.storeId(),
+            bound -> ThreadLocalRandom.current().nextInt(bound),
+            (store, message) -> link(store).tell(message));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /// False while it reads the replicas that were on the disk.
+  boolean hasStarted() {
+    return hasStarted;
+  }
+
+  AvailableNodeReport report() {
+    return report;
+  }
+
+  /// From any thread.
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+  }
+
+  /// From any thread; does nothing if the task has begun.
+  void cancel(Runnable task) {
+    tasks.remove(task);
+  }
+
+  private void run() {
+    try (disk) {
+      for (long tickAt = System.nanoTime(); !closed; hasStarted = true) {
+        boolean isIdle = held.isEmpty() && disk.unsyncedBytes() == 0;
+        Runnable first = tasks.poll(isIdle ? tickAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
+        attempt(this::follow);
+        if (System.nanoTime() - tickAt >= 0) {
+          tickAt = System.nanoTime() + TICK_NANOS;
+          attempt(this::tick);
+        }
+        turn(first);
+      }
+    } catch (InterruptedException _) {
+      // The process ends.
+    }
+  }
+
+  private void follow() {
+    if (view.kept() instanceof ClusterState kept) {
+      replicas.follow(kept);
+    }
+  }
+
+  private void turn(@Nullable Runnable first) {
+    int done = 0;
+    for (Runnable task = first; task != null; ) {
+      attempt(task);
+      task = ++done < TASKS_PER_TURN && disk.unsyncedBytes() < BYTES_PER_TURN ? tasks.poll() : null;
+    }
+    attempt(this::flush); // requests need not wait for the sync
+    attempt(disk::sync);
+    List<Held> synced = List.copyOf(held);
+    held.clear();
+    synced.forEach(one -> attempt(one.ifSynced()));
+    attempt(this::flush);
+  }
+
+  private void flush() {
+    links.values().forEach(ReplicaRequestBatcher::flush);
+  }
+
+  private void attempt(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  private void fail(RuntimeException cause) {
+    held.forEach(one -> execute(one.ifFailed()));
+    held.clear();
+    try {
+      replicas.failed(cause);
+    } catch (UncheckedIOException e) {
+      LOG.log(Level.ERROR, "the damage cannot be written down, and will be found again: {0}", e);
+    }
+  }
+
+  /// Calls back from a later task.
+  private void afterSync(Runnable ifSynced, Runnable ifFailed) {
+    if (disk.unsyncedBytes() == 0) {
+      execute(ifSynced);
+    } else {
+      held.add(new Held(ifSynced, ifFailed));
+    }
+  }
+
+  private void tick() {
+    ClusterState state = view.state();
+    List<String> members =
+        AvailablePlacement.where(state, _ -> true).isEmpty()
+            ? List.of()
+            : state.belonging().map(Member::storeId).toList();
+    gossip.setMembers(members);
+    gossip.tick();
+    replicas.sweep();
+    if (++ticks % TICKS_PER_HEALING == 0) {
+      coordinators.handOff(state, System.currentTimeMillis());
+      replicas.heal();
+      tellMetaGroup();
+    }
+    if (ticks % TICKS_PER_RECLAIM == 0 && disk.isOpen()) {
+      disk.reclaimIf(!guard.admits(DiskUse.GROWS));
+    }
+    report =
+        new AvailableNodeReport(
+            members.stream().collect(Collectors.toMap(store -> store, gossip::state)),
+            replicas.report(),
+            coordinators.hintBytes(),
+            coordinators.hintsDropped(),
+            coordinators.repairs(),
+            keysPulled);
+  }
+
+  private void tellMetaGroup() {
+    List<AvailablePlacement.Settled> settled = replicas.settled();
+    long lostThrough = disk.lostThrough();
+    Runnable tell =
+        () -> {
+          if (isReporting.compareAndSet(false, true)) {
+            try {
+              transport.report(lostThrough, settled);
+            } finally {
+              isReporting.set(false);
+            }
+          }
+        };
+    if (!settled.isEmpty() || replicas.hasLost()) {
+      afterSync(() -> Thread.startVirtualThread(tell), () -> {});
+    }
+  }
+
+  Coordinator coordinator(ShardId id, AvailableLayout available) {
+    return coordinators.of(id, available);
+  }
+
+  /// Answers another node: the first of its asks, up to a few MiB of replies.
+  void serve(
+      List<AvailableShardRequest> asks,
+      List<Gossip.Message> news,
+      CompletableFuture<List<Reply>> answer) {
+    news.forEach(gossip::receive);
+    List<Reply> replies = new ArrayList<>();
+    for (long bytes = 0; replies.size() < asks.size() && bytes < BYTES_PER_TURN; ) {
+      replies.add(answer(asks.get(replies.size())));
+      bytes += replies.getLast().bytes();
+    }
+    Runnable unknown = () -> answer.complete(Collections.nCopies(asks.size(), new Reply.Unknown()));
+    // A failure halfway has dropped the writes of the first half.
+    afterSync(disk.isOpen() ? () -> answer.complete(replies) : unknown, unknown);
+  }
+
+  private Reply answer(AvailableShardRequest ask) {
+
+    try {
+      return replicas.answer(ask);
+    } catch (RuntimeException e) {
+      fail(e);
+      return new Reply.Unknown();
+    }
+  }
+
+  private ReplicaRequestBatcher link(String storeId) {
+    return links.computeIfAbsent(storeId, _ -> new ReplicaRequestBatcher(storeId, transport, this));
+  }
+
+  /// Delays the request for a page of anti-entropy, so that all pages keep to the speed of moves.
+  private void askForPage(
+      ReplicaRequestBatcher link, AvailableShardRequest ask, Consumer<Reply> then) {
+    Consumer<Reply> counted =
+        reply -> {
+          var _ = charge(reply.bytes());
+          keysPulled += reply instanceof Reply.Page page ? page.keys().size() : 0;
+          then.accept(reply);
+        };
+    CompletableFuture.delayedExecutor(charge(PAGE_COST_BYTES), TimeUnit.NANOSECONDS, this)
+        .execute(() -> link.ask(ask, 0, counted));
+  }
+
+  /// Returns the nanoseconds until the earlier charges are paid.
+  private long charge(long bytes) {
+    long bytesPerSecond = view.state().moves().bytesPerSecond();
+    long now = System.nanoTime();
+    long wait = Math.max(0, nextPageAtNanos - now);
+    nextPageAtNanos =
+        now + wait + (bytesPerSecond == 0 ? 0 : bytes * 1_000_000_000 / bytesPerSecond);
+    return wait;
+  }
+
+  private final class ShardPeers implements Peers {
+    private final ShardId shard;
+
+    ShardPeers(ShardId shard) {
+      this.shard = shard;
+    }
+
+    @Override
+    public void ask(Actor replica, long epoch, Request request, Consumer<Reply> then) {
+      var ask = new AvailableShardRequest(shard, epoch, request);
+      if (!replica.store().equals(self.storeId())) {
+        ReplicaRequestBatcher link = link(replica.store());
+        switch (request) {
+          case Request.GetPage _ -> askForPage(link, ask, then);
+          case Request.GetRange _ -> link.ask(ask, CoordinatorMemoryBudget.PAGE_BYTES, then);
+          case Request.Get(var key) -> link.ask(ask, room.sizesIn(shard).of(key), then);
+          case Request.GetDigest(var key) -> link.ask(ask, room.sizesIn(shard).of(key), then);
+          case Request.Reserve _ -> link.ask(ask, room.sizesIn(shard).largest(), then);
+          default -> link.ask(ask, 0, then);
+        }
+        return;
+      }
+      Reply reply = answer(ask);
+      if (reply instanceof Reply.Ticket) {
+        execute(() -> then.accept(reply)); // it says nothing about the disk
+      } else {
+        afterSync(() -> then.accept(reply), () -> then.accept(new Reply.Unknown()));
+      }
+    }
+
+    @Override
+    public boolean hasRoomFor(Bytes key, Siblings fetched) {
+      return replicas.takes(shard, key, fetched);
+    }
+
+    @Override
+    public boolean seemsDown(Actor replica) {
+      return gossip.state(replica.store()) == Gossip.State.DOWN;
+    }
+
+    @Override
+    public List<Actor> nearestFirst(List<Actor> replicas) {
+      List<Actor> order = new ArrayList<>(replicas);
+      Collections.rotate(order, shard.shard());
+      order.sort(
+          Comparator.<Actor, Boolean>comparing(actor -> !actor.store().equals(self.storeId()))
+              .thenComparing(actor -> gossip.state(actor.store())));
+      return order;
+    }
+  }
+
+  /// Not by an interrupt, which would close the files in the middle of a write.
+  @Override
+  public void close() {
+    closed = true;
+    execute(() -> {});
+    try {
+      thread.join(TimeUnit.SECONDS.toMillis(10));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

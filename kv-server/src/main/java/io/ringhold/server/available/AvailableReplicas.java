@@ -1,0 +1,244 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.Peers;
+import io.ringhold.available.Replica;
+import io.ringhold.available.ReplicaSet;
+import io.ringhold.available.Reply;
+import io.ringhold.available.Siblings;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.cluster.AvailableLayout;
+import io.ringhold.server.cluster.AvailablePlacement;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.StorageException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Opens and deletes this node's replicas of AVAILABLE keyspaces as the cluster document says, and
+/// reopens them after a disk error.
+final class AvailableReplicas {
+  private static final Logger LOG = System.getLogger(AvailableReplicas.class.getName());
+
+  /// 4,096 leaves for each shard. Disks and other nodes depend on it.
+  private static final int TREE_DEPTH = 3;
+
+  private static final long BYTES_PER_SWEEP = 2 << 20;
+  private static final int DELETES_PER_SWEEP = 2_000;
+  private static final Duration PAUSE_AFTER_ERROR = Duration.ofSeconds(2);
+
+  private static final class Open {
+    final String keyspace;
+    final Bytes prefix;
+    final Replica replica;
+    ReplicaSet set;
+    long comparedAtNanos = System.nanoTime();
+
+    Open(String keyspace, Bytes prefix, Replica replica, ReplicaSet set) {
+      this.keyspace = keyspace;
+      this.prefix = prefix;
+      this.replica = replica;
+      this.set = set;
+    }
+  }
+
+  private final String self;
+  private final AvailableStorage disk;
+  private final Function<ShardId, Peers> peers;
+  private final CoordinatorMemoryBudget room;
+  private final DiskAdmission admission;
+  private final Map<ShardId, Open> open = new LinkedHashMap<>();
+
+  private Deadline pause = Deadline.in(Duration.ZERO);
+  private long epoch;
+
+  /// The open replicas are those of this epoch; 0 after a failure.
+  private long followedEpoch;
+
+  private boolean hasLost;
+
+  /// Keys from here on may belong to replicas that have gone; null if none do.
+  private @Nullable Bytes unswept;
+
+  AvailableReplicas(
+      String self,
+      AvailableStorage disk,
+      Function<ShardId, Peers> peers,
+      CoordinatorMemoryBudget room,
+      DiskAdmission admission) {
+    this.admission = admission;
+    this.self = self;
+    this.disk = disk;
+    this.peers = peers;
+    this.room = room;
+  }
+
+  /// @param state is on the disk: a replica must never fall back to an older epoch
+  void follow(ClusterState state) {
+    epoch = state.epoch();
+    if (followedEpoch == epoch || !pause.isOver()) {
+      return;
+    }
+    if (!disk.isOpen()) {
+      disk.loss().ifPresent(why -> disk.giveUp(epoch, why));
+    }
+    if (!disk.isOpen() && disk.wasCreated()) {
+      disk.open();
+    }
+    hasLost = false;
+    Set<ShardId> held = new HashSet<>();
+    for (Keyspace keyspace : state.keyspaces()) {
+      if (keyspace.available() instanceof AvailableLayout available) {
+        for (int shard = 0; shard < available.shards().size(); shard++) {
+          var id = new ShardId(keyspace.id(), shard);
+          Actor actor = available.shards().get(shard).actorOn(self).orElse(null);
+          if (actor != null && actor.incarnation() <= disk.lostThrough()) {
+            hasLost = true;
+          } else if (actor != null) {
+            held.add(id);
+            hold(id, actor, keyspace.name(), available);
+          }
+        }
+      }
+    }
+    List.copyOf(open.keySet()).stream().filter(id -> !held.contains(id)).forEach(this::stop);
+    unswept = disk.isOpen() ? Bytes.EMPTY : null;
+    followedEpoch = epoch;
+  }
+
+  private void hold(ShardId id, Actor actor, String keyspace, AvailableLayout available) {
+    ReplicaSet set = available.shards().get(id.shard());
+    Bytes prefix = ReplicaRowStore.prefix(id, actor);
+    if (open.get(id) instanceof Open known && known.prefix.equals(prefix)) {
+      known.set = set;
+      known.replica.adopt(set);
+      return;
+    }
+    stop(id);
+    if (!disk.isOpen()) {
+      disk.open();
+    }
+    var rows = new ReplicaRowStore(disk, prefix, room.sizesIn(id));
+    long firstTicket = ThreadLocalRandom.current().nextLong();
+    var replica =
+        new Replica(actor, available.policy(), set, peers.apply(id), rows, TREE_DEPTH, firstTicket);
+    open.put(id, new Open(keyspace, prefix, replica, set));
+  }
+
+  private void stop(ShardId id) {
+    if (open.remove(id) instanceof Open gone) {
+      gone.replica.stop();
+    }
+  }
+
+  /// The reply may leave only after the next sync.
+  Reply answer(AvailableShardRequest ask) {
+    if (!(open.get(ask.shard()) instanceof Open here)) {
+      return new Reply.WrongEpoch(0);
+    }
+    return admission.admits(here.replica, ask.request())
+        ? here.replica.answer(ask.epoch(), ask.request())
+        : new Reply.Unknown();
+  }
+
+  /// A replica that leaves takes every key, also on a full disk: it cannot leave without them.
+  boolean takes(ShardId shard, Bytes key, Siblings fetched) {
+    return open.get(shard) instanceof Open here
+        && (here.set.to().stream().noneMatch(actor -> actor.store().equals(self))
+            || admission.admits(here.replica, key, fetched));
+  }
+
+  void heal() {
+    for (Open one : open.values()) {
+      one.replica.heal();
+      if (one.replica.takeRound()) {
+        one.comparedAtNanos = System.nanoTime();
+      }
+    }
+  }
+
+  /// May leave only after the next sync.
+  List<AvailablePlacement.Settled> settled() {
+    List<AvailablePlacement.Settled> settled = new ArrayList<>();
+    open.forEach((id, one) -> {
+      if (one.set.isChanging() && one.replica.isSettled()) {
+        settled.add(new AvailablePlacement.Settled(id.keyspaceId(), id.shard(), one.set.epoch()));
+      }
+    });
+    return settled;
+  }
+
+  /// Whether the document still counts on a replica that the disk has lost.
+  boolean hasLost() {
+    return hasLost;
+  }
+
+  /// Deletes some keys of a replica that has gone, or skips one that is still here.
+  void sweep() {
+    if (!(unswept instanceof Bytes from) || followedEpoch != epoch) {
+      return;
+    }
+    Set<Bytes> held = open.values().stream().map(one -> one.prefix).collect(Collectors.toSet());
+    List<Bytes> gone = new ArrayList<>();
+    long[] bytes = {0};
+    unswept = null;
+    disk.scan(
+        new KeyRange(from, null),
+        Direction.FORWARD,
+        (key, value) -> {
+          Bytes prefix = key.slice(0, ReplicaRowStore.PREFIX_BYTES);
+          if (held.contains(prefix)) {
+            unswept = prefix.successorOfPrefix();
+            return false;
+          }
+          gone.add(key);
+          unswept = key.next();
+          bytes[0] += value.length();
+          return gone.size() < DELETES_PER_SWEEP && bytes[0] < BYTES_PER_SWEEP;
+        });
+    gone.forEach(disk::delete);
+  }
+
+  /// Their memory may be ahead of the disk, so all replicas are closed, and opened again later.
+  void failed(RuntimeException cause) {
+    List.copyOf(open.keySet()).forEach(this::stop);
+    disk.close();
+    followedEpoch = 0;
+    pause = Deadline.in(PAUSE_AFTER_ERROR);
+    if (cause instanceof StorageException.Corruption && epoch > disk.lostThrough()) {
+      disk.giveUp(epoch, String.valueOf(cause.getMessage()));
+    } else {
+      LOG.log(
+          Level.ERROR,
+          "the AVAILABLE replicas of this node are closed, and opened again soon; nothing acknowledged is lost",
+          cause);
+    }
+  }
+
+  List<AvailableNodeReport.Held> report() {
+    List<AvailableNodeReport.Held> copies = new ArrayList<>();
+    open.forEach((id, one) ->
+        copies.add(
+            new AvailableNodeReport.Held(
+                one.keyspace,
+                id.shard(),
+                one.replica.digest(),
+                one.replica.isCatchingUp(),
+                one.comparedAtNanos)));
+    return copies;
+  }
+}

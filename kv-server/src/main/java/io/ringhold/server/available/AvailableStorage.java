@@ -1,0 +1,245 @@
+package io.ringhold.server.available;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.disk.ChecksummedFile;
+import io.ringhold.server.disk.DirectoryTrees;
+import io.ringhold.server.disk.StartRefused;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Durability;
+import io.ringhold.storage.EngineListener;
+import io.ringhold.storage.EngineOptions;
+import io.ringhold.storage.LocalStore;
+import io.ringhold.storage.LocalStoreOptions;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StorageException;
+import io.ringhold.storage.Versioned;
+import io.ringhold.storage.WriteBatch;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The one LSM store that holds all AVAILABLE replicas of this node. It is opened on first use.
+///
+/// After damage nobody can say which writes are missing, so all replicas count as lost. Their files
+/// stay, and a new store begins beside them.
+final class AvailableStorage implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(AvailableStorage.class.getName());
+  private static final long MIB = 1 << 20;
+
+  /// They come on top of the memory of the STRONG shards.
+  private static final LocalStoreOptions OPTIONS =
+      new LocalStoreOptions(
+          new EngineOptions(
+              8 * MIB, 16 * MIB, 16 * MIB, 4 << 10, 16 * MIB, 4, 64 * MIB, Duration.ofSeconds(1)),
+          16 * MIB,
+          Duration.ofMinutes(1));
+
+  private final Path root;
+  private final Consumer<StorageException> onBackgroundFailure;
+
+  /// Written, but not yet given to the store. An empty value is a delete.
+  private final Map<Bytes, Bytes> pending = new HashMap<>();
+
+  private @Nullable LocalStore store;
+  private long unsyncedBytes;
+  private long lostThrough;
+  private boolean wasCreated;
+  private boolean isMarkerDamaged;
+
+  /// @param root the node's data directory
+  AvailableStorage(Path root, Consumer<StorageException> onBackgroundFailure) throws IOException {
+    this.root = root;
+    this.onBackgroundFailure = onBackgroundFailure;
+    if (Files.exists(marker())) {
+      try {
+        List<String> lines = ChecksummedFile.read(marker());
+        lostThrough = Long.parseLong(lines.getFirst());
+        wasCreated = Boolean.parseBoolean(lines.getLast());
+      } catch (StartRefused _) {
+        isMarkerDamaged = true;
+      }
+    }
+  }
+
+  /// Outside of the store's directory, so that we notice if that is gone.
+  private Path marker() {
+    return root.resolve("has-available");
+  }
+
+  private Path directory() {
+    return root.resolve("available-" + lostThrough);
+  }
+
+  /// Replicas that this disk got in this epoch or earlier are lost.
+  long lostThrough() {
+    return lostThrough;
+  }
+
+  boolean isOpen() {
+    return store != null;
+  }
+
+  /// Why a store that was there cannot be opened again; empty if it can, or if there was none.
+  Optional<String> loss() {
+    if (isMarkerDamaged) {
+      return Optional.of(marker() + " has a wrong checksum");
+    }
+    boolean isMissing =
+        wasCreated
+            && (isEmpty(directory().resolve("store")) || isEmpty(directory().resolve("wal")));
+    return isMissing ? Optional.of("their files are gone") : Optional.empty();
+  }
+
+  private static boolean isEmpty(Path directory) {
+    try {
+      return DirectoryTrees.children(directory).isEmpty();
+    } catch (NoSuchFileException _) {
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  boolean wasCreated() {
+    return wasCreated;
+  }
+
+  void open() {
+    var listener =
+        new EngineListener() {
+          @Override
+          public void failed(String shard, StorageException cause) {
+            if (!(cause instanceof StorageException.DiskFull)) {
+              onBackgroundFailure.accept(cause);
+            }
+          }
+        };
+    store =
+        LocalStore.open(
+            new DiskFileSystem(), directory(), OPTIONS, listener, InstantSource.system());
+    if (!wasCreated) {
+      mark(lostThrough, true);
+    }
+  }
+
+  /// @param epoch of the newest document whose replicas may have been on it
+  void giveUp(long epoch, String why) {
+
+    mark(epoch, false);
+    LOG.log(
+        Level.ERROR,
+        "the AVAILABLE replicas of this node are damaged ({0}). They are rebuilt from other nodes. Writes that only this node had are lost, and a shard without another replica refuses requests. When kv health shows no risk, keep {1} and delete the other available-* directories",
+        why,
+        directory());
+  }
+
+  private void mark(long lost, boolean created) {
+    try {
+      ChecksummedFile.write(marker(), List.of(Long.toString(lost), Boolean.toString(created)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    lostThrough = lost;
+    wasCreated = created;
+    isMarkerDamaged = false;
+  }
+
+  private LocalStore store() {
+    return Objects.requireNonNull(store, "the store is closed");
+  }
+
+  @Nullable Bytes get(Bytes key) {
+    if (pending.get(key) instanceof Bytes value) {
+      return value.length() == 0 ? null : value;
+    }
+    return store().get(key) instanceof Versioned found ? found.value() : null;
+  }
+
+  /// @param value not empty
+  void put(Bytes key, Bytes value) {
+    pending.put(key, value);
+    unsyncedBytes += key.length() + value.length();
+  }
+
+  void delete(Bytes key) {
+    put(key, Bytes.EMPTY);
+  }
+
+  /// Shows keys and values until the visitor returns false.
+  void scan(KeyRange range, Direction direction, BiPredicate<Bytes, Bytes> visitor) {
+    write();
+    try (Snapshot snapshot = store().snapshot();
+        Cursor cursor = snapshot.scan(range, direction)) {
+      while (cursor.next() && visitor.test(cursor.key(), cursor.value())) {}
+    }
+  }
+
+  /// See [LocalStore#reclaim].
+  void reclaimIf(boolean isFull) {
+    if (isFull) {
+      store().reclaim();
+    } else {
+      store().stopReclaiming();
+    }
+  }
+
+  long unsyncedBytes() {
+    return unsyncedBytes;
+  }
+
+  void sync() {
+    if (unsyncedBytes > 0) {
+      write();
+      store().sync();
+      unsyncedBytes = 0;
+    }
+  }
+
+  /// One batch, so a crash keeps all of it or nothing.
+  private void write() {
+    if (!pending.isEmpty()) {
+      var batch = new WriteBatch();
+      pending.forEach((key, value) -> {
+        if (value.length() == 0) {
+          batch.delete(key);
+        } else {
+          batch.put(key, value);
+        }
+      });
+      store().write(batch, Durability.NONE);
+      pending.clear();
+    }
+  }
+
+  /// Forgets the writes that the store has not got yet.
+  @Override
+  public void close() {
+    pending.clear();
+    unsyncedBytes = 0;
+    try (var _ = store) {
+      store = null;
+    } catch (StorageException e) {
+      LOG.log(
+          Level.WARNING,
+          "the store of AVAILABLE replicas did not close cleanly: {0}",
+          e.getMessage());
+    }
+  }
+}

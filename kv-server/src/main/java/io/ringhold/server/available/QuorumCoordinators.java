@@ -1,0 +1,67 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Coordinator;
+import io.ringhold.available.Hints;
+import io.ringhold.available.Peers;
+import io.ringhold.available.ReplicaSet;
+import io.ringhold.server.cluster.AvailableLayout;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Keyspace;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/// Holds this node's quorum coordinator and hinted-handoff queue for each AVAILABLE shard.
+final class QuorumCoordinators {
+  private static final long HINT_BYTES_PER_SHARD = 256 << 10;
+  private static final long HINT_AGE_MS = Duration.ofMinutes(10).toMillis();
+
+  private record One(Coordinator coordinator, Hints hints) {}
+
+  private final Function<ShardId, Peers> peers;
+  private final Map<ShardId, One> all = new HashMap<>();
+
+  QuorumCoordinators(Function<ShardId, Peers> peers) {
+    this.peers = peers;
+  }
+
+  /// Makes it if it is new.
+  Coordinator of(ShardId id, AvailableLayout available) {
+    ReplicaSet set = available.shards().get(id.shard());
+    One one =
+        all.computeIfAbsent(
+            id,
+            _ -> {
+              var hints = new Hints(HINT_BYTES_PER_SHARD, HINT_AGE_MS);
+              return new One(
+                  new Coordinator(available.policy(), set, peers.apply(id), hints), hints);
+            });
+    one.coordinator().adopt(set);
+    return one.coordinator();
+  }
+
+  void handOff(ClusterState state, long nowMs) {
+    for (Keyspace keyspace : state.keyspaces()) {
+      if (keyspace.dropped()) {
+        all.keySet().removeIf(id -> id.keyspaceId() == keyspace.id());
+      } else if (keyspace.available() instanceof AvailableLayout available) {
+        for (int shard = 0; shard < available.shards().size(); shard++) {
+          of(new ShardId(keyspace.id(), shard), available).handOff(nowMs);
+        }
+      }
+    }
+  }
+
+  long hintBytes() {
+    return all.values().stream().mapToLong(one -> one.hints().bytes()).sum();
+  }
+
+  long hintsDropped() {
+    return all.values().stream().mapToLong(one -> one.hints().dropped()).sum();
+  }
+
+  long repairs() {
+    return all.values().stream().mapToLong(one -> one.coordinator().repairs()).sum();
+  }
+}

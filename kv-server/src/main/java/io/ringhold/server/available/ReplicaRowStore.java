@@ -1,0 +1,132 @@
+package io.ringhold.server.available;
+
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
+import io.ringhold.available.Actor;
+import io.ringhold.available.Codec;
+import io.ringhold.available.Range;
+import io.ringhold.available.Siblings;
+import io.ringhold.available.Store;
+import io.ringhold.available.VersionVector;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.storage.Direction;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Stores one replica's rows in the [AvailableStorage]. docs/reference/formats.md shows its keys.
+///
+/// @param prefix begins all its keys
+/// @param sizes is told how large each row is that is written or scanned
+record ReplicaRowStore(AvailableStorage disk, Bytes prefix, RowSizeEstimator sizes)
+    implements Store {
+  static final int PREFIX_BYTES = 2 * Integer.BYTES + Long.BYTES;
+
+  private static final byte COUNTER = 0;
+  private static final byte SEEN = 1;
+  private static final byte SIBLINGS = 2;
+  private static final byte INDEX = 3;
+  private static final Bytes PRESENT = Bytes.wrap(new byte[1]);
+
+  /// With the incarnation, so that a disk that gets a shard again begins empty.
+  static Bytes prefix(ShardId id, Actor actor) {
+    return Bytes.wrap(
+        ByteBuffer.allocate(PREFIX_BYTES)
+            .putInt(id.keyspaceId())
+            .putInt(id.shard())
+            .putLong(actor.incarnation())
+            .array());
+  }
+
+  private Bytes key(byte kind, Bytes key) {
+    return Bytes.wrap(
+        ByteBuffer.allocate(PREFIX_BYTES + 1 + key.length())
+            .put(prefix.array())
+            .put(kind)
+            .put(key.array())
+            .array());
+  }
+
+  private Bytes indexKey(int leaf, Bytes key) {
+    return key(INDEX, Bytes.wrap(Ints.toByteArray(leaf)).concat(key));
+  }
+
+  private static Bytes tail(Bytes key, int from) {
+    return key.slice(from, key.length());
+  }
+
+  @Override
+  public @Nullable Siblings get(Bytes key) {
+    return disk.get(key(SIBLINGS, key)) instanceof Bytes row
+        ? Codec.decode(key, row.array())
+        : null;
+  }
+
+  @Override
+  public void put(int leaf, Bytes key, Siblings siblings) {
+    overwrite(key, siblings);
+    disk.put(indexKey(leaf, key), PRESENT);
+  }
+
+  @Override
+  public void overwrite(Bytes key, Siblings siblings) {
+    byte[] row = Codec.encode(key, siblings);
+    sizes.saw(key, row.length);
+    disk.put(key(SIBLINGS, key), Bytes.wrap(row));
+  }
+
+  @Override
+  public void remove(int leaf, Bytes key) {
+    disk.delete(key(SIBLINGS, key));
+    disk.delete(indexKey(leaf, key));
+  }
+
+  @Override
+  public List<Bytes> keys(int leaf) {
+    Bytes start = indexKey(leaf, Bytes.EMPTY);
+    List<Bytes> keys = new ArrayList<>();
+    disk.scan(
+        KeyRange.prefix(start), Direction.FORWARD, (key, _) -> keys.add(tail(key, start.length())));
+    return keys;
+  }
+
+  @Override
+  public void scan(Range range, BiPredicate<Bytes, Siblings> visitor) {
+    Bytes end = range.keys().to() instanceof Bytes to ? key(SIBLINGS, to) : key(INDEX, Bytes.EMPTY);
+    disk.scan(
+        new KeyRange(key(SIBLINGS, range.keys().from()), end),
+        range.reverse() ? Direction.REVERSE : Direction.FORWARD,
+        (stored, row) -> {
+          Bytes key = tail(stored, PREFIX_BYTES + 1);
+          sizes.saw(key, row.length());
+          return visitor.test(key, Codec.decode(key, row.array()));
+        });
+  }
+
+  @Override
+  public long counter() {
+    return disk.get(key(COUNTER, Bytes.EMPTY)) instanceof Bytes row
+        ? Longs.fromByteArray(row.array())
+        : 0;
+  }
+
+  @Override
+  public void saveCounter(long counter) {
+    disk.put(key(COUNTER, Bytes.EMPTY), Bytes.wrap(Longs.toByteArray(counter)));
+  }
+
+  @Override
+  public VersionVector seen() {
+    return disk.get(key(SEEN, Bytes.EMPTY)) instanceof Bytes row
+        ? Codec.decodeVector(row.array())
+        : VersionVector.EMPTY;
+  }
+
+  @Override
+  public void saveSeen(VersionVector seen) {
+    disk.put(key(SEEN, Bytes.EMPTY), Bytes.wrap(Codec.encode(seen)));
+  }
+}

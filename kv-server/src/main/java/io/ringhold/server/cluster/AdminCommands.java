@@ -1,0 +1,471 @@
+package io.ringhold.server.cluster;
+
+import static io.ringhold.server.cluster.ClusterDecision.refused;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The admin commands on nodes, shards and moves, such as drain, replace and split. Each is a pure
+/// function that returns the next cluster document or a refusal.
+public record AdminCommands(ClusterState state, long nowMs) {
+  public static AdminCommands on(ClusterState state, long nowMs) {
+    return new AdminCommands(state, nowMs);
+  }
+
+  /// What was observed of the nodes, just now.
+  ///
+  /// @param answering store ids of the disks that answer
+  /// @param bytesHeld bytes of tables on each disk that answers
+  /// @param bytesFree of each disk that answers
+  /// @param leaderless shards of which no node knows a leader
+  public record Facts(
+      List<String> answering,
+      Map<String, Long> bytesHeld,
+      Map<String, Long> bytesFree,
+      List<Integer> leaderless) {
+    boolean answers(String storeId) {
+      return answering.contains(storeId);
+    }
+  }
+
+  public ClusterDecision drain(String node, Facts facts) {
+    return ofMember(
+        node,
+        member -> {
+          if (member.state() == Member.State.DRAINING) {
+            return refused("ALREADY_DRAINING", "node %s is draining already", node);
+          }
+          List<Member> rest =
+              state.active().stream()
+                  .filter(other -> !other.storeId().equals(member.storeId()))
+                  .toList();
+          ClusterDecision.Refused unsafe = unsafeWithout(member, rest, facts);
+          if (unsafe != null) {
+            return unsafe;
+          }
+          ClusterState draining = state.with(member.in(Member.State.DRAINING));
+          ClusterState sparing = cancelled(draining, move -> member.storeId().equals(move.to()));
+          return new ClusterDecision.Accepted(planned(sparing, "drain " + node));
+        });
+  }
+
+  private ClusterDecision.@Nullable Refused unsafeWithout(
+      Member member, List<Member> rest, Facts facts) {
+    int needed = state.replicasWanted();
+    if (rest.size() < needed) {
+      return new ClusterDecision.Refused(
+          "TOO_FEW_NODES",
+          "without node %s there are %d nodes for %d replicas of each shard; add a node first"
+              .formatted(member.name(), rest.size(), needed));
+    }
+    List<String> wider =
+        AvailablePlacement.where(state, keyspace -> keyspace.quorums().n() > rest.size());
+    if (!wider.isEmpty()) {
+      return new ClusterDecision.Refused(
+          "TOO_FEW_NODES",
+          "without node %s there are fewer nodes than the N of keyspaces %s; add a node, or lower N: kv keyspace quorums"
+              .formatted(member.name(), wider));
+    }
+    long zones = zones(rest);
+    if (zones < Math.min(state.replication(), zones(state.active()))) {
+      return new ClusterDecision.Refused(
+          "TOO_FEW_ZONES",
+          "node %s is the last of zone %s: without it the %d replicas of a shard are spread over %d zones only; add a node in that zone first"
+              .formatted(member.name(), member.zone(), state.replication(), zones));
+    }
+    long bytes = facts.bytesHeld().getOrDefault(member.storeId(), 0L);
+    long free =
+        rest.stream().mapToLong(other -> facts.bytesFree().getOrDefault(other.storeId(), 0L)).sum();
+    if (bytes + bytes / 5 > free) {
+      return new ClusterDecision.Refused(
+          "TOO_LITTLE_DISK",
+          "node %s holds %d bytes and the others have %d bytes free, less than 1.2 times as much"
+              .formatted(member.name(), bytes, free));
+    }
+    return null;
+  }
+
+  private static long zones(List<Member> members) {
+    return members.stream().map(Member::zone).distinct().count();
+  }
+
+  /// Moves away from the node that can be cancelled are; those that cannot go on, and what they
+  /// took is not brought back.
+  public ClusterDecision undrain(String node) {
+    return ofMember(
+        node,
+        member -> {
+          if (member.state() != Member.State.DRAINING) {
+            return refused("NOT_DRAINING", "node %s is not draining", node);
+          }
+          ClusterState active = state.with(member.in(Member.State.ACTIVE));
+          return new ClusterDecision.Accepted(
+              cancelled(active, move -> member.storeId().equals(move.from())));
+        });
+  }
+
+  /// The node keeps its replicas and its votes, leads nothing and gets no requests.
+  public ClusterDecision beginMaintenance(String node) {
+    return ofMember(
+        node,
+        member ->
+            switch (member.state()) {
+              case MAINTENANCE ->
+                  refused("ALREADY_IN_MAINTENANCE", "node %s is in maintenance already", node);
+              case DRAINING, REMOVED, WAITING ->
+                  refused(
+                      "NODE_DRAINING",
+                      "node %s is draining: what is done to it disturbs nobody when it is drained",
+                      node);
+              case ACTIVE -> {
+                ClusterState next = state.with(member.in(Member.State.MAINTENANCE));
+                List<Integer> left = unledShards(next);
+                yield left.isEmpty()
+                    ? new ClusterDecision.Accepted(next)
+                    : refused(
+                        "NO_OTHER_LEADER",
+                        "without node %s nobody could lead shards %s: every other node that holds them is in maintenance or drains, or there is none",
+                        node,
+                        names(left));
+              }
+            });
+  }
+
+  private static List<Integer> unledShards(ClusterState state) {
+    return IntStream.range(0, state.shards())
+        .filter(shard ->
+            state.storesOf(shard).stream()
+                .noneMatch(store -> state.has(store, Member.State.ACTIVE)))
+        .boxed()
+        .toList();
+  }
+
+  public ClusterDecision endMaintenance(String node) {
+    return ofMember(
+        node,
+        member ->
+            member.state() == Member.State.MAINTENANCE
+                ? new ClusterDecision.Accepted(state.with(member.in(Member.State.ACTIVE)))
+                : refused("NOT_IN_MAINTENANCE", "node %s is not in maintenance", node));
+  }
+
+  /// Cancels those of the moves that can still be cancelled.
+  private ClusterState cancelled(ClusterState from, Predicate<Move> which) {
+    MoveQueue moves = from.moves();
+    for (Move move : moves.open()) {
+      if (move.canBeCancelled() && which.test(move)) {
+        moves = moves.with(move.ended(Move.Phase.CANCELLED, nowMs));
+      }
+    }
+    return from.withMoves(moves).asOneChangeOf(state);
+  }
+
+  /// @param holds what the node says that it still holds; null when it could not be asked
+  /// @param named shards whose group still names the disk, or could not be asked
+  public ClusterDecision remove(String node, @Nullable List<Integer> holds, List<Integer> named) {
+    return ofMember(
+        node,
+        member -> {
+          if (member.state() != Member.State.DRAINING) {
+            return refused(
+                "NOT_DRAINED",
+                "node %s is in service; drain it first: kv node drain %s",
+                node,
+                node);
+          }
+          List<Integer> planned = state.shardsOf(member.storeId());
+          if (!planned.isEmpty()) {
+            return refused(
+                "NOT_DRAINED",
+                "node %s still holds or votes in shards %s; wait until it is drained: kv moves",
+                node,
+                planned);
+          }
+          if (!named.isEmpty()) {
+            return refused(
+                "NOT_DRAINED",
+                "node %s still holds or votes in shards %s, or they have no leader to prove that it does not: kv health",
+                node,
+                named);
+          }
+          List<Long> open =
+              state.moves().open().stream()
+                  .filter(move -> move.touches(member.storeId()))
+                  .map(Move::id)
+                  .toList();
+          if (!open.isEmpty()) {
+            return refused(
+                "NOT_DRAINED", "moves %s from or to node %s are still open: kv moves", open, node);
+          }
+          List<String> available =
+              AvailablePlacement.where(state, keyspace -> keyspace.isOn(member.storeId()));
+          if (!available.isEmpty()) {
+            return refused(
+                "NOT_DRAINED",
+                "node %s still holds replicas of keyspaces %s; they move while all their nodes run: kv info",
+                node,
+                available);
+          }
+          if (holds == null) {
+            return refused(
+                "NOT_PROVEN",
+                "node %s does not answer, so nothing proves that it holds nothing; start it, or give its place to another: kv node replace %s --with NODE",
+                node,
+                node);
+          }
+          if (!holds.isEmpty()) {
+            return refused(
+                "NOT_DRAINED", "node %s has not deleted shards %s yet; wait a moment", node, holds);
+          }
+          return new ClusterDecision.Accepted(state.with(member.in(Member.State.REMOVED)));
+        });
+  }
+
+  /// @param with name of the node that takes over; empty for the disk that waits under the same
+  ///   name
+  public ClusterDecision replace(String node, String with, Facts facts) {
+    ClusterDecision decision = replaceByForce(node, with, facts);
+    if (decision instanceof ClusterDecision.Refused) {
+      return decision;
+    }
+    String lost = state.node(node).orElseThrow().storeId();
+    List<String> last =
+        AvailablePlacement.where(state, keyspace -> keyspace.dependsOn(lost, facts::answers));
+    return last.isEmpty()
+        ? decision
+        : refused(
+            "LAST_REPLICA",
+            "node %s holds shards of keyspaces %s for which no other node answers with a complete replica; nothing was changed. Bring a node back, or give up their data: kv node replace %s --force",
+            node,
+            last,
+            node);
+  }
+
+  /// Also gives up the last complete replica of an AVAILABLE shard.
+  public ClusterDecision replaceByForce(String node, String with, Facts facts) {
+    return ofMember(
+        node,
+        lost -> {
+          if (facts.answers(lost.storeId())) {
+            return refused(
+                "NODE_ALIVE",
+                "node %s answers with the disk %s, which is not lost; use kv node drain %s",
+                node,
+                lost.storeId(),
+                node);
+          }
+          Member next = successor(node, with);
+          if (next == null) {
+            return with.isEmpty()
+                ? refused(
+                    "NO_NEW_DISK",
+                    "no new disk waits under the name %s; start the node on an empty disk, or name another: kv node replace %s --with NODE",
+                    node,
+                    node)
+                : unknownNode(with);
+          }
+          List<Integer> held = state.shardsOf(lost.storeId());
+          List<Integer> stuck = held.stream().filter(facts.leaderless()::contains).toList();
+          if (!stuck.isEmpty()) {
+            return refused(
+                "QUORUM_LOST",
+                "shards %s have no leader, so their replicas on node %s cannot be replaced; bring their other nodes back first: kv health",
+                names(stuck),
+                node);
+          }
+          ClusterState freed = freed(lost, next);
+          if (RebalancePlanner.projectedShardsOf(freed, lost.storeId()).stream()
+              .anyMatch(RebalancePlanner.projectedShardsOf(freed, next.storeId())::contains)) {
+            return refused(
+                "SAME_SHARDS",
+                "node %s holds replicas of the same shards as node %s; replace it with a new node",
+                next.name(),
+                node);
+          }
+          return new ClusterDecision.Accepted(replaced(freed, lost, next));
+        });
+  }
+
+  private @Nullable Member successor(String node, String with) {
+    return with.isEmpty()
+        ? state.members().stream()
+            .filter(m -> m.state() == Member.State.WAITING && m.name().equals(node))
+            .reduce((_, last) -> last)
+            .orElse(null)
+        : state.node(with).filter(m -> m.state() == Member.State.ACTIVE).orElse(null);
+  }
+
+  private ClusterState freed(Member lost, Member next) {
+    return cancelled(
+        state.with(lost.in(Member.State.REMOVED)).with(next.in(Member.State.ACTIVE)),
+        move -> move.touches(lost.storeId()));
+  }
+
+  /// The new disk takes what the lost one holds, or will hold once the moves are through that can
+  /// no longer be cancelled; and what was to come to it.
+  private ClusterState replaced(ClusterState freed, Member lost, Member next) {
+    List<Move> more = new ArrayList<>();
+    for (int shard : RebalancePlanner.projectedShardsOf(freed, lost.storeId())) {
+      more.add(
+          RebalancePlanner.planned(
+              freed.nextId() + more.size(),
+              shard,
+              lost.storeId(),
+              next.storeId(),
+              "replace " + lost.name(),
+              nowMs));
+    }
+    for (Move move : state.moves().open()) {
+      if (lost.storeId().equals(move.to())
+          && move.canBeCancelled()
+          && !RebalancePlanner.projectedShardsOf(freed, next.storeId()).contains(move.shard())) {
+        more.add(
+            RebalancePlanner.planned(
+                freed.nextId() + more.size(),
+                move.shard(),
+                move.from(),
+                next.storeId(),
+                move.reason(),
+                nowMs));
+      }
+    }
+    return freed.withPlanned(more).asOneChangeOf(state);
+  }
+
+  /// Splits shards first when some are missing.
+  public ClusterDecision rebalance() {
+    boolean splits =
+        Split.missing(state) > 0 && state.split() == null && state.moves().open().isEmpty();
+    return new ClusterDecision.Accepted(splits ? Split.next(state) : planned(state, "rebalance"));
+  }
+
+  private ClusterState planned(ClusterState from, String reason) {
+    return RebalancePlanner.planned(from, reason, nowMs).asOneChangeOf(state);
+  }
+
+  public ClusterDecision pause() {
+    return state.moves().paused()
+        ? refused("ALREADY_PAUSED", "the moves are paused already")
+        : new ClusterDecision.Accepted(state.withMoves(state.moves().withPaused(true)));
+  }
+
+  public ClusterDecision resume() {
+    return state.moves().paused()
+        ? new ClusterDecision.Accepted(state.withMoves(state.moves().withPaused(false)))
+        : refused("NOT_PAUSED", "the moves are not paused");
+  }
+
+  public ClusterDecision cancel(long id) {
+    MoveQueue moves = state.moves();
+    for (Move move : moves.open()) {
+      if (move.id() == id) {
+        return move.canBeCancelled()
+            ? new ClusterDecision.Accepted(cancelled(state, move::equals))
+            : refused(
+                "TOO_LATE",
+                "move %d is changing the group of shard %s; it will be through in a moment",
+                id,
+                name(move.shard()));
+      }
+    }
+    return moves.ended().stream().anyMatch(move -> move.id() == id)
+        ? refused("MOVE_ENDED", "move %d has ended already", id)
+        : refused("UNKNOWN_MOVE", "there is no move %d", id);
+  }
+
+  /// @param atOnce 0 = as it was
+  /// @param bytesPerSecond null = as it was
+  public ClusterDecision limit(int atOnce, @Nullable Long bytesPerSecond) {
+    if (atOnce == MoveQueue.AUTOMATIC && !state.allows(Feature.AUTOMATIC_MOVE_LIMIT)) {
+      return refused(
+          "BUILD_TOO_OLD",
+          "some nodes run a version that needs a fixed number of moves; upgrade them first");
+    }
+    if (atOnce < 0 || (atOnce > MoveLimits.MAX && atOnce != MoveQueue.AUTOMATIC)) {
+      return refused("LIMIT_EXCEEDED", "moves at once: %d; 1 to 64 are possible", atOnce);
+    }
+    if (bytesPerSecond != null && bytesPerSecond < 0) {
+      return refused("LIMIT_EXCEEDED", "bytes per second: %d; 0 means no limit", bytesPerSecond);
+    }
+    MoveQueue moves = state.moves();
+    return new ClusterDecision.Accepted(
+        state.withMoves(
+            moves.limited(
+                atOnce == 0 ? moves.atOnce() : atOnce,
+                bytesPerSecond == null ? moves.bytesPerSecond() : bytesPerSecond)));
+  }
+
+  public ClusterDecision moveShard(int shard, String from, String to) {
+    if (shard < ClusterState.META || shard >= state.shards()) {
+      return unknownShard(shard);
+    }
+    if (state.moves().of(shard).findAny().isPresent()) {
+      return refused("MOVE_RUNNING", "a move of shard %s is open already: kv moves", name(shard));
+    }
+    return ofMember(
+        from,
+        giver -> ofMember(to, taker -> new ManualMove(state, shard, giver, taker).decide(nowMs)));
+  }
+
+  public ClusterDecision split(int shard) {
+    if (shard < 0 || shard >= state.shards()) {
+      return unknownShard(shard);
+    }
+    if (!state.allows(Feature.SPLITS)) {
+      return refused(
+          "BUILD_TOO_OLD", "some nodes run a version that cannot split shards; upgrade them first");
+    }
+    if (state.split() != null) {
+      return refused(
+          "SPLIT_RUNNING",
+          "shard %d is being split, and only one shard can be split at a time; try again in a moment",
+          state.split().shard());
+    }
+    return state.moves().of(shard).findAny().isPresent()
+        ? refused("MOVE_RUNNING", "a move of shard %d is open; wait for it: kv moves", shard)
+        : new ClusterDecision.Accepted(Split.half(state, shard));
+  }
+
+  /// @param border the first hash of the new shard
+  public ClusterDecision splitAt(int shard, long border) {
+    ClusterDecision inHalves = split(shard);
+    if (!(inHalves instanceof ClusterDecision.Accepted)) {
+      return inHalves;
+    }
+    return state.sharding().shardAt(border) != shard || state.sharding().starts().contains(border)
+        ? refused("UNKNOWN_SHARD", "the border %016x does not divide shard %d", border, shard)
+        : new ClusterDecision.Accepted(state.splitting(new Split(shard, border, false)));
+  }
+
+  private ClusterDecision ofMember(String node, Function<Member, ClusterDecision> decide) {
+    return state.node(node).map(decide).orElseGet(() -> unknownNode(node));
+  }
+
+  private ClusterDecision unknownShard(int shard) {
+    return refused(
+        "UNKNOWN_SHARD", "there is no shard %d; there are 0 to %d", shard, state.shards() - 1);
+  }
+
+  private ClusterDecision unknownNode(String node) {
+    return refused(
+        "UNKNOWN_NODE",
+        "cluster %s has no node %s; it has %s",
+        state.cluster(),
+        node,
+        state.belonging().map(Member::name).sorted().collect(Collectors.joining(", ")));
+  }
+
+  public static String name(int shard) {
+    return shard == ClusterState.META ? "meta" : Integer.toString(shard);
+  }
+
+  public static String names(List<Integer> shards) {
+    return shards.stream().map(AdminCommands::name).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,46 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.Policy;
+import io.ringhold.available.Quorums;
+import io.ringhold.available.ReplicaSet;
+import io.ringhold.ring.Sharding;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// The conflict policy, quorums and replica sets of an AVAILABLE keyspace in the cluster document.
+///
+/// @param secret signs the contexts of clients; hexadecimal
+/// @param shards by number; their arcs are [#SHARDING]
+public record AvailableLayout(
+    Policy policy, Quorums quorums, String secret, List<ReplicaSet> shards) {
+  /// These shards are never split. With N = 3 they spread over up to 24 nodes.
+  public static final Sharding SHARDING = Sharding.equal(8);
+
+  public AvailableLayout {
+    shards = List.copyOf(shards);
+  }
+
+  AvailableLayout withShards(List<ReplicaSet> next) {
+    return new AvailableLayout(policy, quorums, secret, next);
+  }
+
+  boolean isOn(String storeId) {
+    return shards.stream().anyMatch(set -> set.actorOn(storeId).isPresent());
+  }
+
+  /// Whether the disk has a complete replica of a shard, and no other that answers has one.
+  boolean dependsOn(String storeId, Predicate<String> answers) {
+    return shards.stream()
+        .map(set -> set.from().stream().map(Actor::store).toList())
+        .filter(complete -> complete.contains(storeId))
+        .anyMatch(complete ->
+            complete.stream().noneMatch(other -> !other.equals(storeId) && answers.test(other)));
+  }
+
+  /// Without the secret.
+  @Override
+  public String toString() {
+    return policy + " " + quorums + " " + shards;
+  }
+}

@@ -1,0 +1,157 @@
+package io.ringhold.server.cluster;
+
+import com.google.common.collect.Sets;
+import io.ringhold.ring.Arc;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a shard is split because its leader lacks processor time. One of its followers
+/// then leads one half, so no data has to move.
+///
+/// A split cannot be undone and makes log entries smaller. So it must give work to a node that led
+/// nothing, which also limits the number of these splits to the number of nodes.
+public final class BusyLeaderSplitPolicy {
+  /// A node is busy from this share of its processors on.
+  private static final double BUSY = 0.7;
+
+  /// With fewer writes the entries themselves cost the most, and two shards would write twice as
+  /// many of them.
+  private static final int WRITES_PER_ENTRY = 48;
+
+  /// Fewer reads or writes do not keep even a small node busy.
+  private static final int REQUESTS_PER_SECOND = 2_000;
+
+  private record Leadership(String store, int shard, Arc arc) {}
+
+  private final long minuteNanos;
+  private Map<String, NodeLoad> last = Map.of();
+  private long lastAtNanos;
+  private Map<Leadership, Integer> busyMinutes = Map.of();
+  private Set<String> spareNodes = Set.of();
+
+  public BusyLeaderSplitPolicy(Duration minute) {
+    this.minuteNanos = minute.toNanos();
+  }
+
+  /// Compares the loads with those of a minute ago. Calls in between are ignored.
+  ///
+  /// @param loads by store id
+  public void observe(ClusterState state, Map<String, NodeLoad> loads, long nowNanos) {
+    long elapsed = nowNanos - lastAtNanos;
+    if (!last.isEmpty() && elapsed < minuteNanos) {
+      return;
+    }
+    Map<Leadership, Integer> busy = new HashMap<>();
+    Set<String> spare = new HashSet<>();
+    loads.forEach((store, now) -> {
+      NodeLoad before = last.get(store);
+      // Nothing is known of a longer gap, in which another node may have led the meta group.
+      if (before == null || elapsed > 2 * minuteNanos) {
+        return;
+      }
+      boolean isBusy = now.busyNanos() - before.busyNanos() >= BUSY * (double) elapsed;
+      if (!isBusy && now.led().isEmpty()) {
+        spare.add(store);
+      }
+      now.led()
+          .forEach((shard, load) -> {
+            if (isBusy
+                && shard < state.shards()
+                && isLoaded(before.led().get(shard), load, elapsed)) {
+              var leadership = new Leadership(store, shard, state.sharding().arcOf(shard));
+              busy.put(leadership, busyMinutes.getOrDefault(leadership, 0) + 1);
+            }
+          });
+    });
+    busyMinutes = busy;
+    spareNodes = spare;
+    last = loads;
+    lastAtNanos = nowNanos;
+  }
+
+  /// Whether the shard's requests explain a busy leader, as a backup or a compaction would not.
+  private static boolean isLoaded(
+      NodeLoad.@Nullable Shard before, NodeLoad.Shard now, long elapsedNanos) {
+    if (before == null) {
+      return false;
+    }
+    long writes = now.writes() - before.writes();
+    return now.readsPerSecond() >= REQUESTS_PER_SECOND
+        || (writes >= REQUESTS_PER_SECOND * TimeUnit.NANOSECONDS.toSeconds(elapsedNanos)
+            && writes >= WRITES_PER_ENTRY * (now.entries() - before.entries()));
+  }
+
+  /// Returns the document in which a shard is being split, or nothing if none should be now.
+  ///
+  /// @param isFit see [SizeSplitPolicy#split]
+  public Optional<ClusterState> split(ClusterState state, IntPredicate isFit) {
+    if (state.active().size() <= state.replication()
+        || state.moves().paused()
+        || !state.moves().open().isEmpty()) {
+      return Optional.empty();
+    }
+    return busyMinutes.entrySet().stream()
+        .filter(busy -> busy.getValue() >= RequestRates.MINUTES)
+        .map(Map.Entry::getKey)
+        .sorted(Comparator.comparingInt(Leadership::shard))
+        .flatMap(busy -> splitting(state, busy).filter(_ -> isFit.test(busy.shard())).stream())
+        .findFirst();
+  }
+
+  private Optional<ClusterState> splitting(ClusterState state, Leadership busy) {
+    int shard = busy.shard();
+    // There is no border if most requests go to one key or tag.
+    OptionalLong border =
+        Optional.ofNullable(last.get(busy.store()))
+            .map(load -> load.led().get(shard))
+            .map(NodeLoad.Shard::border)
+            .orElse(OptionalLong.empty());
+    return border.isPresent()
+            && busy.arc().equals(state.sharding().arcOf(shard))
+            && AdminCommands.on(state, 0).splitAt(shard, border.getAsLong())
+                instanceof ClusterDecision.Accepted(var next)
+            && addsASpareLeader(state, Objects.requireNonNull(next.split()).done(next, 0))
+        ? Optional.of(next)
+        : Optional.empty();
+  }
+
+  /// Lets a replica that leads nothing lead the new shard of a split; empty if there is none, or if
+  /// moves are open. [LeaderPlacement#spread] may fail to, because it plans as if replicas moved,
+  /// too.
+  static Optional<ClusterState> withOwnLeader(ClusterState state, int shard) {
+    if (!state.moves().open().isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> stores = state.storesOf(shard);
+    return stores.stream()
+        .filter(store -> !leaders(state).contains(store) && state.has(store, Member.State.ACTIVE))
+        .findFirst()
+        .map(leader ->
+            state.withStoresOf(
+                shard, Stream.concat(Stream.of(leader), stores.stream()).distinct().toList()));
+  }
+
+  private boolean addsASpareLeader(ClusterState before, ClusterState after) {
+    return leaders(after).size() > leaders(before).size()
+        && Sets.difference(leaders(after), leaders(before)).stream()
+            .allMatch(
+                store -> spareNodes.contains(store) && before.has(store, Member.State.ACTIVE));
+  }
+
+  private static Set<String> leaders(ClusterState state) {
+    return state.placement().stream().map(List::getFirst).collect(Collectors.toSet());
+  }
+}

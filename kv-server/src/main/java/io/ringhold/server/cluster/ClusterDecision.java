@@ -1,0 +1,20 @@
+package io.ringhold.server.cluster;
+
+import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
+
+/// The result of a command on the cluster document: the next document, or a refusal.
+public sealed interface ClusterDecision {
+  record Accepted(ClusterState next) implements ClusterDecision {}
+
+  /// Nothing is changed.
+  ///
+  /// @param reason in capitals, for programs
+  /// @param message what is the matter and what to do, for people
+  record Refused(String reason, String message) implements ClusterDecision {}
+
+  @FormatMethod
+  static ClusterDecision refused(String reason, @FormatString String message, Object... values) {
+    return new Refused(reason, message.formatted(values));
+  }
+}

@@ -1,0 +1,190 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.ring.Burden;
+import io.ringhold.ring.Node;
+import io.ringhold.ring.Weight;
+import io.ringhold.ring.Zones;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a shard is split for its load. That cannot be undone, and two shards on the same
+/// nodes are slower than one. So it is split only together with moves that take one half to idle
+/// nodes (ADR 34).
+public final class HotShardSplitPolicy {
+  /// Requests a second: about half of the puts that a shard takes in docs/reference/performance.md.
+  private static final long HOT = 5_000;
+
+  /// A node is idle beside a shard whose leader has so many times its load.
+  private static final int IDLE = 3;
+
+  /// @param words for people, to follow "shard 2 is" or "it is"
+  /// @param splitting the document in which it is being split; null if it stays as it is
+  public record Verdict(int shard, String words, @Nullable ClusterState splitting) {}
+
+  private record Disk(Node node, Burden burden) {}
+
+  private final ShardLoads loads;
+  private final ClusterState state;
+  private final long nowMs;
+  private final List<Weight> weights;
+  private final List<Disk> disks;
+  private final @Nullable String obstacle;
+
+  private HotShardSplitPolicy(ShardLoads loads, long nowMs) {
+    this.loads = loads;
+    this.state = loads.state();
+    this.nowMs = nowMs;
+    this.weights = loads.weights();
+    this.disks =
+        loads.disks().stream()
+            .map(node -> new Disk(node, Burden.on(node.name(), state.placement(), weights)))
+            .toList();
+    this.obstacle = loads.obstacle().orElse(null);
+  }
+
+  /// Of each shard that was hot in the last minute, the hottest first.
+  public static List<Verdict> of(ShardLoads loads, long nowMs) {
+    List<Integer> hot =
+        IntStream.range(0, loads.shards().size())
+            .boxed()
+            .filter(shard -> loads.shards().get(shard).demand().latest() >= HOT)
+            .sorted(Comparator.comparingLong(shard -> -loads.shards().get(shard).demand().latest()))
+            .toList();
+    return hot.isEmpty()
+        ? List.of()
+        : hot.stream().map(new HotShardSplitPolicy(loads, nowMs)::judge).toList();
+  }
+
+  private Verdict judge(int shard) {
+    RequestRates demand = loads.shards().get(shard).demand();
+    String hot = String.format(Locale.ROOT, "hot, with %,d requests a second", demand.latest());
+    List<Move> moves = toIdleNodes(shard);
+    String against = against(shard, demand, moves);
+    if (against != null) {
+      return new Verdict(shard, hot + ", but is not split because " + against, null);
+    }
+    return new Verdict(
+        shard,
+        hot + ": a rebalance splits it, and moves one half to idle nodes",
+        splitting(split(shard), moves));
+  }
+
+  private Split split(int shard) {
+    return new Split(shard, loads.shards().get(shard).demand().border().orElseThrow(), false);
+  }
+
+  /// The moves wait for the split, and so take only the half that keeps the shard's number.
+  private ClusterState splitting(Split split, List<Move> moves) {
+    return state.splitting(split).withPlanned(moves).asOneChangeOf(state);
+  }
+
+  private @Nullable String against(int shard, RequestRates demand, List<Move> moves) {
+    boolean lasts = demand.minutes().stream().allMatch(minute -> minute.requests() >= HOT);
+    if (lasts && demand.border().isEmpty()) {
+      return "most of them go to one key or {tag}; use more keys or tags";
+    }
+    if (disks.size() <= state.replication()) {
+      return "every node holds it already, and more shards on the same nodes are slower";
+    }
+    if (obstacle != null) {
+      return obstacle;
+    }
+    if (AdminCommands.on(state, nowMs).split(shard)
+        instanceof ClusterDecision.Refused(_, var why)) {
+      return why;
+    }
+    if (!lasts || !divides(state.sharding().arcOf(shard), demand.border().orElseThrow())) {
+      return "this load has not lasted for %d minutes".formatted(RequestRates.MINUTES);
+    }
+    // A shard that a node of about the mean load could lead needs moves at most.
+    long mean = disks.stream().mapToLong(disk -> disk.burden().load()).sum() / disks.size();
+    if (requests(shard) <= mean * 3 / 2 || idle(shard).isEmpty()) {
+      return "the other nodes are busy too";
+    }
+    if (state.shards() >= shardsMax()) {
+      return "%d shards are enough for %d nodes; more would be slower"
+          .formatted(state.shards(), disks.size());
+    }
+    return againstMoves(shard, moves);
+  }
+
+  private @Nullable String againstMoves(int shard, List<Move> moves) {
+    for (String store : state.storesOf(shard)) {
+      if (room(store) < weights.get(shard).bytes() / 2) {
+        return "the disk of node %s is too full".formatted(state.nameOf(store));
+      }
+    }
+    if (moves.stream().noneMatch(move -> state.storesOf(shard).getFirst().equals(move.from()))) {
+      return "no idle node could lead one half: each is in the wrong zone, or its disk is too full";
+    }
+    Split split = split(shard);
+    return RebalancePlanner.even(split.done(splitting(split, moves), nowMs), "", nowMs).stream()
+            .anyMatch(move -> move.shard() == shard)
+        ? "the idle nodes hold too many replicas to keep one half"
+        : null;
+  }
+
+  private static boolean divides(Arc arc, long border) {
+    return arc.contains(border) && border != arc.start();
+  }
+
+  /// Two for each node, and those that the data needs. Else a load that wanders would add shards
+  /// for ever.
+  private long shardsMax() {
+    return 2L * disks.size()
+        + weights.stream().mapToLong(Weight::bytes).sum() / (SizeSplitPolicy.MAX / 2);
+  }
+
+  /// As many replicas as idle nodes can take, the leader's first.
+  private List<Move> toIdleNodes(int shard) {
+    List<Node> nodes = loads.disks();
+    List<Node> idle = idle(shard);
+    List<String> stores = new ArrayList<>(state.storesOf(shard));
+    List<Move> moves = new ArrayList<>();
+    for (String from : state.storesOf(shard)) {
+      Optional<Node> giver = state.store(from).map(Member::asDisk);
+      idle.stream()
+          .filter(to -> giver.isPresent() && Zones.staySpread(stores, giver.get(), to, nodes))
+          .map(Node::name)
+          // The copy may begin while the half still has the tables of the whole shard.
+          .filter(to -> !stores.contains(to) && room(to) >= weights.get(shard).bytes() * 3 / 2)
+          .findFirst()
+          .ifPresent(to -> {
+            stores.set(stores.indexOf(from), to);
+            moves.add(
+                RebalancePlanner.planned(
+                    state.nextId() + moves.size(), shard, from, to, "hot shard", nowMs));
+          });
+    }
+    return moves;
+  }
+
+  /// Those with the fewest shards first, so that the counts stay even if they can.
+  private List<Node> idle(int shard) {
+    return disks.stream()
+        .filter(disk -> !state.isPlaced(shard, disk.node().name()))
+        .filter(disk -> disk.burden().load() * IDLE <= requests(shard))
+        .sorted(
+            Comparator.comparing(
+                Disk::burden,
+                Comparator.comparingInt(Burden::replicas)
+                    .thenComparingInt(Burden::leaders)
+                    .thenComparingLong(Burden::load)))
+        .map(Disk::node)
+        .toList();
+  }
+
+  private long requests(int shard) {
+    return weights.get(shard).leading();
+  }
+
+  private long room(String store) {
+    return loads.room().getOrDefault(store, 0L);
+  }
+}

@@ -1,0 +1,64 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.ring.WeightPlanner;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// The second stage of a rebalance, once the replica counts are even: it splits a hot shard, or
+/// evens out bytes and request load between the nodes.
+///
+/// @param next the document after it
+/// @param note for people; empty if all is as even as it can be
+public record LoadRebalancePlan(ClusterState next, String note) {
+  public static LoadRebalancePlan of(ShardLoads loads, long nowMs) {
+    ClusterState state = loads.state();
+    // Like every rebalance, one that finds nothing to do takes an epoch.
+    ClusterState same = state.asOneChangeOf(state);
+    Optional<String> obstacle = loads.obstacle();
+    if (obstacle.isPresent()) {
+      return new LoadRebalancePlan(
+          same, "bytes and load are not compared now, because " + obstacle.get());
+    }
+    for (HotShardSplitPolicy.Verdict hot : HotShardSplitPolicy.of(loads, nowMs)) {
+      if (hot.splitting() instanceof ClusterState splitting) {
+        return new LoadRebalancePlan(
+            splitting, "shard %d is %s".formatted(hot.shard(), hot.words()));
+      }
+    }
+    ClusterState spread = LeaderPlacement.spread(state);
+    List<List<String>> even =
+        WeightPlanner.even(spread.placement(), loads.disks(), loads.weights(), loads.room());
+    return even.equals(spread.placement())
+        ? new LoadRebalancePlan(same, "")
+        : new LoadRebalancePlan(
+            towards(spread, even, nowMs).asOneChangeOf(state),
+            "some nodes have far more bytes or load than others");
+  }
+
+  /// How many shards get another preferred leader without a move.
+  public int leaders(ClusterState before) {
+    return (int)
+        IntStream.range(0, before.shards())
+            .filter(at -> !before.storesOf(at).getFirst().equals(next.storesOf(at).getFirst()))
+            .count();
+  }
+
+  private static ClusterState towards(ClusterState state, List<List<String>> even, long nowMs) {
+    ClusterState next = state;
+    for (int shard = 0; shard < even.size(); shard++) {
+      List<String> has = state.storesOf(shard);
+      List<String> shall = even.get(shard);
+      String to = shall.stream().filter(store -> !has.contains(store)).findAny().orElse(null);
+      if (to != null) {
+        String from = has.get(shall.indexOf(to));
+        Move move =
+            RebalancePlanner.planned(next.nextId(), shard, from, to, "bytes and load", nowMs);
+        next = next.withPlanned(List.of(move));
+      } else if (!has.equals(shall)) {
+        next = next.withStoresOf(shard, shall);
+      }
+    }
+    return next;
+  }
+}

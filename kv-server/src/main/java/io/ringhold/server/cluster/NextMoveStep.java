@@ -1,0 +1,392 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.server.cluster.Move.Phase;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The next action of a replica move, computed from the cluster document and the observed replicas.
+///
+/// Every step can be taken again, by anybody: who leads the meta group next looks at the same
+/// things and goes on.
+public sealed interface NextMoveStep {
+  record Wait(String note) implements NextMoveStep {}
+
+  /// Write this document in place of the one that was looked at.
+  record Write(ClusterState next) implements NextMoveStep {}
+
+  /// The shard is led by the replica that goes; another one shall lead first.
+  record PassLeadership(int shard, String leader, String to) implements NextMoveStep {}
+
+  /// Change the voters of the shard's group, on its leader, by compare and set.
+  record Swap(int shard, long fence, String leader, List<String> before, List<String> after)
+      implements NextMoveStep {}
+
+  /// How a disk stands to a shard.
+  sealed interface Replica {
+    record Unknown(String why) implements Replica {}
+
+    record Absent() implements Replica {}
+
+    record Copying(long bytesDone, long bytesTotal) implements Replica {}
+
+    record Open() implements Replica {}
+
+    record Failed(String problem) implements Replica {}
+  }
+
+  /// How the group of a shard stands, as its leader says, confirmed by a majority.
+  sealed interface Group {
+    record Unknown(String why) implements Group {}
+
+    /// All of them store ids.
+    ///
+    /// @param changing a change of the voters is under way
+    /// @param inReach followers that answer their leader and are not far behind
+    /// @param bytes what a copy of the shard takes; empty while it has keys that a split gave away
+    record Led(
+        String leader,
+        List<String> voters,
+        boolean changing,
+        List<String> inReach,
+        OptionalLong bytes)
+        implements Group {
+      public boolean isWhole() {
+        return voters.stream().allMatch(this::isCurrent);
+      }
+
+      boolean isCurrent(String store) {
+        return store.equals(leader) || inReach.contains(store);
+      }
+
+      /// Whether it votes, and is silent or far behind.
+      public boolean lags(@Nullable String store) {
+        return store != null && voters.contains(store) && !isCurrent(store);
+      }
+    }
+  }
+
+  /// @param from how the disk that gives stands; `Absent` when there is none
+  /// @param to how the disk that takes stands; `Absent` when there is none
+  record Observed(Group group, Replica from, Replica to) {}
+
+  /// @param silent disks whose nodes do not answer
+  static NextMoveStep of(
+      ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
+    return switch (move.phase()) {
+      case PLANNED -> begin(state, move, silent, nowMs);
+      case COPYING ->
+          !state.moves().paused() && RebuildPlanner.isHeldUp(state, move, silent)
+              ? new Write(RebuildPlanner.insteadOf(state, move, nowMs))
+              : copy(state, move, observed);
+      case SWAPPING -> swap(state, move, observed, silent, nowMs);
+      case CLEANING -> clean(state, move, observed, nowMs);
+      case DONE, CANCELLED -> new Wait("it has ended");
+    };
+  }
+
+  private static NextMoveStep begin(ClusterState state, Move move, Set<String> silent, long nowMs) {
+    if (state.moves().paused()) {
+      return new Wait("moves are paused");
+    }
+    if (state.isSplitting(move.shard())) {
+      return new Wait("the shard is being split");
+    }
+    List<Move> running = state.moves().open().stream().filter(Move::isRunning).toList();
+    if (running.stream().anyMatch(other -> other.shard() == move.shard())) {
+      return new Wait("another move of the shard runs");
+    }
+    if (!RebuildPlanner.isRebuild(move)
+        && state.moves().of(move.shard()).anyMatch(other -> goesFirst(state, other))) {
+      return new Wait("a damaged replica of the shard is rebuilt first");
+    }
+    // A move to a silent node loads nobody, and must not hold up those that could go on.
+    List<Move> busy = running.stream().filter(other -> !isTo(silent, other)).toList();
+    if (!RebuildPlanner.isRebuild(move)
+        && MoveLimits.obstacle(state, move, busy) instanceof String why) {
+      return new Wait(why);
+    }
+    if (yields(state, move) && !goesFirst(state, move)) {
+      return new Wait("another move brings a replica first");
+    }
+    if (comesBack(state, move)) {
+      return new Wait("the damaged replica goes first");
+    }
+    if (!makesSense(state, move)) {
+      return calledOff(state, move, nowMs);
+    }
+    if (RebuildPlanner.isHeldUp(state, move, silent)) {
+      return new Write(RebuildPlanner.insteadOf(state, move, nowMs));
+    }
+    if (isTo(silent, move)) {
+      return new Wait("node %s does not answer".formatted(name(state, move.to())));
+    }
+    return record(state, move.to() == null ? fenced(state, move) : move.in(Phase.COPYING));
+  }
+
+  private static boolean isTo(Set<String> stores, Move move) {
+    return move.to() != null && stores.contains(move.to());
+  }
+
+  /// A rebuild does, unless it has stepped back because the shard cannot do without the replica.
+  private static boolean goesFirst(ClusterState state, Move move) {
+    return RebuildPlanner.isRebuild(move)
+        && !comesBack(state, move)
+        && !(move.fence() > 0 && yields(state, move));
+  }
+
+  /// A move was planned on what the moves before it would have made, and one of these may have been
+  /// cancelled: then it would add a replica too many, or take one too many away.
+  private static boolean makesSense(ClusterState state, Move move) {
+    List<String> stores = state.storesOf(move.shard());
+    boolean gives = move.from() == null || stores.contains(move.from());
+    if (move.to() == null) {
+      // The only replica is not made anew either: there is nothing to make it from.
+      return gives
+          && stores.size() > 1
+          && (state.moves().open().stream().anyMatch(other -> makesAnew(move, other))
+              || move.shard() == ClusterState.META
+              || stores.size() > state.replicasWanted());
+    }
+    return gives
+        && !stores.contains(move.to())
+        && state.store(move.to()).filter(Member::takesReplicas).isPresent();
+  }
+
+  /// One that only takes a replica away lets those go first that bring one; but not those that wait
+  /// themselves for one to be taken away, or two pairs would wait for each other.
+  private static boolean yields(ClusterState state, Move move) {
+    return move.to() == null
+        && state
+            .moves()
+            .of(move.shard())
+            .anyMatch(other -> other.to() != null && !comesBack(state, other));
+  }
+
+  /// It brings a replica back that another move has yet to take away.
+  private static boolean comesBack(ClusterState state, Move move) {
+    return state.moves().open().stream().anyMatch(away -> makesAnew(away, move));
+  }
+
+  /// The two moves of a [RebuildPlanner]: a disk gives its replica up and takes it again.
+  private static boolean makesAnew(Move away, Move back) {
+    return away.shard() == back.shard()
+        && away.id() < back.id()
+        && away.to() == null
+        && back.from() == null
+        && Objects.equals(away.from(), back.to());
+  }
+
+  private static NextMoveStep calledOff(ClusterState state, Move move, long nowMs) {
+    return new Write(over(state, move.ended(Phase.CANCELLED, nowMs), nowMs));
+  }
+
+  private static Move fenced(ClusterState state, Move move) {
+    return move.fencedBy(state.epoch() + 1);
+  }
+
+  private static NextMoveStep copy(ClusterState state, Move move, Observed observed) {
+    return switch (observed.to()) {
+      case Replica.Unknown(var why) ->
+          new Wait("node %s does not answer: %s".formatted(name(state, move.to()), why));
+      case Replica.Absent() ->
+          new Wait("node %s has not begun to copy".formatted(name(state, move.to())));
+      case Replica.Copying _ ->
+          new Wait("node %s fetches the files".formatted(name(state, move.to())));
+      case Replica.Failed(var problem) -> new Wait(problem);
+      case Replica.Open() ->
+          state.moves().paused()
+              ? new Wait("copied; moves are paused")
+              : record(state, fenced(state, move));
+    };
+  }
+
+  /// The voters shall be those of the document, with the move's disks exchanged: whatever else they
+  /// are by then is mended on the way. A current replica keeps its vote until the new one is
+  /// current too.
+  private static NextMoveStep swap(
+      ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
+    return switch (observed.group()) {
+      case Group.Unknown(var why) -> new Wait(why);
+      case Group.Led led when led.changing() -> new Wait("the voters are being changed");
+      case Group.Led led when isGone(state, move.to()) && !led.voters().contains(move.to()) ->
+          calledOff(state, move, nowMs);
+      // While a leader waits for a new replica, it cannot hand the shard over.
+      case Group.Led led when isTo(silent, move) && !led.voters().contains(move.to()) ->
+          new Wait("node %s does not answer".formatted(name(state, move.to())));
+      case Group.Led led when led.lags(move.to()) && observed.to() instanceof Replica.Open ->
+          new Wait("the new replica on node %s catches up".formatted(name(state, move.to())));
+      // A silent voter weakens the majority, and a damaged one cannot be copied again.
+      case Group.Led led
+          when led.lags(move.to()) && move.from() != null && led.voters().contains(move.from()) ->
+          order(state, move, led, without(led, move.to()));
+      case Group.Led led -> {
+        List<String> goal =
+            goal(state, RebalancePlanner.after(state.storesOf(move.shard()), move), led);
+        yield Set.copyOf(led.voters()).equals(Set.copyOf(goal))
+            ? new Write(swapped(state, move))
+            : swap(state, move, led, goal);
+      }
+    };
+  }
+
+  private static NextMoveStep swap(
+      ClusterState state, Move move, Group.Led led, List<String> goal) {
+    List<String> missing = missing(goal, led);
+    if (!missing.isEmpty()) {
+      return order(state, move, led, stepTowardsAdding(state, goal, led, missing.getFirst()));
+    }
+    return goal.contains(led.leader())
+        ? order(state, move, led, withoutOne(goal, led))
+        : pass(move.shard(), led, goal);
+  }
+
+  /// Who should vote: a disk that was removed and has no vote will never have one.
+  private static List<String> goal(ClusterState state, List<String> stores, Group.Led led) {
+    return stores.stream()
+        .filter(store -> led.voters().contains(store) || !isGone(state, store))
+        .toList();
+  }
+
+  private static List<String> missing(List<String> goal, Group.Led led) {
+    return goal.stream().filter(store -> !led.voters().contains(store)).toList();
+  }
+
+  /// A disk that was removed meanwhile will never catch up.
+  private static boolean isGone(ClusterState state, @Nullable String storeId) {
+    return storeId != null && state.member(storeId).isEmpty();
+  }
+
+  private static NextMoveStep order(
+      ClusterState state, Move move, Group.Led led, List<String> after) {
+    NextMoveStep order = order(move.shard(), move.fence(), led, after);
+    return order instanceof Wait && yields(state, move)
+        ? record(state, move.in(Phase.PLANNED))
+        : order;
+  }
+
+  /// With fewer voters one that is silent weighs more: none goes that the others cannot do without.
+  private static NextMoveStep order(int shard, long fence, Group.Led led, List<String> after) {
+    long answering = after.stream().filter(store -> !led.lags(store)).count();
+    return answering * 2 <= after.size()
+        ? new Wait("too few of the replicas that would remain answer")
+        : new Swap(shard, fence, led.leader(), led.voters(), after);
+  }
+
+  private static NextMoveStep pass(int shard, Group.Led led, List<String> goal) {
+    return led.inReach().stream()
+        .filter(store -> led.voters().contains(store) && goal.contains(store))
+        .findFirst()
+        .<NextMoveStep>map(next -> new PassLeadership(shard, led.leader(), next))
+        .orElseGet(() -> new Wait("no other replica is fit to lead the shard"));
+  }
+
+  /// What a shard without a running move needs, so that those vote that hold it by the document: an
+  /// order of a move that was called off may still have gone through.
+  static NextMoveStep mend(
+      ClusterState state, int shard, Group group, Function<String, Replica> replicaOf) {
+    if (state.moves().of(shard).anyMatch(Move::isRunning)) {
+      return new Wait("a move of the shard runs");
+    }
+    return switch (group) {
+      case Group.Unknown(var why) -> new Wait(why);
+      case Group.Led led when led.changing() -> new Wait("the voters are being changed");
+      case Group.Led led ->
+          mend(state, shard, led, goal(state, state.storesOf(shard), led), replicaOf);
+    };
+  }
+
+  private static NextMoveStep mend(
+      ClusterState state,
+      int shard,
+      Group.Led led,
+      List<String> goal,
+      Function<String, Replica> replicaOf) {
+    if (Set.copyOf(led.voters()).equals(Set.copyOf(goal))) {
+      return new Wait("nothing is wrong");
+    }
+    List<String> missing = missing(goal, led);
+    if (missing.isEmpty()) {
+      return goal.contains(led.leader())
+          ? order(shard, state.epoch(), led, withoutOne(goal, led))
+          : pass(shard, led, goal);
+    }
+    return missing.stream()
+        .filter(store -> replicaOf.apply(store) instanceof Replica.Open)
+        .findFirst()
+        .map(store -> order(shard, state.epoch(), led, stepTowardsAdding(state, goal, led, store)))
+        .orElseGet(() -> new Wait("a replica that should vote is not there"));
+  }
+
+  /// One voter comes or goes at a time: see ADR 7. Only a disk that is lost for good goes before
+  /// the new one comes.
+  private static List<String> stepTowardsAdding(
+      ClusterState state, List<String> goal, Group.Led led, String comes) {
+    return led.voters().stream()
+        .filter(store -> !goal.contains(store) && led.lags(store) && isGone(state, store))
+        .findFirst()
+        .map(lost -> without(led, lost))
+        .orElseGet(() -> Stream.concat(led.voters().stream(), Stream.of(comes)).toList());
+  }
+
+  /// Of those that should not vote, one that lags goes first.
+  private static List<String> withoutOne(List<String> goal, Group.Led led) {
+    Stream<String> surplus = led.voters().stream().filter(store -> !goal.contains(store));
+    return without(led, surplus.min(Comparator.comparing(led::isCurrent)).orElseThrow());
+  }
+
+  private static List<String> without(Group.Led led, @Nullable String goes) {
+    return led.voters().stream().filter(store -> !store.equals(goes)).toList();
+  }
+
+  private static ClusterState swapped(ClusterState state, Move move) {
+    return state
+        .withStoresOf(move.shard(), RebalancePlanner.after(state.storesOf(move.shard()), move))
+        .withMoves(state.moves().with(move.in(Phase.CLEANING)))
+        .asOneChangeOf(state);
+  }
+
+  /// The replica that went deletes itself, once its node has proof that it is out of the group. A
+  /// node that does not answer does so when it is back; nobody waits for it.
+  private static NextMoveStep clean(ClusterState state, Move move, Observed observed, long nowMs) {
+    return switch (observed.from()) {
+      case Replica.Absent(), Replica.Unknown _ ->
+          new Write(over(state, move.ended(Phase.DONE, nowMs), nowMs));
+      case Replica.Copying _, Replica.Open(), Replica.Failed _ ->
+          new Wait("node %s deletes its replica".formatted(name(state, move.from())));
+    };
+  }
+
+  private static ClusterState over(ClusterState state, Move ended, long nowMs) {
+    ClusterState next = state.withMoves(state.moves().with(ended));
+    return LeaderPlacement.spread(RebalancePlanner.onward(next, nowMs)).asOneChangeOf(state);
+  }
+
+  private static NextMoveStep record(ClusterState state, Move changed) {
+    return new Write(state.withMoves(state.moves().with(changed)));
+  }
+
+  private static String name(ClusterState state, @Nullable String storeId) {
+    return storeId == null ? "" : state.nameOf(storeId);
+  }
+
+  /// The moves that the leader of the meta group has to look after now: all that run, and the first
+  /// that may begin.
+  static List<Move> dueMoves(ClusterState state, Set<String> silent) {
+    List<Move> due = new ArrayList<>();
+    for (Move move : state.moves().open()) {
+      if (move.isRunning() || begin(state, move, silent, 0) instanceof Write) {
+        due.add(move);
+      }
+    }
+    // Moves that only add or remove a replica repair a shard, so they get a free slot first.
+    due.sort(Comparator.comparing(move -> move.from() != null && move.to() != null));
+    return due;
+  }
+}

@@ -1,0 +1,111 @@
+package io.ringhold.server.cluster;
+
+import static io.ringhold.server.cluster.ClusterDecision.refused;
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Plans the moves that replace a damaged replica with a fresh copy from the other replicas.
+///
+/// The replica cannot be filled up again while it votes: it has confirmed entries that it cannot
+/// show any more. So its vote is taken away first, then it is deleted, and copied and swapped in
+/// like one that is new.
+///
+/// A shard is one failure from standing still until then, so these moves go before all others.
+public final class RebuildPlanner {
+  /// In the reason of a move, which is all that the document has to tell a rebuild by.
+  private static final String MARK = "rebuild on ";
+
+  private RebuildPlanner() {}
+
+  public static ClusterDecision rebuild(ClusterState state, String storeId, int shard, long nowMs) {
+    if (shard < ClusterState.META || !state.isPlaced(shard, storeId)) {
+      return refused(
+          "NOT_A_REPLICA",
+          "disk %s holds no replica of shard %s",
+          storeId,
+          AdminCommands.name(shard));
+    }
+    if (isUnderWay(state, shard)) {
+      return refused(
+          "MOVE_RUNNING", "shard %s is being rebuilt already", AdminCommands.name(shard));
+    }
+    if (state.storesOf(shard).size() == 1) {
+      return refused(
+          "LAST_REPLICA",
+          "shard %s has no other replica than the damaged one on node %s",
+          AdminCommands.name(shard),
+          state.nameOf(storeId));
+    }
+    // A disk that drains would give the replica up, and not take it back.
+    boolean leaves =
+        state.has(storeId, Member.State.DRAINING)
+            && RebalancePlanner.projectedShardsOf(state, storeId).contains(shard);
+    ClusterState planned =
+        leaves ? RebalancePlanner.planned(state, "drain " + state.nameOf(storeId), nowMs) : state;
+    return new ClusterDecision.Accepted(
+        inFront(planned, storeId, shard, nowMs).asOneChangeOf(state));
+  }
+
+  private static ClusterState inFront(ClusterState state, String storeId, int shard, long nowMs) {
+    String reason = MARK + state.nameOf(storeId);
+    // A move that takes the replica away makes a sound one elsewhere, which is as good.
+    Move away =
+        state
+            .moves()
+            .of(shard)
+            .filter(move -> storeId.equals(move.from()))
+            .findFirst()
+            .orElse(null);
+    List<Move> first =
+        away != null
+            ? List.of()
+            : List.of(
+                RebalancePlanner.planned(state.nextId(), shard, storeId, null, reason, nowMs),
+                RebalancePlanner.planned(state.nextId() + 1, shard, null, storeId, reason, nowMs));
+    List<Move> open = new ArrayList<>(first);
+    for (Move move : state.moves().open()) {
+      if (move.equals(away)) {
+        open.add(move.because(move.reason() + "; " + reason));
+      } else {
+        boolean stepsBack = move.shard() == shard && move.phase() == Move.Phase.COPYING;
+        open.add(stepsBack ? move.in(Move.Phase.PLANNED) : move);
+      }
+    }
+    return state.withPlanned(first).withMoves(state.moves().withOpen(open));
+  }
+
+  /// Whether the move makes the sound replica on another disk than the damaged one.
+  public static boolean goesElsewhere(Move move) {
+    return isRebuild(move) && move.from() != null && move.to() != null;
+  }
+
+  /// Whether the disk that it goes to is silent, while the one that it comes from could take the
+  /// replica back.
+  static boolean isHeldUp(ClusterState state, Move move, Set<String> silent) {
+    return goesElsewhere(move)
+        && silent.contains(move.to())
+        && state
+            .store(requireNonNull(move.from()))
+            .filter(disk -> disk.takesReplicas() && !silent.contains(disk.storeId()))
+            .isPresent();
+  }
+
+  /// The replica is made anew where it is. The move is cancelled: if it only stepped back, it could
+  /// still overtake the rebuild, which would then bring a replica too many.
+  static ClusterState insteadOf(ClusterState state, Move heldUp, long nowMs) {
+    MoveQueue others = state.moves().with(heldUp.ended(Move.Phase.CANCELLED, nowMs));
+    return inFront(state.withMoves(others), requireNonNull(heldUp.from()), heldUp.shard(), nowMs)
+        .asOneChangeOf(state);
+  }
+
+  public static boolean isUnderWay(ClusterState state, int shard) {
+    return state.moves().of(shard).anyMatch(RebuildPlanner::isRebuild);
+  }
+
+  static boolean isRebuild(Move move) {
+    return move.reason().contains(MARK);
+  }
+}

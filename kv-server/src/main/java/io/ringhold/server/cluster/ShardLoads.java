@@ -1,0 +1,96 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.ring.Node;
+import io.ringhold.ring.Weight;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+
+/// The current sizes and request rates of all shards as the nodes report them, for a rebalance.
+///
+/// @param room the bytes that each disk can take; only of nodes that are ready
+/// @param whole whether all shards are
+public record ShardLoads(
+    ClusterState state, List<Shard> shards, Map<String, Long> room, boolean whole) {
+  /// @param bytes empty while it has keys that a split gave away
+  public record Shard(OptionalLong bytes, RequestRates demand, Weight weight) {
+    /// The replica with the most reads counts as the leader. A follower stores each write but talks
+    /// to no client for it, which counts as half.
+    public static Shard of(OptionalLong bytes, List<RequestRates> replicas) {
+      RequestRates all = RequestRates.of(replicas);
+      var reads =
+          replicas.stream()
+              .mapToLong(one -> one.median(RequestRates.Minute::reads))
+              .summaryStatistics();
+      long ofFollowers = reads.getSum() - Math.max(0, reads.getMax());
+      long writes = all.median(RequestRates.Minute::writes);
+      return new Shard(
+          bytes,
+          all,
+          new Weight(
+              bytes.orElse(0),
+              writes + Math.max(0, all.median(RequestRates.Minute::reads) - ofFollowers),
+              writes / 2 + ofFollowers / Math.max(1, replicas.size() - 1)));
+    }
+  }
+
+  /// Whether a rebalance has to ask for them. It evens out the numbers of shards and replicas
+  /// first, and a single shard weighs the same wherever it is.
+  public static boolean matter(ClusterState state) {
+    return state.shards() > 1
+        && !isChanging(state)
+        && Split.missing(state) == 0
+        && RebalancePlanner.even(state, "", 0).isEmpty();
+  }
+
+  private static boolean isChanging(ClusterState state) {
+    return state.split() != null || !state.moves().open().isEmpty();
+  }
+
+  /// Why nothing may be decided by them now. Each split and each move makes a new replica, so the
+  /// next decision waits until the effect of the last one has been measured.
+  Optional<String> obstacle() {
+    if (state.moves().paused()) {
+      return Optional.of("moves are paused: kv rebalance --resume");
+    }
+    if (isChanging(state)) {
+      return Optional.of("shards are being split or moved: kv moves");
+    }
+    if (!whole || !state.active().stream().allMatch(this::serves)) {
+      return Optional.of("a node or a replica is not in service: kv health");
+    }
+    if (!matter(state)) {
+      return Optional.of("the shards are not spread over the nodes yet: kv rebalance");
+    }
+    return IntStream.range(0, shards.size())
+        .mapToObj(this::unmeasured)
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private boolean serves(Member member) {
+    return member.state() == Member.State.ACTIVE && room.containsKey(member.storeId());
+  }
+
+  private Optional<String> unmeasured(int shard) {
+    int minutes = shards.get(shard).demand().minutes().size();
+    if (minutes < RequestRates.MINUTES) {
+      return Optional.of(
+          "the load of shard %d has been measured for only %d of %d minutes"
+              .formatted(shard, minutes, RequestRates.MINUTES));
+    }
+    return shards.get(shard).bytes().isPresent()
+        ? Optional.empty()
+        : Optional.of("shard %d is still being compacted after a split".formatted(shard));
+  }
+
+  List<Weight> weights() {
+    return shards.stream().map(Shard::weight).toList();
+  }
+
+  List<Node> disks() {
+    return state.active().stream().map(Member::asDisk).toList();
+  }
+}

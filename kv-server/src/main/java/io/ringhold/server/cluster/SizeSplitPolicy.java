@@ -1,0 +1,103 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.server.cluster.NextMoveStep.Group;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/// Decides which shard is split because of its size. Rebuilding a replica copies the whole shard,
+/// so a shard must stay small enough for that.
+///
+/// @param bytes by shard; empty while nobody knows, or while the shard has keys that a split gave
+///   away: these would make it look too large again and again
+/// @param max a larger shard is split
+public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
+  /// ADR 14 says why.
+  public static final long MAX = 16L << 30;
+
+  /// @param groups of all shards, as they were found just now
+  public static SizeSplitPolicy of(List<Group> groups, long max) {
+    return new SizeSplitPolicy(
+        groups.stream()
+            .map(group -> group instanceof Group.Led led ? led.bytes() : OptionalLong.empty())
+            .toList(),
+        max);
+  }
+
+  /// The document in which the largest shard is being split; empty when none is too large, or
+  /// something has to end first.
+  ///
+  /// @param isFit whether no replica of a shard is away, which would have to copy the new shard
+  ///   later, and each disk has [#roomToSplit]
+  public Optional<ClusterState> split(ClusterState state, IntPredicate isFit) {
+    return state.moves().paused() || !areKnown()
+        ? Optional.empty()
+        : IntStream.range(0, state.shards())
+            .boxed()
+            .filter(shard -> isTooLarge(shard) && isDivisible(state, shard) && isFit.test(shard))
+            .max(Comparator.comparingLong(this::bytesOf))
+            .map(shard -> AdminCommands.on(state, 0).split(shard))
+            .flatMap(decision ->
+                decision instanceof ClusterDecision.Accepted(var next)
+                    ? Optional.of(next)
+                    : Optional.empty());
+  }
+
+  /// What a disk has to have free: a compaction writes the keys that one half keeps before the
+  /// other half gives up the same tables.
+  public long roomToSplit(int shard) {
+    return bytesOf(shard) / 2;
+  }
+
+  private boolean areKnown() {
+    return bytes.stream().allMatch(OptionalLong::isPresent);
+  }
+
+  private long bytesOf(int shard) {
+    return bytes.get(shard).orElse(0);
+  }
+
+  private boolean isTooLarge(int shard) {
+    return bytesOf(shard) > max;
+  }
+
+  /// Keys with the same `{tag}` stay together, however often their shard is split. A shard that has
+  /// twice as much as its part of the ring explains is large because of those. So there are never
+  /// more than four times as many shards as the data needs.
+  private boolean isDivisible(ClusterState state, int shard) {
+    long all = IntStream.range(0, bytes.size()).mapToLong(this::bytesOf).sum();
+    return bytesOf(shard) <= 2 * all * state.sharding().arcOf(shard).share();
+  }
+
+  /// Why a shard is going to be split; empty when it is not.
+  public String why(ClusterState state, int shard) {
+    if (state.isSplitting(shard)) {
+      return "it is being split";
+    }
+    return isTooLarge(shard) && areKnown() && isDivisible(state, shard)
+        ? "it has %s, and will be split because that is more than %s, when nothing else changes and its disks have %s free"
+            .formatted(gib(bytesOf(shard)), gib(max), gib(roomToSplit(shard)))
+        : "";
+  }
+
+  /// What to do about shards that are too large and stay so.
+  public List<String> advice(ClusterState state) {
+    List<String> advice = new ArrayList<>();
+    for (int shard = 0; shard < state.shards() && areKnown(); shard++) {
+      if (isTooLarge(shard) && !isDivisible(state, shard)) {
+        advice.add(
+            "use more than one {tag} for the keys of shard %d: it has %s, and splitting it does not help, because most of its keys have the same one"
+                .formatted(shard, gib(bytesOf(shard))));
+      }
+    }
+    return advice;
+  }
+
+  private static String gib(long some) {
+    return "%.1f GiB".formatted((double) some / (1 << 30));
+  }
+}

@@ -1,0 +1,96 @@
+package io.ringhold.server.disk;
+
+import io.ringhold.server.failure.Causes;
+import io.ringhold.server.time.PeriodicRunner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.time.Duration;
+
+/// Polls the free disk space and logs when it runs low. At the critical level it deletes the
+/// [Ballast] and transfers this node's leaderships, because the followers' disks may have room.
+public final class DiskSpaceMonitor implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(DiskSpaceMonitor.class.getName());
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  /// A leadership that came back is not thrown back at once.
+  private static final int CRITICAL_LOOKS_PER_RELIEF = 30;
+
+  private final DiskGuard guard;
+  private final Runnable relief;
+  private final PeriodicRunner timer = new PeriodicRunner(Thread.ofVirtual().name("disk-watch"));
+
+  /// Apart from the timer, which may spend seconds on the relief or the ballast.
+  private final PeriodicRunner gauge =
+      new PeriodicRunner(Thread.ofPlatform().daemon().name("disk-gauge"));
+
+  private DiskGuard.Level level = DiskGuard.Level.ENOUGH;
+  private int criticalLooks;
+  private boolean isMeasured = true;
+
+  /// @param relief gives leaderships away; called again while the disk stays full
+  public DiskSpaceMonitor(DiskGuard guard, Runnable relief) {
+    this.guard = guard;
+    this.relief = relief;
+  }
+
+  public void start() {
+    timer.every(Duration.ZERO, PERIOD, this::look);
+    gauge.every(DiskGuard.LOOK_EVERY, this::measure);
+  }
+
+  private void measure() {
+    try {
+      guard.look();
+      isMeasured = true;
+    } catch (UncheckedIOException e) {
+      if (isMeasured) {
+        LOG.log(
+            Logger.Level.WARNING, "the free space of the disk is unknown: {0}", Causes.message(e));
+      }
+      isMeasured = false;
+    }
+  }
+
+  void look() {
+    try {
+      DiskGuard.Level now = guard.level();
+      if (now != level) {
+        LOG.log(
+            now == DiskGuard.Level.ENOUGH ? Logger.Level.INFO : Logger.Level.WARNING,
+            "disk={0} {1,number,#} MiB free",
+            now,
+            guard.freeBytes() >> 20);
+      }
+      act(now);
+      level = now;
+    } catch (IOException | RuntimeException e) {
+      LOG.log(
+          Logger.Level.WARNING, "checking or freeing disk space failed: {0}", Causes.message(e));
+    }
+  }
+
+  private void act(DiskGuard.Level now) throws IOException {
+    switch (now) {
+      case CRITICAL -> {
+        guard.ballast().release();
+        if (criticalLooks++ % CRITICAL_LOOKS_PER_RELIEF == 0) {
+          relief.run();
+        }
+      }
+      case LOW -> criticalLooks = 0;
+      case ENOUGH -> {
+        criticalLooks = 0;
+        if (guard.hasMarks() && !guard.ballast().isThere()) {
+          guard.ballast().fill();
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+    gauge.close();
+  }
+}

@@ -1,0 +1,98 @@
+package io.ringhold.server.edge.admin;
+
+import com.google.common.collect.Maps;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.ReplicaStatus;
+import io.ringhold.api.admin.v1.StatusRequest;
+import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.server.cluster.AdminCommands;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The status responses of all nodes, collected in parallel. A node that does not respond is left
+/// out, which does not prove that it is down.
+public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> byStore) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  public static NodeStatusSurvey of(ServingNode node) throws InterruptedException {
+    return of(node, StatusRequest.getDefaultInstance());
+  }
+
+  public static NodeStatusSurvey of(ServingNode node, StatusRequest request)
+      throws InterruptedException {
+    ClusterState state = node.view().state();
+    Map<String, StatusResponse> answers = askAll(node, state, admin -> admin.status(request));
+    answers.entrySet().removeIf(answer -> !answer.getValue().getStoreId().equals(answer.getKey()));
+    return new NodeStatusSurvey(state, answers);
+  }
+
+  /// The answers that came, by store id.
+  static <A> Map<String, A> askAll(
+      ServingNode node, ClusterState state, Function<AdminGrpc.AdminBlockingStub, A> question)
+      throws InterruptedException {
+    Map<String, A> answers = new ConcurrentHashMap<>();
+    List<Callable<Object>> asks =
+        state.members().stream()
+            .filter(member -> member.state() != Member.State.REMOVED)
+            .map(Member::storeId)
+            .map(store ->
+                Executors.callable(() -> {
+                  try {
+                    answers.put(
+                        store, question.apply(node.peers().admin(store, Deadline.in(TIMEOUT))));
+                  } catch (StatusRuntimeException _) {
+                    // Not in the survey, then.
+                  }
+                }))
+            .toList();
+    try (ExecutorService perNode = Executors.newVirtualThreadPerTaskExecutor()) {
+      perNode.invokeAll(asks);
+    }
+    return answers;
+  }
+
+  /// What a disk says that it holds; null when it could not be asked.
+  @Nullable List<Integer> heldBy(String storeId) {
+    StatusResponse answer = byStore.get(storeId);
+    return answer == null ? null : answer.getHeldList();
+  }
+
+  AdminCommands.Facts facts() {
+    Set<Integer> led = leaders().map(ReplicaStatus::getShard).collect(Collectors.toSet());
+    return new AdminCommands.Facts(
+        List.copyOf(byStore.keySet()),
+        Maps.transformValues(byStore, NodeStatusSurvey::tableBytes),
+        Maps.transformValues(byStore, StatusResponse::getDiskFreeBytes),
+        IntStream.range(ClusterState.META, state.shards())
+            .filter(shard -> !led.contains(shard))
+            .boxed()
+            .toList());
+  }
+
+  private static long tableBytes(StatusResponse answer) {
+    return answer.getReplicasList().stream().mapToLong(ReplicaStatus::getTableBytes).sum();
+  }
+
+  /// The replicas that say that they lead.
+  Stream<ReplicaStatus> leaders() {
+    return byStore.values().stream()
+        .flatMap(answer -> answer.getReplicasList().stream())
+        .filter(replica -> replica.getRole() == ReplicaStatus.Role.LEADER);
+  }
+}

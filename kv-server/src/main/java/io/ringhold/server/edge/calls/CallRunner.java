@@ -1,0 +1,213 @@
+package io.ringhold.server.edge.calls;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.ringhold.server.edge.load.AdaptiveConcurrencyLimiter;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.login.AuthInterceptor;
+import io.ringhold.server.failure.BlockingTask;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.raft.reads.ReadBatch;
+import io.ringhold.server.request.CallContext;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.ResponseMemory;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.wire.GrpcErrors;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs RPC handlers with a deadline and admission control; blocking ones on virtual threads.
+///
+/// The hand-over is our own: with Quarkus' `@RunOnVirtualThread` calls fail with "Half-closed
+/// without a request" under load.
+public final class CallRunner {
+  /// What a call without a deadline of its own gets.
+  static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
+
+  private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
+  private static final Context.Key<ReadBatch> COHORT = Context.key("ringhold-cohort");
+  static final CompletableFuture<?> ENDED = CompletableFuture.completedFuture(true);
+  private static final ExecutorService VIRTUAL_THREADS =
+      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("call-", 0).factory());
+
+  private CallRunner() {}
+
+  public static <T> void unary(StreamObserver<T> observer, Callable<T> call) {
+    answer(VIRTUAL_THREADS, observer, () -> CompletableFuture.completedFuture(call.call()));
+  }
+
+  /// A call that never blocks, and so begins on the event loop. Its answer may come on any thread.
+  public static <T> void later(StreamObserver<T> observer, Callable<CompletableFuture<T>> call) {
+    answer(Runnable::run, observer, call);
+  }
+
+  private static <T> void answer(
+      Executor thread, StreamObserver<T> observer, Callable<CompletableFuture<T>> call) {
+    if (observer instanceof ServerCallStreamObserver<T> ours) {
+      // With a handler, answering a client that has gone is no error.
+      ours.setOnCancelHandler(() -> {});
+    }
+    // All attempts share one deadline.
+    Context context = Context.current().withValue(OURS, Deadline.in(DEADLINE_DEFAULT));
+    run(
+        thread,
+        context,
+        thrown -> {
+          noteIfAbandoned(context);
+          observer.onError(GrpcErrors.of(thrown));
+        },
+        () ->
+            call.call()
+                .thenAccept(answer -> {
+                  noteIfAbandoned(context);
+                  observer.onNext(answer);
+                  observer.onCompleted();
+                }));
+  }
+
+  /// Streams are not checked, because a client also cancels a stream when it has read enough.
+  private static void noteIfAbandoned(Context call) {
+    if (call.isCancelled()
+        && AdaptiveConcurrencyLimiter.OF_CALL.get(call)
+            instanceof AdaptiveConcurrencyLimiter inflow) {
+      inflow.abandoned();
+    }
+  }
+
+  /// A call that changes nothing and may have a large answer: carried out again when there was no
+  /// memory for it.
+  ///
+  /// @param expected bytes for which it waits before it begins
+  public static <T extends MessageLite> void reading(
+      StreamObserver<T> observer, long expected, BlockingTask<T> call) {
+    CallMemory memory = CallMemory.current();
+    unary(observer, () -> memory.answer(expected, () -> memory.grows(call.make())));
+  }
+
+  /// A call whose body sends its answers itself and waits, by the stream, for a client that reads
+  /// slowly.
+  public static <T extends MessageLite> void streaming(
+      StreamObserver<T> observer, Streaming<T> call) {
+    ResponseStream<T> stream = new ResponseStream<>((ServerCallStreamObserver<T>) observer);
+    run(
+        Context.current(),
+        thrown -> observer.onError(GrpcErrors.of(thrown)),
+        () -> {
+          call.run(stream);
+          observer.onCompleted();
+          return ENDED;
+        });
+  }
+
+  public interface Streaming<T extends MessageLite> {
+    void run(ResponseStream<T> stream) throws Exception;
+  }
+
+  static void run(
+      Context context, Consumer<Throwable> onError, Callable<CompletableFuture<?>> body) {
+    run(VIRTUAL_THREADS, context, onError, body);
+  }
+
+  static void run(
+      Executor thread,
+      Context context,
+      Consumer<Throwable> onError,
+      Callable<CompletableFuture<?>> body) {
+    AdaptiveConcurrencyLimiter inflow = AdaptiveConcurrencyLimiter.OF_CALL.get(context);
+    if (inflow != null && !inflow.enter()) {
+      onError.accept(Errors.tooManyAtOnce(inflow.limit()));
+      return;
+    }
+    CallMemory memory = CallMemory.current();
+    memory.begins();
+    BiConsumer<@Nullable Object, @Nullable Throwable> end =
+        (_, thrown) -> {
+          try {
+            if (thrown != null) {
+              onError.accept(
+                  thrown instanceof CompletionException
+                      ? requireNonNullElse(thrown.getCause(), thrown)
+                      : thrown);
+            }
+          } finally {
+            memory.ends();
+            if (inflow != null) {
+              inflow.leave();
+            }
+          }
+        };
+    thread.execute(
+        context.wrap(() -> {
+          try {
+            if (inflow != null && context.isCancelled()) {
+              throw Errors.refused(Refusal.ABANDONED);
+            }
+            var _ = body.call().whenComplete(end);
+          } catch (Throwable e) { // an Error, too, must not leave the caller without an answer
+            end.accept(null, e);
+          }
+        }));
+  }
+
+  /// The caller's; without one, that of the call, or of one page of a stream.
+  public static Deadline deadline() {
+    return deadline(Context.current());
+  }
+
+  private static Deadline deadline(Context call) {
+    if (call.getDeadline() instanceof io.grpc.Deadline callers) {
+      return Deadline.in(Duration.ofNanos(callers.timeRemaining(TimeUnit.NANOSECONDS)));
+    }
+    return OURS.get(call) instanceof Deadline ours ? ours : Deadline.in(DEADLINE_DEFAULT);
+  }
+
+  /// Of the current call. Nothing below the edge looks at the thread's context.
+  public static Caller caller() {
+    return new Caller(
+        AuthInterceptor.caller(),
+        ForwardingHeader.mustEndHere(),
+        new CallLine(Context.current(), CallMemory.current()),
+        COHORT.get());
+  }
+
+  /// Begins the requests of one message. Their reads belong to the cohort.
+  public static void together(ReadBatch cohort, Runnable requests) {
+    Context.current().withValue(COHORT, cohort).run(requests);
+  }
+
+  private record CallLine(Context call, ResponseMemory memory) implements CallContext {
+    @Override
+    public Deadline deadline() {
+      return CallRunner.deadline(call);
+    }
+
+    @Override
+    public boolean hasGone() {
+      return call.isCancelled();
+    }
+
+    @Override
+    public <T> T within(BlockingTask<T> work) throws InterruptedException {
+      Context before = call.attach();
+      try {
+        return work.make();
+      } finally {
+        call.detach(before);
+      }
+    }
+  }
+}

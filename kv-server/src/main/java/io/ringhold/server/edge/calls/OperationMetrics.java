@@ -1,0 +1,220 @@
+package io.ringhold.server.edge.calls;
+
+import com.google.rpc.ErrorInfo;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.quarkus.grpc.GlobalInterceptor;
+import io.ringhold.api.admin.v1.Timeline;
+import io.ringhold.api.admin.v1.Traffic;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PipelineRequest;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.wire.ErrorReader;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.DoubleStream;
+import org.jspecify.annotations.Nullable;
+
+/// Interceptor that records the latency of client operations, from arrival at this node to their
+/// end, by verb and outcome. A forwarded operation is counted by both nodes.
+@GlobalInterceptor
+@ApplicationScoped
+public class OperationMetrics implements ServerInterceptor {
+  private static final Duration SLOW = Duration.ofMillis(250);
+  private static final String OK = "ok";
+  private static final String CANCELLED = Status.Code.CANCELLED.name();
+  private static final String STREAMING_PIPELINE = "streamingpipeline";
+  private static final Set<String> PIPELINES = Set.of("pipeline", STREAMING_PIPELINE);
+  private static final int SUBJECT_CHARS_MAX = 200;
+
+  /// These take long on purpose, and would hide how fast the node is.
+  private static final Set<String> WAITING = Set.of("watch", "acquirelease", "turn");
+
+  private static final Duration[] BUCKETS =
+      DoubleStream.of(0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)
+          .mapToObj(ms -> Duration.ofNanos((long) (ms * 1e6)))
+          .toArray(Duration[]::new);
+
+  private record Operation(String verb, String outcome) {
+    /// A condition that does not hold is an ordinary answer, on which transactions retry.
+    boolean isError() {
+      return !outcome.equals(OK) && !outcome.equals(Errors.CONDITION_FAILED);
+    }
+  }
+
+  private final Map<Operation, Traffic.Operation> slowOrFailed = new ConcurrentHashMap<>();
+  private final LatencyTimeline lastHour = new LatencyTimeline();
+  private final MeterRegistry registry;
+  private final Map<Operation, Timer> timers = new ConcurrentHashMap<>();
+  private final Map<String, DistributionSummary> callSizes = new ConcurrentHashMap<>();
+
+  public OperationMetrics(MeterRegistry registry) {
+    this.registry = registry;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (!KvGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return next.startCall(call, headers);
+    }
+    String verb =
+        Objects.requireNonNull(call.getMethodDescriptor().getBareMethodName())
+            .toLowerCase(Locale.ROOT);
+    // Only nodes address their calls to a disk.
+    String from = headers.containsKey(PeerClients.STORE_ID) ? "node" : "client";
+    DistributionSummary callSize = callSizes.computeIfAbsent(from, this::callSize);
+    Clocked<Q, A> clocked = new Clocked<>(call, verb);
+    return new SimpleForwardingServerCallListener<>(next.startCall(clocked, headers)) {
+      @Override
+      public void onMessage(Q request) {
+        clocked.subject = RequestSummary.of(request);
+        callSize.record(request instanceof PipelineRequest shared ? shared.getRequestsCount() : 1);
+        super.onMessage(request);
+      }
+
+      @Override
+      public void onCancel() {
+        // A client that closes cancels its idle streams, and their requests are already counted.
+        if (!verb.equals(STREAMING_PIPELINE)) {
+          clocked.ended(CANCELLED);
+        }
+        super.onCancel();
+      }
+    };
+  }
+
+  private final class Clocked<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private final String verb;
+    private final long beganAtNanos = System.nanoTime();
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile RequestSummary subject = RequestSummary.NONE;
+    private volatile boolean hasAnswered;
+
+    Clocked(ServerCall<Q, A> call, String verb) {
+      super(call);
+      this.verb = verb;
+    }
+
+    @Override
+    public void sendMessage(A answer) {
+      hasAnswered = true;
+      super.sendMessage(answer);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (!status.isOk()) {
+        ended(outcome(status.asRuntimeException(trailers)));
+      } else if (!PIPELINES.contains(verb)) { // of which each request was counted
+        ended(OK);
+      }
+      super.close(status, trailers);
+    }
+
+    void ended(String outcome) {
+      if (ended.compareAndSet(false, true)) {
+        // A client that has read enough of a scan ends it by cancelling the call.
+        boolean hasReadEnough = hasAnswered && verb.equals("scan") && outcome.equals(CANCELLED);
+        OperationMetrics.this.ended(verb, subject, hasReadEnough ? OK : outcome, beganAtNanos);
+      }
+    }
+  }
+
+  /// Counts an operation that was not a call of its own.
+  ///
+  /// @param error null when it succeeded
+  public void ended(
+      String verb, RequestSummary subject, @Nullable Throwable error, long beganAtNanos) {
+    ended(verb, subject, error == null ? OK : outcome(error), beganAtNanos);
+  }
+
+  private void ended(String verb, RequestSummary subject, String outcome, long beganAtNanos) {
+    if (WAITING.contains(verb)) {
+      return;
+    }
+    var operation = new Operation(verb, outcome);
+    long nanos = System.nanoTime() - beganAtNanos;
+    timers.computeIfAbsent(operation, this::timer).record(nanos, TimeUnit.NANOSECONDS);
+    long nowMs = System.currentTimeMillis();
+    lastHour.add(nowMs, nanos, operation.isError());
+    if (nanos > SLOW.toNanos() || !outcome.equals(OK)) {
+      slowOrFailed.put(
+          operation,
+          Traffic.Operation.newBuilder()
+              .setEndedAtMs(nowMs)
+              .setVerb(verb)
+              .setSubject(shortened(subject.text()))
+              .setOutcome(outcome)
+              .setTookMs(TimeUnit.NANOSECONDS.toMillis(nanos))
+              .build());
+    }
+  }
+
+  private static String shortened(String text) {
+    return text.codePointCount(0, text.length()) <= SUBJECT_CHARS_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, SUBJECT_CHARS_MAX)) + "...";
+  }
+
+  public Timeline timeline() {
+    return lastHour.timeline(System.currentTimeMillis());
+  }
+
+  /// @param withSubjects whether the receiver may see the keys and statements of all users
+  public Traffic traffic(boolean withSubjects) {
+    var sum = Traffic.newBuilder();
+    for (Traffic.Operation one : slowOrFailed.values()) {
+      sum.addSlowOrFailed(withSubjects ? one : one.toBuilder().clearSubject().build());
+    }
+    timers.forEach((operation, timer) ->
+        sum.setOperations(sum.getOperations() + timer.count())
+            .setErrors(sum.getErrors() + (operation.isError() ? timer.count() : 0))
+            .setTookMs(sum.getTookMs() + timer.totalTime(TimeUnit.MILLISECONDS)));
+    return sum.build();
+  }
+
+  /// The reason of the `ErrorInfo`; an error that did not come from this code has only its gRPC
+  /// code.
+  private static String outcome(Throwable error) {
+    if (error instanceof Failure failure) {
+      return failure.facts().reason();
+    }
+    return ErrorReader.info(error)
+        .map(ErrorInfo::getReason)
+        .orElseGet(() -> Status.fromThrowable(error).getCode().name());
+  }
+
+  private DistributionSummary callSize(String from) {
+    return DistributionSummary.builder("ringhold.call.requests")
+        .description("Requests that shared one gRPC call, or one message of a stream.")
+        .tag("from", from)
+        .register(registry);
+  }
+
+  private Timer timer(Operation operation) {
+    return Timer.builder("ringhold.operation")
+        .description("Operations of clients, from arrival to end.")
+        .tag("verb", operation.verb())
+        .tag("outcome", operation.outcome())
+        .serviceLevelObjectives(BUCKETS)
+        .register(registry);
+  }
+}

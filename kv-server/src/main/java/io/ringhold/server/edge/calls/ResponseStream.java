@@ -1,0 +1,76 @@
+package io.ringhold.server.edge.calls;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.ringhold.server.edge.load.CallMemory;
+import java.time.Duration;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Sends the responses of a streaming gRPC call with backpressure. Each send blocks until the
+/// client has taken the previous response, so a slow reader holds only one in memory.
+public final class ResponseStream<T extends MessageLite> {
+  private final CallMemory memory = CallMemory.current();
+  private final ServerCallStreamObserver<T> observer;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  /// To be made on the call's own thread, before it returns: gRPC takes handlers only there.
+  ResponseStream(ServerCallStreamObserver<T> observer) {
+    this.observer = observer;
+    observer.setOnReadyHandler(this::signal);
+    observer.setOnCancelHandler(this::signal);
+  }
+
+  private void signal() {
+    lock.lock();
+    try {
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Sends an answer that is there already.
+  ///
+  /// @throws io.grpc.StatusRuntimeException when the client has gone
+  public void send(T answer) throws InterruptedException {
+    awaitTaken();
+    memory.holds(answer.getSerializedSize());
+    sendNow(answer);
+  }
+
+  /// Sends an answer whose memory was counted while it was read, after [#awaitTaken].
+  public void sendNow(T answer) {
+    observer.onNext(answer);
+  }
+
+  /// Waits until the client has taken what was sent before.
+  ///
+  /// @throws io.grpc.StatusRuntimeException when the client has gone
+  public void awaitTaken() throws InterruptedException {
+    while (!isTakenWithin(Duration.ofDays(1))) {}
+  }
+
+  public boolean isTakenWithin(Duration time) throws InterruptedException {
+    long left = time.toNanos();
+    lock.lock();
+    try {
+      while (!observer.isReady() && !observer.isCancelled()) {
+        memory.clientsTurn();
+        if (left <= 0) {
+          return false;
+        }
+        left = changed.awaitNanos(left);
+      }
+      memory.ourTurn();
+    } finally {
+      lock.unlock();
+    }
+    if (observer.isCancelled()) {
+      throw Status.CANCELLED.withDescription("the client has gone").asRuntimeException();
+    }
+    return true;
+  }
+}

@@ -1,0 +1,126 @@
+package io.ringhold.server.edge.connections;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.channel.Channel;
+import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the connections to the gRPC, HTTP and management ports of a node with certificates.
+///
+/// A new connection is never refused: whoever held all connections could then keep everybody out,
+/// also the other nodes. Instead, whoever has the most connections loses the one that was unused
+/// for the longest time. Connections without a login are counted separately, by their network
+/// address.
+@Singleton
+public class ConnectionLimiter {
+  private static final int WITHOUT_LOGIN_MAX = 1_000;
+  private static final int HEAP_BYTES_PER_CONNECTION = 256 * 1024;
+
+  private final Pool withoutLogin;
+  private final Pool loggedIn;
+
+  /// Both ends: a client can use one port for several addresses of this node.
+  private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
+    static Ends of(Channel channel) {
+      return new Ends(channel.localAddress(), channel.remoteAddress());
+    }
+  }
+
+  /// @param owner a user, or before the login a network address
+  private record Owned(Ends ends, String owner, PreLoginThrottle connection) {}
+
+  ConnectionLimiter(MeterRegistry registry) {
+    withoutLogin = new Pool(WITHOUT_LOGIN_MAX, "no", registry);
+    loggedIn =
+        new Pool(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION, "yes", registry);
+  }
+
+  synchronized void opened(Channel channel, int bytesBeforeLogin) {
+    Ends ends = Ends.of(channel);
+    PreLoginThrottle connection = new PreLoginThrottle(channel, bytesBeforeLogin);
+    String address =
+        ends.remote() instanceof InetSocketAddress remote ? remote.getHostString() : "";
+    withoutLogin.add(new Owned(ends, address, connection));
+    channel.closeFuture().addListener(_ -> closed(ends, connection));
+  }
+
+  private synchronized void closed(Ends ends, PreLoginThrottle connection) {
+    for (Pool pool : List.of(withoutLogin, loggedIn)) {
+      pool.open.computeIfPresent(
+          ends, (_, known) -> known.connection().equals(connection) ? null : known);
+    }
+  }
+
+  /// A known caller makes a call.
+  public void used(Attributes call, String user) {
+    used(
+        new Ends(
+            call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
+        user);
+  }
+
+  public void used(Channel channel, String user) {
+    used(Ends.of(channel), user);
+  }
+
+  private void used(Ends ends, String user) {
+    Owned known = loggedIn.open.get(ends);
+    if (known == null) {
+      logIn(ends, user);
+    } else {
+      known.connection().used();
+    }
+  }
+
+  private synchronized void logIn(Ends ends, String user) {
+    Owned before = withoutLogin.open.remove(ends);
+    if (before != null) {
+      before.connection().used();
+      loggedIn.add(new Owned(ends, user, before.connection()));
+    }
+  }
+
+  private static final class Pool {
+    final Map<Ends, Owned> open = new ConcurrentHashMap<>();
+    private final long limit;
+    private final Counter evicted;
+
+    Pool(long limit, String login, MeterRegistry registry) {
+      this.limit = limit;
+      Gauge.builder("ringhold.connections", open::size)
+          .tag("login", login)
+          .description("Open TLS connections to the gRPC, HTTP and management ports.")
+          .register(registry);
+      evicted =
+          Counter.builder("ringhold.connections.evicted")
+              .tag("login", login)
+              .description("Connections that were closed to make room for new ones.")
+              .register(registry);
+    }
+
+    void add(Owned added) {
+      if (open.size() >= limit) {
+        var byOwner = open.values().stream().collect(Collectors.groupingBy(Owned::owner));
+        List<Owned> most = Collections.max(byOwner.values(), Comparator.comparingInt(List::size));
+        Owned oldest =
+            Collections.min(most, Comparator.comparingLong(one -> one.connection().usedAtNanos()));
+        open.remove(oldest.ends());
+        oldest.connection().close();
+        evicted.increment();
+      }
+      open.put(added.ends(), added);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.ringhold.server.edge.http;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.KeyspaceSize;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.PagedScan;
+import io.ringhold.server.request.UserEntry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One page of a directory-style listing of a key prefix. Keys that are equal up to the next `/` or
+/// `:` form one folder. It reads a bounded part of each folder, and skips the rest.
+///
+/// @param resume the start of the next page; null after the last one
+record FolderListing(List<Child> children, @Nullable Bytes resume) {
+  static final int CHILDREN = 20;
+  static final int FOLDER_ROWS = 1_000;
+
+  sealed interface Child {}
+
+  /// @param bytes of the key and its values
+  record Key(Bytes key, long bytes, long expiresAtMs, boolean leased) implements Child {}
+
+  /// @param complete whether the size is that of all its keys
+  record Folder(Bytes prefix, KeyspaceSize size, boolean complete) implements Child {}
+
+  interface Pages {
+    PagedScan.Page read(Bytes from, int rows);
+  }
+
+  static FolderListing read(Bytes prefix, Bytes start, Pages pages) {
+    List<Child> children = new ArrayList<>();
+    PagedScan.Page page = pages.read(start, CHILDREN + 1);
+    Bytes readOn = Bytes.EMPTY; // the last folder that has had its second read
+    while (true) {
+      for (UserEntry entry : page.entries()) {
+        if (!add(children, prefix, entry)) {
+          return new FolderListing(children, entry.key());
+        }
+      }
+      if (!(page.resume() instanceof Bytes resume)) {
+        return new FolderListing(children, null);
+      }
+      try {
+        if (children.getLast() instanceof Folder open && !open.prefix().equals(readOn)) {
+          readOn = open.prefix();
+          page = pages.read(resume, FOLDER_ROWS);
+        } else {
+          page = pages.read(leaveFolder(children, resume), CHILDREN + 1);
+        }
+      } catch (Failure _) {
+        // Else a user with a small quota would never see a page. The next call meets the failure.
+        return new FolderListing(children, leaveFolder(children, resume));
+      }
+    }
+  }
+
+  /// False if the page is full.
+  private static boolean add(List<Child> children, Bytes prefix, UserEntry entry) {
+    KeyspaceSize size = size(entry);
+    if (!children.isEmpty()
+        && children.getLast() instanceof Folder open
+        && entry.key().startsWith(open.prefix())) {
+      children.set(children.size() - 1, new Folder(open.prefix(), open.size().plus(size), true));
+      return true;
+    }
+    return children.size() < CHILDREN
+        && children.add(
+            folderOf(entry.key(), prefix) instanceof Bytes folder
+                ? new Folder(folder, size, true)
+                : new Key(entry.key(), size.bytes(), entry.expiresAtMs(), entry.leased()));
+  }
+
+  /// Stops counting the last child, and returns where the next one may begin.
+  private static Bytes leaveFolder(List<Child> children, Bytes resume) {
+    if (!(children.getLast() instanceof Folder open)) {
+      return resume;
+    }
+    children.set(children.size() - 1, new Folder(open.prefix(), open.size(), false));
+    return requireNonNull(open.prefix().successorOfPrefix());
+  }
+
+  private static @Nullable Bytes folderOf(Bytes key, Bytes prefix) {
+    for (int i = prefix.length(); i < key.length(); i++) {
+      if (key.at(i) == '/' || key.at(i) == ':') {
+        Bytes folder = key.slice(0, i + 1);
+        return folder.text() == null ? null : folder; // in a binary key the byte means nothing
+      }
+    }
+    return null;
+  }
+
+  static KeyspaceSize size(UserEntry entry) {
+    long siblings = entry.siblings().stream().mapToLong(Bytes::length).sum();
+    return new KeyspaceSize(siblings + entry.key().length() + entry.value().length(), 1);
+  }
+}

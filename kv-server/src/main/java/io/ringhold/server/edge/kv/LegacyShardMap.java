@@ -1,0 +1,55 @@
+package io.ringhold.server.edge.kv;
+
+import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.MapResponse;
+import io.ringhold.ring.Sharding;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Builds the shard map for old clients that call the deprecated `Kv/Map`.
+///
+/// Its callers know nothing of splits: they cut the ring into as many equal arcs as the answer has
+/// entries. So it has as many as it takes for each arc to lie in one shard.
+final class LegacyShardMap {
+  private static final int MOST = 4096;
+
+  /// Borders are rounded to whole hashes at each split.
+  private static final long ROUNDING = 1L << 24;
+
+  private LegacyShardMap() {}
+
+  static MapResponse of(ClusterMapResponse map) {
+    var answer = MapResponse.newBuilder().setCluster(map.getCluster()).setEpoch(map.getEpoch());
+    answer.setClusterId(map.getClusterId());
+    for (var node : map.getNodesList()) {
+      answer.addNodesBuilder().setName(node.getName()).setAddress(node.getAddress());
+    }
+    List<Long> starts =
+        map.getArcStartsCount() > 0
+            ? map.getArcStartsList()
+            : Sharding.equal(map.getShardsCount()).starts();
+    var fitting =
+        IntStream.rangeClosed(starts.size(), Math.max(MOST, starts.size()))
+            .filter(arcs -> starts.stream().allMatch(start -> isBorder(start, arcs)))
+            .findFirst();
+    int arcs = fitting.orElse(starts.size());
+    Sharding sharding = Sharding.of(starts);
+    Sharding equal = Sharding.equal(arcs);
+    for (int arc = 0; arc < arcs; arc++) {
+      var shard = map.getShards(sharding.shardAt(equal.arcOf(arc).behind(1, 2)));
+      var entry = answer.addShardsBuilder().setShard(shard.getShard());
+      entry.addAllReplicas(shard.getReplicasList());
+      // A client that knows no leader lets the nodes forward its requests, which is always right.
+      if (fitting.isPresent()) {
+        entry.setLeader(shard.getLeader()).setTerm(shard.getTerm());
+      }
+    }
+    return answer.build();
+  }
+
+  /// At a border of so many equal arcs, the product is a whole number of rings, and so wraps to 0.
+  private static boolean isBorder(long hash, int arcs) {
+    long rest = hash * arcs;
+    return -ROUNDING < rest && rest < ROUNDING;
+  }
+}

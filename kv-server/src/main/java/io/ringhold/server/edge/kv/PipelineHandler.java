@@ -1,0 +1,216 @@
+package io.ringhold.server.edge.kv;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.StreamObserver;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PipelineRequest;
+import io.ringhold.api.v1.PipelineResponse;
+import io.ringhold.api.v1.PipelineResponse.One;
+import io.ringhold.server.edge.calls.CallRunner;
+import io.ringhold.server.edge.calls.OperationMetrics;
+import io.ringhold.server.edge.calls.RequestSummary;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.load.MessageBatcher;
+import io.ringhold.server.edge.load.MessageBatcher.Batch;
+import io.ringhold.server.edge.login.AuthInterceptor;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.wire.GrpcErrors;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Serves `Kv/Pipeline` and its streaming form, which carry many independent requests in one RPC,
+/// in one message or several. Each request runs as if it had come alone.
+final class PipelineHandler implements StreamObserver<PipelineRequest> {
+  static final int REQUESTS_MAX = 1_000;
+
+  private final KvGrpc.AsyncService service;
+  private final OperationMetrics times;
+  private final MessageBatcher batcher;
+  private final PipelineResponder answers;
+  private final CallMemory memory = CallMemory.current();
+  private int accepted;
+  private boolean takesRequests = true;
+
+  /// What the answer to a request has to know of how it came.
+  private record Origin(int number, long receivedAtNanos, Batch batch) {}
+
+  PipelineHandler(
+      KvGrpc.AsyncService service,
+      OperationMetrics times,
+      MessageBatcher batcher,
+      StreamObserver<PipelineResponse> client) {
+    this.batcher = batcher;
+    this.service = service;
+    this.times = times;
+    this.answers = new PipelineResponder(client, batcher::isBusy);
+  }
+
+  /// Carries out a call that has only this message.
+  void run(PipelineRequest request) {
+    accept(request)
+        .ifPresent(begin -> MessageBatcher.beginAlone(request.getRequestsCount(), begin));
+    onCompleted();
+  }
+
+  @Override
+  public void onNext(PipelineRequest request) {
+    if (!takesRequests) {
+      return;
+    }
+    try {
+      AuthInterceptor.recheck();
+    } catch (Failure e) {
+      end(e);
+    }
+    boolean writes = PipelineResponder.onlyPlainWrites(request);
+    Duration left = Duration.ofNanos(CallRunner.deadline().remainingNanos());
+    accept(request)
+        .ifPresent(begin -> batcher.submit(request.getRequestsCount(), writes, left, begin));
+  }
+
+  /// Returns the action that begins a message, or nothing if it is empty or the call is ending.
+  private Optional<Consumer<Batch>> accept(PipelineRequest request) {
+    long now = System.nanoTime();
+    int first = accepted;
+    int all = first + request.getRequestsCount();
+    if (all > REQUESTS_MAX) {
+      end(Errors.limit("the pipeline", all, REQUESTS_MAX, "requests"));
+    }
+    if (!takesRequests || all == first) {
+      return Optional.empty();
+    }
+    accepted = all;
+    answers.expect(request);
+    // The batch may begin during the call of another client.
+    Context call = Context.current();
+    return Optional.of(batch ->
+        call.run(
+            () -> CallRunner.together(batch.cohort(), () -> begin(request, first, now, batch))));
+  }
+
+  @Override
+  public void onCompleted() {
+    end(null);
+  }
+
+  /// The client has gone. The requests that were begun end by themselves.
+  @Override
+  public void onError(Throwable cancelled) {}
+
+  private void end(@Nullable Failure why) {
+    if (takesRequests) {
+      takesRequests = false;
+      answers.endAfterLast(why);
+    }
+  }
+
+  private void begin(PipelineRequest request, int first, long receivedAtNanos, Batch batch) {
+    for (int i = 0; i < request.getRequestsCount(); i++) {
+      PipelineRequest.One one = request.getRequests(i);
+      var origin = new Origin(first + i, receivedAtNanos, batch);
+      memory.part(() -> {
+        try {
+          memory.requireRoom();
+          begin(one, origin);
+        } catch (Failure e) {
+          refuse(origin, e);
+        }
+      });
+    }
+  }
+
+  private void refuse(Origin origin, Failure why) {
+    new Part<>("pipeline", RequestSummary.NONE, origin, (_, _) -> {}).onError(GrpcErrors.of(why));
+  }
+
+  private void begin(PipelineRequest.One one, Origin origin) {
+    switch (one.getRequestCase()) {
+      case PUT ->
+          service.put(
+              one.getPut(),
+              new Part<>("put", RequestSummary.of(one.getPut()), origin, One.Builder::setPut));
+      case GET ->
+          service.get(
+              one.getGet(),
+              new Part<>("get", RequestSummary.of(one.getGet()), origin, One.Builder::setGet));
+      case DELETE ->
+          service.delete(
+              one.getDelete(),
+              new Part<>(
+                  "delete", RequestSummary.of(one.getDelete()), origin, One.Builder::setDelete));
+      case EDIT ->
+          service.edit(
+              one.getEdit(),
+              new Part<>("edit", RequestSummary.of(one.getEdit()), origin, One.Builder::setEdit));
+      case TXN ->
+          service.txn(
+              one.getTxn(),
+              new Part<>("txn", RequestSummary.of(one.getTxn()), origin, One.Builder::setTxn));
+      case GET_SIBLINGS ->
+          service.getSiblings(
+              one.getGetSiblings(),
+              new Part<>(
+                  "getsiblings",
+                  RequestSummary.of(one.getGetSiblings()),
+                  origin,
+                  One.Builder::setSiblings));
+      case UPDATE ->
+          service.update(
+              one.getUpdate(),
+              new Part<>(
+                  "update", RequestSummary.of(one.getUpdate()), origin, One.Builder::setSiblings));
+      case REQUEST_NOT_SET -> {
+        String why =
+            "request %d is empty, or of a kind that this node does not know"
+                .formatted(origin.number());
+        refuse(origin, Errors.invalid("UNKNOWN_REQUEST", why));
+      }
+    }
+  }
+
+  private final class Part<T extends MessageLite> implements StreamObserver<T> {
+    private final CallMemory memory = CallMemory.current();
+    private final Origin origin;
+    private final String verb;
+    private final RequestSummary subject;
+    private final One.Builder answer;
+    private final BiConsumer<One.Builder, T> setter;
+
+    Part(String verb, RequestSummary subject, Origin origin, BiConsumer<One.Builder, T> setter) {
+      this.verb = verb;
+      this.subject = subject;
+      this.answer = One.newBuilder().setRequest(origin.number());
+      this.origin = origin;
+      this.setter = setter;
+    }
+
+    @Override
+    public void onNext(T response) {
+      setter.accept(answer, response);
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      answer.setError(Objects.requireNonNull(StatusProto.fromThrowable(error)).toByteString());
+      finish(error);
+    }
+
+    @Override
+    public void onCompleted() {
+      finish(null);
+    }
+
+    private void finish(@Nullable Throwable error) {
+      times.ended(verb, subject, error, origin.receivedAtNanos());
+      origin.batch().answered();
+      answers.add(answer.build(), memory);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.ringhold.server.edge.kv;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.ringhold.api.v1.PipelineRequest;
+import io.ringhold.api.v1.PipelineResponse;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.time.BatchingScope;
+import io.ringhold.server.wire.GrpcErrors;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the responses of a [PipelineHandler], and ends its RPC after the last one. Responses that
+/// are ready at the same time share a message.
+final class PipelineResponder {
+  /// A message ends with the answer that brings it to this size: so no client gets more than this
+  /// and one value.
+  private static final int MESSAGE_BYTES = 1 << 20;
+
+  private record Ready(PipelineResponse.One answer, CallMemory memory) {}
+
+  private final ServerCallStreamObserver<PipelineResponse> client;
+  private final BooleanSupplier isBusy;
+  private final CallMemory memory = CallMemory.current();
+  private final Queue<Ready> ready = new ArrayDeque<>();
+
+  /// The memory of answers that the client may not have taken yet.
+  private final Queue<CallMemory> sent = new ConcurrentLinkedQueue<>();
+
+  private int unanswered;
+
+  /// The messages that have come since all requests were last answered. They still take memory.
+  private int messagesInMemory;
+
+  private boolean isSending;
+  private @Nullable Runnable ending;
+
+  /// Whether answers may be large. The thread of a shard has no time to send those.
+  private volatile boolean hasValues;
+
+  PipelineResponder(StreamObserver<PipelineResponse> client, BooleanSupplier isBusy) {
+    this.isBusy = isBusy;
+    this.client = (ServerCallStreamObserver<PipelineResponse>) client;
+    // With a handler, answering a client that has gone is no error.
+    this.client.setOnCancelHandler(() -> {});
+    this.client.setOnReadyHandler(this::taken);
+  }
+
+  /// Must be called before the requests of a message are begun.
+  synchronized void expect(PipelineRequest message) {
+    unanswered += message.getRequestsCount();
+    messagesInMemory++;
+    memory.begins();
+    if (!onlyPlainWrites(message)) {
+      hasValues = true;
+    }
+  }
+
+  static boolean onlyPlainWrites(PipelineRequest message) {
+    return message.getRequestsList().stream()
+        .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
+  }
+
+  /// @param why null if all requests of the call were begun
+  synchronized void endAfterLast(@Nullable Failure why) {
+    ending = why == null ? client::onCompleted : () -> client.onError(GrpcErrors.of(why));
+    settle();
+  }
+
+  void add(PipelineResponse.One answer, CallMemory ofRequest) {
+    synchronized (this) {
+      ready.add(new Ready(answer, ofRequest));
+    }
+    // Until its burst ends, this thread may wait for a disk. So others may send the answer before.
+    if (!BatchingScope.afterwards(() -> flush(!hasValues))) {
+      flush(false);
+    }
+  }
+
+  private void flush(boolean onThisThread) {
+    synchronized (this) {
+      if (isSending || ready.isEmpty()) {
+        return;
+      }
+      isSending = true;
+    }
+    if (onThisThread) {
+      send();
+    } else {
+      // The new thread runs after those of the requests that are about to end, too.
+      Thread.startVirtualThread(this::send);
+    }
+  }
+
+  private void send() {
+    for (var message = next(); message.getResponsesCount() > 0; message = next()) {
+      client.onNext(message);
+      if (client.isReady()) {
+        taken();
+      }
+      synchronized (this) {
+        unanswered -= message.getResponsesCount();
+        settle();
+      }
+    }
+  }
+
+  /// When all requests are answered, this frees their memory, and ends a call that takes no more.
+  private void settle() {
+    if (unanswered > 0) {
+      return;
+    }
+    if (ending != null) {
+      ending.run();
+    }
+    for (; messagesInMemory > 0; messagesInMemory--) {
+      memory.ends();
+    }
+  }
+
+  /// The client has taken what was sent. Others may wait for the room, also in this very call.
+  private void taken() {
+    for (CallMemory part = sent.poll(); part != null; part = sent.poll()) {
+      part.taken();
+    }
+    memory.forgetTakenParts();
+  }
+
+  private synchronized PipelineResponse next() {
+    PipelineResponse.Builder message = PipelineResponse.newBuilder().setBusy(isBusy.getAsBoolean());
+    for (int bytes = 0; bytes < MESSAGE_BYTES && !ready.isEmpty(); ) {
+      Ready next = ready.remove();
+      bytes += next.answer().getSerializedSize();
+      message.addResponses(next.answer());
+      sent.add(next.memory());
+    }
+    isSending = message.getResponsesCount() > 0;
+    return message.build();
+  }
+}

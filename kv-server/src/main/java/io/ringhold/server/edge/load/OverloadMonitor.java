@@ -1,0 +1,129 @@
+package io.ringhold.server.edge.load;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerStreamTracer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quarkus.grpc.api.ServerBuilderCustomizer;
+import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
+import io.quarkus.runtime.ShutdownEvent;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.node.NodeHolder;
+import io.vertx.core.Vertx;
+import io.vertx.grpc.VertxServerBuilder;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Measures how long calls queue between the event loop and a virtual thread. The delay drives
+/// [AdaptiveConcurrencyLimiter], [MessageBatcher] and the check that the node can serve.
+@Singleton
+public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuilder> {
+  private static final long PERIOD_MS = 100;
+
+  /// Not the map, by which a client finds another node; not leases, whose holders would lose their
+  /// locks; and not watches and turns, which wait.
+  private static final Set<String> LIMITED =
+      Stream.<MethodDescriptor<?, ?>>of(
+              KvGrpc.getPutMethod(),
+              KvGrpc.getGetMethod(),
+              KvGrpc.getDeleteMethod(),
+              KvGrpc.getBatchMethod(),
+              KvGrpc.getTxnMethod(),
+              KvGrpc.getScanMethod(),
+              KvGrpc.getEditMethod(),
+              KvGrpc.getGetManyMethod(),
+              KvGrpc.getDeleteManyMethod(),
+              KvGrpc.getCountMethod(),
+              KvGrpc.getDeleteRangeMethod(),
+              KvGrpc.getSqlMethod(),
+              KvGrpc.getGetSiblingsMethod(),
+              KvGrpc.getUpdateMethod(),
+              KvGrpc.getPipelineMethod(),
+              KvGrpc.getStreamingPipelineMethod())
+          .map(MethodDescriptor::getFullMethodName)
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final NodeHolder nodes;
+  private final AdaptiveConcurrencyLimiter inflow = new AdaptiveConcurrencyLimiter();
+  private final MessageBatcher batcher;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("wait-probe").daemon().factory());
+
+  OverloadMonitor(NodeHolder nodes, MeterRegistry registry, Vertx vertx) {
+    this.batcher =
+        new MessageBatcher((delay, task) -> {
+          long id = vertx.setTimer(delay.toMillis(), _ -> task.run());
+          return () -> vertx.cancelTimer(id);
+        });
+    this.nodes = nodes;
+    Gauge.builder("ringhold.calls.limit", inflow::limit)
+        .description("How many requests of clients the node works on at once, at most.")
+        .register(registry);
+    Gauge.builder("ringhold.calls.wait", () -> nodes.clientsWait().toNanos() / 1e9)
+        .baseUnit("seconds")
+        .description("How long a request waits before the node begins to work on it.")
+        .register(registry);
+  }
+
+  /// Quarkus calls this on the event loop that is going to read the calls.
+  @Override
+  public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
+    var limiter =
+        new ServerStreamTracer.Factory() {
+          @Override
+          public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+            return new ServerStreamTracer() {
+              @Override
+              public Context filterContext(Context context) {
+                return limited(method, context);
+              }
+            };
+          }
+        };
+    builder.nettyBuilder().addStreamTracerFactory(limiter);
+    var loop = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
+    var probe =
+        new QueueDelayProbe(
+            task -> loop.runOnContext(_ -> Thread.startVirtualThread(task)), System::nanoTime);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> measured(probe.next()), 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void measured(Duration wait) {
+    nodes.clientsWait(wait);
+    if (nodes.servingOrNull() != null) {
+      inflow.measured(wait);
+      batcher.measured(wait);
+    } else if (wait.compareTo(AdaptiveConcurrencyLimiter.WAIT_MAX) > 0) {
+      // Quick refusals of a starting node say nothing about its speed, but slow ones do.
+      inflow.measured(wait);
+    }
+  }
+
+  public MessageBatcher batcher() {
+    return batcher;
+  }
+
+  /// The context of a call of this method.
+  public Context limited(String method, Context context) {
+    return LIMITED.contains(method)
+        ? context.withValue(AdaptiveConcurrencyLimiter.OF_CALL, inflow)
+        : context;
+  }
+
+  void stop(@Observes ShutdownEvent event) {
+    timer.shutdownNow();
+  }
+}

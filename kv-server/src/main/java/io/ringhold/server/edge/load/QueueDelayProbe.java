@@ -1,0 +1,36 @@
+package io.ringhold.server.edge.load;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/// Measures the queueing delay of requests by sending an empty task along the same path.
+final class QueueDelayProbe {
+  private final Executor way;
+  private final LongSupplier nanos;
+  private long sentAtNanos;
+  private boolean isUnderWay;
+  private long tookNanos;
+
+  QueueDelayProbe(Executor way, LongSupplier nanos) {
+    this.way = way;
+    this.nanos = nanos;
+  }
+
+  /// How long the last probe took, or has taken so far. Sends the next one if it has arrived.
+  synchronized Duration next() {
+    if (isUnderWay) {
+      return Duration.ofNanos(Math.max(tookNanos, nanos.getAsLong() - sentAtNanos));
+    }
+    Duration took = Duration.ofNanos(tookNanos);
+    isUnderWay = true;
+    sentAtNanos = nanos.getAsLong();
+    way.execute(this::arrived);
+    return took;
+  }
+
+  private synchronized void arrived() {
+    isUnderWay = false;
+    tookNanos = nanos.getAsLong() - sentAtNanos;
+  }
+}

@@ -1,0 +1,151 @@
+package io.ringhold.server.edge.peer;
+
+import com.google.protobuf.MessageLite;
+import io.ringhold.api.peer.v1.CandidacyRequest;
+import io.ringhold.api.peer.v1.CandidacyResponse;
+import io.ringhold.api.peer.v1.ConfirmTermsRequest;
+import io.ringhold.api.peer.v1.ConfirmTermsResponse;
+import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.peer.v1.ReadIndexRequest;
+import io.ringhold.api.peer.v1.ReadIndexResponse;
+import io.ringhold.api.peer.v1.ReadStateRequest;
+import io.ringhold.api.peer.v1.TermsGrpc;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.membership.DiskRollbackDetector;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.RaftNodeHooks;
+import io.ringhold.server.raft.reads.ReadIndexResult;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.wire.GrpcErrors;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Handles, without blocking, the peer RPCs that reads and elections wait for, such as term checks
+/// and ReadIndex. They arrive at the Raft port; older builds call [PeerService].
+public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
+  private static final String TERMS = PeerGrpc.getConfirmTermsMethod().getFullMethodName();
+  private static final String TERMS_STREAM = TermsGrpc.getConfirmMethod().getFullMethodName();
+  private static final String READ_INDEX = PeerGrpc.getReadIndexMethod().getFullMethodName();
+  private static final String CANDIDACY = PeerGrpc.getCandidacyMethod().getFullMethodName();
+  private static final String DOCUMENT = PeerGrpc.getReadStateMethod().getFullMethodName();
+  private static final Set<String> ALL =
+      Set.of(DOCUMENT, TERMS, TERMS_STREAM, READ_INDEX, CANDIDACY);
+
+  @Override
+  public boolean servesClients() {
+    return nodes.servesClients();
+  }
+
+  @Override
+  public boolean isClearedBy(String peerId) {
+    DiskRollbackDetector detector = nodes.detectorOrNull();
+    return detector == null || detector.isClearedBy(ShardGroup.storeIdOf(peerId));
+  }
+
+  @Override
+  public Set<String> questions() {
+    return ALL;
+  }
+
+  /// Not a candidacy: it reads the log, whose lock may be held while the disk hangs.
+  @Override
+  public boolean isInstant(String method) {
+    return method.equals(TERMS) || method.equals(TERMS_STREAM) || method.equals(READ_INDEX);
+  }
+
+  @Override
+  public boolean isStream(String method) {
+    return method.equals(TERMS_STREAM);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> answer(
+      String method, UnaryOperator<String> headers, byte[] request) {
+    try {
+      String storeId = headers.apply(PeerClients.STORE_ID.name());
+      if (!nodes.is(storeId, headers.apply(PeerClients.CLUSTER_ID.name()))) {
+        throw new IOException("the call is for disk %s, which is not here".formatted(storeId));
+      }
+      if (method.equals(READ_INDEX)) {
+        return readIndex(ReadIndexRequest.parseFrom(request)).thenApply(MessageLite::toByteArray);
+      }
+      if (method.equals(DOCUMENT)) {
+        return CompletableFuture.completedFuture(
+            ClusterStateCalls.readState(nodes.serving(), ReadStateRequest.parseFrom(request))
+                .toByteArray());
+      }
+      MessageLite answer =
+          method.equals(CANDIDACY)
+              ? candidacy(CandidacyRequest.parseFrom(request))
+              : terms(ConfirmTermsRequest.parseFrom(request));
+      return CompletableFuture.completedFuture(answer.toByteArray());
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  ConfirmTermsResponse terms(ConfirmTermsRequest request) {
+    ConfirmTermsResponse.Builder response =
+        ConfirmTermsResponse.newBuilder().setAnsweredAtMs(System.currentTimeMillis());
+    for (int shard : request.getShardsList()) {
+      Replica replica = replica(shard);
+      response.addTerms(replica != null && knowsTermOf(replica) ? replica.term() : -1);
+    }
+    return response.build();
+  }
+
+  /// A disk that was set back may have forgotten a higher term.
+  private boolean knowsTermOf(Replica replica) {
+    DiskRollbackDetector detector = nodes.detectorOrNull();
+    return detector == null || detector.isClearedAmong(replica.voterStoreIds());
+  }
+
+  CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
+    Replica replica = replica(request.getShard());
+    if (replica == null) {
+      return CompletableFuture.failedFuture(
+          GrpcErrors.of(
+              Errors.refused(
+                  Refusal.of(
+                      Refusal.Reason.SHARD_UNAVAILABLE,
+                      "this node has no replica of shard %d".formatted(request.getShard())))));
+    }
+    return replica
+        .reader()
+        .confirmation()
+        .thenApply(confirmation ->
+            switch (confirmation) {
+              case ReadIndexResult.Confirmed(var index) ->
+                  ReadIndexResponse.newBuilder().setIndex(index).build();
+              case ReadIndexResult.Denied(var refusal) ->
+                  throw GrpcErrors.of(Errors.refused(refusal));
+            });
+  }
+
+  private CandidacyResponse candidacy(CandidacyRequest request) throws IOException {
+    RaftNode raft = nodes.raftOrNull();
+    if (raft == null) {
+      throw new IOException(nodes.waitingFor());
+    }
+    ElectionCandidate candidate = raft.admin().candidate(request.getShard());
+    return CandidacyResponse.newBuilder()
+        .setLastTerm(candidate.lastTerm())
+        .setLastIndex(candidate.lastIndex())
+        .setFit(candidate.isFit())
+        .setLostLeader(candidate.hasLostLeader())
+        .build();
+  }
+
+  private @Nullable Replica replica(int shard) {
+    RaftNode raft = nodes.raftOrNull();
+    return raft == null ? null : raft.replica(shard);
+  }
+}

@@ -1,0 +1,234 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.ring.Node;
+import io.ringhold.server.cluster.Split;
+import io.ringhold.server.disk.DataDirectory;
+import io.ringhold.server.disk.StartRefused;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/// Bootstraps a new cluster from nodes with empty disks, exactly once.
+///
+/// The first member of the configuration founds: it waits until every member has told the identity
+/// of its disk, then writes the roster. The others wait until somebody has a roster, and adopt it
+/// if it names their disk. There is one founder, so there is one roster; a node whose disk is not
+/// in it was wiped or is foreign, and comes in by [ClusterJoin] or not at all.
+public record ClusterBootstrap(
+    ClusterBootstrap.Plan plan,
+    DataDirectory data,
+    ClusterBootstrap.Introductions introductions,
+    ClusterInfo clusterInfo) {
+  private static final Logger LOG = System.getLogger(ClusterBootstrap.class.getName());
+  private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+  private static final int ASKS_PER_REPORT = 50;
+
+  /// What another node says of itself.
+  ///
+  /// @param founded its disk belongs to a cluster that exists
+  /// @param roster of that cluster; empty also when the node came into it later
+  /// @param members that found the cluster by its configuration, as [ConfiguredMember#text]
+  public record Introduction(
+      String cluster,
+      String node,
+      String storeId,
+      String zone,
+      boolean founded,
+      Optional<InitialCluster> roster,
+      String members) {}
+
+  /// Asks a node who it is; empty while it does not answer.
+  public interface Introductions {
+    Optional<Introduction> ask(ConfiguredMember member);
+  }
+
+  /// @param shards empty: a new cluster gets as many as it needs, a founded one keeps what it has
+  /// @param members of the configuration, this node included
+  public record Plan(
+      String cluster,
+      String node,
+      String zone,
+      OptionalInt shards,
+      int replication,
+      List<ConfiguredMember> members) {
+    public Plan {
+      members = List.copyOf(members);
+    }
+
+    ConfiguredMember self() {
+      return members.stream().filter(m -> m.name().equals(node)).findFirst().orElseThrow();
+    }
+
+    boolean founds() {
+      return members.getFirst().name().equals(node);
+    }
+  }
+
+  /// Blocks until the cluster is founded. Empty when it was founded without this disk, which must
+  /// then be admitted like any other.
+  public Optional<InitialCluster> awaitRoster()
+      throws IOException, StartRefused, InterruptedException {
+    Optional<InitialCluster> known = InitialCluster.read(data.root());
+    for (long asked = 0; known.isEmpty(); asked++) {
+      Map<ConfiguredMember, Introduction> heard = ask();
+      known = rosterAmong(heard);
+      if (known.isEmpty()) {
+        if (heard.values().stream().anyMatch(Introduction::founded)) {
+          // Those that founded it have gone, or lost their disks; it must not be founded twice.
+          return Optional.empty();
+        }
+        List<ConfiguredMember> silent = silent(heard);
+        if (plan.founds() && silent.isEmpty()) {
+          requireSameMembers(heard);
+          requireNotFoundedBefore();
+          known = Optional.of(found(heard));
+        } else {
+          report(asked, silent);
+          Thread.sleep(ASK_AGAIN);
+        }
+      }
+    }
+    InitialCluster roster = verified(known.get());
+    if (roster.node(plan.node()).filter(me -> me.storeId().equals(data.storeId())).isEmpty()) {
+      return Optional.empty();
+    }
+    requireAsFounded(roster);
+    roster.write(data.root());
+    return Optional.of(roster);
+  }
+
+  private Map<ConfiguredMember, Introduction> ask() throws StartRefused {
+    Map<ConfiguredMember, Introduction> heard = new LinkedHashMap<>();
+    for (ConfiguredMember member : plan.members()) {
+      if (!member.name().equals(plan.node())) {
+        introductions.ask(member).ifPresent(other -> heard.put(member, other));
+      }
+    }
+    for (Map.Entry<ConfiguredMember, Introduction> answer : heard.entrySet()) {
+      requireMember(answer.getKey(), answer.getValue());
+    }
+    return heard;
+  }
+
+  private static Optional<InitialCluster> rosterAmong(Map<ConfiguredMember, Introduction> heard) {
+    return heard.values().stream().flatMap(other -> other.roster().stream()).findFirst();
+  }
+
+  private List<ConfiguredMember> silent(Map<ConfiguredMember, Introduction> heard) {
+    return plan.members().stream()
+        .filter(member -> !member.name().equals(plan.node()) && !heard.containsKey(member))
+        .toList();
+  }
+
+  private void report(long asked, List<ConfiguredMember> silent) {
+    if (asked % ASKS_PER_REPORT == ASKS_PER_REPORT - 1) {
+      LOG.log(
+          Level.INFO,
+          "waiting to {0} the cluster {1}; no answer from: {2}. If the cluster exists already, name nodes in ringhold.members that belong to it today",
+          plan.founds() ? "found" : "join the founding of",
+          plan.cluster(),
+          silent.isEmpty()
+              ? "nobody, the founder decides next"
+              : silent.stream()
+                  .map(member -> member.name() + " at " + member.grpcAddress())
+                  .collect(Collectors.joining(", ")));
+    }
+  }
+
+  /// The one that was asked, not just any member: two addresses of one node would found a cluster
+  /// in which one disk stands for two nodes.
+  private void requireMember(ConfiguredMember member, Introduction other) throws StartRefused {
+    if (!other.cluster().equals(plan.cluster()) || !other.node().equals(member.name())) {
+      throw new StartRefused(
+          "%s belongs to node %s of cluster %s, not to node %s of cluster %s. Correct ringhold.members"
+              .formatted(
+                  member.grpcAddress(),
+                  other.node(),
+                  other.cluster(),
+                  member.name(),
+                  plan.cluster()));
+    }
+  }
+
+  /// The first one founds: with lists in another order two nodes would found a cluster each, and
+  /// each could find a majority for some shards.
+  private void requireSameMembers(Map<ConfiguredMember, Introduction> heard) throws StartRefused {
+    String mine = ConfiguredMember.text(plan.members());
+    for (Introduction other : heard.values()) {
+      if (!other.members().equals(mine)) {
+        throw new StartRefused(
+            "ringhold.members is %s here and %s on node %s. Nothing was founded: give all nodes the same list in the same order"
+                .formatted(mine, other.members(), other.node()));
+      }
+    }
+  }
+
+  /// The disks of a whole cluster are gone: a fresh one in its place would hide that.
+  private void requireNotFoundedBefore() throws IOException, StartRefused {
+    Optional<String> clusterId = clusterInfo.clusterId();
+    if (clusterId.isPresent()) {
+      throw new StartRefused(
+          "cluster %s was founded before (cluster-id %s), but the disks of all its founders %s are empty: lost, wiped, or not those that it had. An empty cluster must not take its place unnoticed, so nothing was founded and nothing was written. If the disks still exist, attach them again (in Kubernetes: bind the claims to the old PersistentVolumes); the data is all there. If they are gone, the data is gone: remove the file cluster-id from the clusterInfo (in Kubernetes: delete the KvCluster and its claims and create it again), then the nodes found an empty cluster, to be loaded from a backup"
+              .formatted(
+                  plan.cluster(),
+                  clusterId.get(),
+                  plan.members().stream()
+                      .map(ConfiguredMember::name)
+                      .collect(Collectors.joining(", "))));
+    }
+  }
+
+  private InitialCluster found(Map<ConfiguredMember, Introduction> heard) {
+    List<InitialCluster.Entry> nodes = new ArrayList<>();
+    for (ConfiguredMember member : plan.members()) {
+      Introduction other = heard.get(member);
+      String storeId = other == null ? data.storeId() : other.storeId();
+      String zone = other == null ? plan.zone() : other.zone();
+      nodes.add(
+          new InitialCluster.Entry(
+              member.name(), storeId, member.grpcAddress(), member.raftAddress(), zone));
+    }
+    List<Node> zoned = nodes.stream().map(node -> new Node(node.name(), node.zone())).toList();
+    return new InitialCluster(
+        plan.cluster(),
+        UUID.randomUUID().toString(),
+        plan.shards().orElse(Split.shardsFor(zoned, plan.replication())),
+        plan.replication(),
+        nodes);
+  }
+
+  private InitialCluster verified(InitialCluster roster) throws StartRefused {
+    if (!roster.cluster().equals(plan.cluster())) {
+      throw new StartRefused(
+          "the roster is of cluster %s, this node is configured for %s"
+              .formatted(roster.cluster(), plan.cluster()));
+    }
+    return roster;
+  }
+
+  private void requireAsFounded(InitialCluster roster) throws StartRefused {
+    InitialCluster.Entry me = roster.node(plan.node()).orElseThrow();
+    ConfiguredMember configured = plan.self();
+    requireUnchanged("gRPC address of " + plan.node(), me.grpcAddress(), configured.grpcAddress());
+    requireUnchanged("Raft address of " + plan.node(), me.raftAddress(), configured.raftAddress());
+    requireUnchanged("replication", roster.replication(), plan.replication());
+  }
+
+  private static void requireUnchanged(String what, Object founded, Object configured)
+      throws StartRefused {
+    if (!founded.equals(configured)) {
+      throw new StartRefused(
+          "the cluster was founded with %s %s, the configuration says %s; this cannot be changed by configuration"
+              .formatted(what, founded, configured));
+    }
+  }
+}

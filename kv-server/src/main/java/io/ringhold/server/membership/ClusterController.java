@@ -1,0 +1,208 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.cluster.BusyLeaderSplitPolicy;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Drains;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.cluster.Move;
+import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.NodeRegistration;
+import io.ringhold.server.cluster.SizeSplitPolicy;
+import io.ringhold.server.failure.Causes;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.server.time.Timing;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Runs the control loops on the leader of the meta group: replica moves, shard splits, voter
+/// repair, keyspace quotas and the feature level.
+///
+/// It keeps nothing that matters. Whoever leads the meta group next looks at the same document and
+/// the same replicas, and goes on.
+public final class ClusterController implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(ClusterController.class.getName());
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// Where tests stop a mover, as a kill would.
+  public interface Seam {
+    default void before(NextMoveStep step) {}
+
+    default void after(NextMoveStep step) {}
+
+    /// How large a shard may be.
+    default long shardBytesMax() {
+      return SizeSplitPolicy.MAX;
+    }
+
+    Seam NONE = new Seam() {};
+  }
+
+  private final MetaGroup meta;
+  private final ClusterState founding;
+  private final ControlPlaneClient peerCalls;
+  private final InstantSource clock;
+  private final MoveExecutor moves;
+  private final KeyspaceQuotas quotas;
+  private final BusyLeaderSplitPolicy busyLeaders;
+  private final ShardSplitter splitter;
+  private final ReplicaStatusProber silences;
+  private final VoterReconciler voters;
+  private final WaitReasonLog waits = new WaitReasonLog(line -> LOG.log(Level.INFO, "{0}", line));
+
+  private final List<Thread> threads;
+  private volatile boolean closed;
+
+  /// @param founding the document to begin with when there is none
+  public ClusterController(
+      MetaGroup meta,
+      ClusterState founding,
+      ControlPlaneClient peerCalls,
+      InstantSource clock,
+      Timing timing,
+      Seam seam) {
+    this.meta = meta;
+    this.founding = founding;
+    this.peerCalls = peerCalls;
+    this.clock = clock;
+    this.busyLeaders = new BusyLeaderSplitPolicy(timing.loadPeriod());
+    var laggards = new CatchUpTimeouts(timing.mendPeriod());
+    this.silences =
+        new ReplicaStatusProber(peerCalls, Thread::startVirtualThread, System::nanoTime);
+    this.voters = new VoterReconciler(peerCalls, silences);
+    this.splitter = new ShardSplitter(meta, peerCalls, busyLeaders, waits, clock, seam);
+    this.moves =
+        new MoveExecutor(
+            meta, peerCalls, voters, silences, laggards, timing.mendPeriod(), waits, clock, seam);
+    this.quotas = new KeyspaceQuotas(meta, peerCalls, Time.SYSTEM);
+    this.threads =
+        List.of(
+            thread("quotas", quotas::check, timing.quotaPeriod(), KeyspaceQuotas::areSet),
+            thread("mover", this::move, timing.clusterPeriod(), ClusterController::isDue),
+            thread("mender", this::mend, timing.mendPeriod(), _ -> true));
+  }
+
+  public void start() {
+    threads.forEach(Thread::start);
+  }
+
+  private interface Round {
+    void on(ClusterState state) throws InterruptedException;
+  }
+
+  private Thread thread(String name, Round round, Duration period, Predicate<ClusterState> due) {
+    return Thread.ofVirtual().name(name).unstarted(() -> run(round, period, due));
+  }
+
+  /// @param due by what this node's own replica knows, so that an idle cluster has no calls
+  private void run(Round round, Duration period, Predicate<ClusterState> due) {
+    try {
+      while (!closed) {
+        look(round, due);
+        Thread.sleep(period);
+      }
+    } catch (InterruptedException _) {
+      // The node stops.
+    }
+  }
+
+  private void look(Round round, Predicate<ClusterState> due) throws InterruptedException {
+    try {
+      boolean leads = meta.isLedHere();
+      if (!leads || meta.own().filter(state -> state.moves().open().isEmpty()).isPresent()) {
+        silences.forget();
+      }
+      if (!leads) {
+        waits.keepOnly(Set.of());
+        return;
+      }
+      if (meta.own().filter(due.negate()).isPresent()) {
+        return;
+      }
+      if (meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
+        round.on(now);
+      } else {
+        meta.found(founding, Deadline.in(TIMEOUT));
+      }
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, "placement check failed; retrying: {0}", Causes.message(e));
+      LOG.log(Level.DEBUG, "placement check failed", e);
+    }
+  }
+
+  private static boolean isDue(ClusterState state) {
+    return !state.moves().open().isEmpty()
+        || state.split() != null
+        || NodeRegistration.commonFeatureLevel(state) > state.featureLevel();
+  }
+
+  private void move(ClusterState state) throws InterruptedException {
+    raiseFeatureLevel(state);
+    splitter.split(state);
+    forgetEndedWaits(state);
+    moves.advance(state);
+  }
+
+  private void forgetEndedWaits(ClusterState state) {
+    waits.keepOnly(
+        Stream.of(
+                state.moves().open().stream().map(MoveExecutor::nameOf),
+                Stream.ofNullable(state.split()).map(ShardSplitter::nameOf),
+                draining(state).map(member -> "node=" + member.name()))
+            .flatMap(names -> names)
+            .collect(Collectors.toSet()));
+  }
+
+  private static Stream<Member> draining(ClusterState state) {
+    return state.belonging().filter(member -> member.state() == Member.State.DRAINING);
+  }
+
+  void mend(ClusterState state) throws InterruptedException {
+    forgetEndedWaits(state);
+    draining(state)
+        .forEach(member -> waits.note("node=" + member.name(), Drains.waitsFor(state, member)));
+    ClusterState resumed = Drains.resumed(state, clock.millis()).orElse(null);
+    if (resumed != null && meta.replace(state, resumed)) {
+      LOG.log(Level.INFO, "no move was open for a node that has to be emptied: planned anew");
+      return;
+    }
+    GroupSurvey survey = GroupSurvey.of(state, peerCalls);
+    busyLeaders.observe(state, survey.loads(), System.nanoTime());
+    List<NextMoveStep.Group> groups = voters.repair(state, survey);
+    splitter.splitLargeOrBusy(state, groups.subList(1, groups.size()));
+  }
+
+  private void raiseFeatureLevel(ClusterState state) throws InterruptedException {
+    int common = NodeRegistration.commonFeatureLevel(state);
+    if (common > state.featureLevel() && meta.replace(state, state.withFeatureLevel(common))) {
+      LOG.log(Level.INFO, "every node understands feature level {0}: it is on now", common);
+    }
+  }
+
+  public KeyspaceQuotas quotas() {
+    return quotas;
+  }
+
+  /// What an open move waits for; known only where the meta group is led.
+  public String note(Move move) {
+    return waits.reason(MoveExecutor.nameOf(move));
+  }
+
+  /// Whoever asks for a removal tries again and again, and may not show why.
+  public void removalWaits(String node, String why) {
+    waits.note("node=" + node, why);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    threads.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,73 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.disk.DiskHistory;
+import io.ringhold.server.disk.DiskMarks;
+import io.ringhold.server.disk.DiskRollbackMarker;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Detects that this node's disk was rolled back, for example to a volume snapshot, by comparing
+/// its [DiskHistory] with what the peers remember. The node takes part in Raft only with peers that
+/// it has compared with since its start. No method blocks.
+public final class DiskRollbackDetector {
+  /// What one node tells another about both their disks.
+  ///
+  /// @param from the store id of the sender
+  /// @param to the store id of the receiver
+  /// @param history of the sender's disk
+  /// @param remembered the last mark of the receiver's disk that the sender knows
+  public record Report(
+      String from, String to, DiskHistory history, Optional<DiskHistory.Mark> remembered) {}
+
+  private final String storeId;
+  private final DiskMarks marks;
+  private final Set<String> compared = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<DiskRollbackMarker> finding = new CompletableFuture<>();
+
+  public DiskRollbackDetector(String storeId, DiskMarks marks) {
+    this.storeId = storeId;
+    this.marks = marks;
+  }
+
+  public Report reportFor(String peerStoreId) {
+    return new Report(storeId, peerStoreId, marks.history(), marks.lastOf(peerStoreId));
+  }
+
+  /// @param sender the name of the node that sent the report
+  public void compare(String sender, Report report) {
+    if (!report.to().equals(storeId)) {
+      return;
+    }
+    report
+        .remembered()
+        .filter(mark -> !marks.history().contains(mark))
+        .ifPresent(lost -> finding.complete(DiskRollbackMarker.of(sender, lost)));
+    marks.remember(report.from(), report.history());
+    compared.add(report.from());
+  }
+
+  /// Whether this disk may vote for another disk, ask for its vote, and confirm its entries.
+  public boolean isClearedBy(String peerStoreId) {
+    return compared.contains(peerStoreId) && !finding.isDone();
+  }
+
+  /// Whether this disk may confirm the term of a group's leader. Such a request does not name its
+  /// sender, so the disk must have compared with enough of the voters to make a majority. A replica
+  /// that joins may not know the voters yet; any node will do for it.
+  public boolean isClearedAmong(List<String> voters) {
+    int cleared = 1;
+    for (String voter : voters) {
+      cleared += compared.contains(voter) ? 1 : 0;
+    }
+    return !finding.isDone()
+        && (voters.contains(storeId) ? 2 * cleared > voters.size() : !compared.isEmpty());
+  }
+
+  /// Completes when the disk is found to be set back.
+  public CompletableFuture<DiskRollbackMarker> finding() {
+    return finding;
+  }
+}

@@ -1,0 +1,88 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.cluster.NextMoveStep.Replica;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Queries nodes for the state of their replicas during moves. An unresponsive node is probed in
+/// the background until it responds, so that its timeouts do not delay the moves of other nodes.
+final class ReplicaStatusProber {
+  private record Silence(Replica answer, long sinceNanos) {}
+
+  private final ControlPlaneClient peerCalls;
+  private final LongSupplier nanos;
+  private final Executor aside;
+  private final Map<String, Silence> silent = new ConcurrentHashMap<>();
+  private final Set<String> beingAsked = ConcurrentHashMap.newKeySet();
+
+  ReplicaStatusProber(ControlPlaneClient peerCalls, Executor aside, LongSupplier nanos) {
+    this.nanos = nanos;
+    this.peerCalls = peerCalls;
+    this.aside = aside;
+  }
+
+  Replica replica(Member at, int shard, long epoch) {
+    Silence last = silent.get(at.storeId());
+    if (last == null) {
+      return ask(at, shard, epoch);
+    }
+    askAside(at, shard, epoch);
+    return last.answer();
+  }
+
+  void askAside(Member at, int shard, long epoch) {
+    if (beingAsked.add(at.storeId())) {
+      aside.execute(() -> {
+        try {
+          var _ = ask(at, shard, epoch);
+        } finally {
+          beingAsked.remove(at.storeId());
+        }
+      });
+    }
+  }
+
+  private Replica ask(Member at, int shard, long epoch) {
+    Replica answer = peerCalls.replica(at, shard, epoch);
+    silent.compute(
+        at.storeId(),
+        (_, last) ->
+            answer instanceof Replica.Unknown
+                ? new Silence(answer, last == null ? nanos.getAsLong() : last.sinceNanos())
+                : null);
+    return answer;
+  }
+
+  boolean hasLasted(String store, Duration time) {
+    return silent.get(store) instanceof Silence(var _, long since)
+        && nanos.getAsLong() - since >= time.toNanos();
+  }
+
+  /// Call it when the asking stops. A disk could come back unnoticed, and still count as silent.
+  void forget() {
+    silent.clear();
+  }
+
+  /// Those of these disks that did not answer last. The others are forgotten: nobody asks them.
+  Set<String> among(Set<String> stores) {
+    silent.keySet().retainAll(stores);
+    return Set.copyOf(silent.keySet());
+  }
+
+  Replica replica(ClusterState state, @Nullable String storeId, int shard) {
+    if (storeId == null) {
+      return new Replica.Absent();
+    }
+    return state
+        .member(storeId)
+        .map(at -> replica(at, shard, state.epoch()))
+        .orElseGet(() -> new Replica.Unknown("its disk is removed"));
+  }
+}

@@ -1,0 +1,38 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.cluster.ClusterState;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Chooses the shards whose files a node looks for in one round of its reconciler. Looking for all
+/// of them would cost thousands of file operations a second in a large cluster.
+final class ShardCheckSchedule {
+  /// All shards also take turns, so that a check which has failed is repeated.
+  private static final int IN_TURN = 4;
+
+  private Set<Integer> involvedBefore = Set.of();
+  private int firstUnchecked = ClusterState.META;
+  private long turn;
+
+  /// Returns the shards that are new, those that the node is involved in or was in the last round,
+  /// and a few others.
+  Set<Integer> next(int shards, IntPredicate isInvolved) {
+    Set<Integer> involved =
+        IntStream.range(ClusterState.META, shards)
+            .filter(isInvolved)
+            .boxed()
+            .collect(Collectors.toSet());
+    Set<Integer> due = new TreeSet<>(involved);
+    due.addAll(involvedBefore);
+    IntStream.range(firstUnchecked, shards).forEach(due::add);
+    for (int i = 0; i < IN_TURN; i++) {
+      due.add(ClusterState.META + Math.floorMod(turn++, shards - ClusterState.META));
+    }
+    involvedBefore = involved;
+    firstUnchecked = shards;
+    return due;
+  }
+}

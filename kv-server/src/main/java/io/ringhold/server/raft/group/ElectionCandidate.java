@@ -1,0 +1,35 @@
+package io.ringhold.server.raft.group;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// A replica's report of its log position and of its fitness to lead its shard. It only decides who
+/// starts an election first. Raft alone decides who wins.
+///
+/// @param lastTerm of the last entry in its log, like the index
+/// @param isFit it would serve clients at once
+/// @param hasLostLeader its leader's connection has just closed, or it hears no leader
+public record ElectionCandidate(
+    String peerId, long lastTerm, long lastIndex, boolean isFit, boolean hasLostLeader) {
+  private static final Comparator<ElectionCandidate> BY_LOG =
+      Comparator.comparingLong(ElectionCandidate::lastTerm)
+          .thenComparingLong(ElectionCandidate::lastIndex);
+
+  /// Of those that a majority would vote for, one that is fit. All who compare the same candidates
+  /// choose the same one, so that the votes are not split.
+  ///
+  /// @param voters how many the shard has, also those that have not answered
+  public static Optional<ElectionCandidate> best(List<ElectionCandidate> candidates, int voters) {
+    return candidates.stream()
+        .filter(one -> 2 * one.votesOf(candidates) > voters)
+        .max(
+            Comparator.comparing(ElectionCandidate::isFit)
+                .thenComparing(BY_LOG)
+                .thenComparing(ElectionCandidate::peerId));
+  }
+
+  private long votesOf(List<ElectionCandidate> voters) {
+    return voters.stream().filter(voter -> BY_LOG.compare(voter, this) <= 0).count();
+  }
+}

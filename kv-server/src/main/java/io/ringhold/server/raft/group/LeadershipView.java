@@ -1,0 +1,10 @@
+package io.ringhold.server.raft.group;
+
+/// The view of a replica that the ReadIndex protocol needs to confirm that it is still the leader.
+public interface LeadershipView {
+  int shard();
+
+  LeadershipStatus standing();
+
+  boolean stillLeads(long term);
+}

@@ -1,0 +1,31 @@
+package io.ringhold.server.raft.leadership;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Measures how long a replica has been behind in applying its log. An entry count would not tell:
+/// a few large entries take a new process seconds. Lag counts from the check that first sees an
+/// entry, so a process that was frozen between two writes does not lag.
+final class ApplyLagTracker {
+  /// A replica that is further behind than so many looks is unfit anyway.
+  private static final int GOALS_MAX = 16;
+
+  private record Goal(long index, long sinceNanos) {}
+
+  private final Deque<Goal> goals = new ArrayDeque<>();
+  private volatile Duration lasts = Duration.ZERO;
+
+  /// For one thread.
+  void look(long appliedIndex, long dueIndex, long nowNanos) {
+    if (goals.size() < GOALS_MAX) {
+      goals.add(new Goal(dueIndex, nowNanos));
+    }
+    goals.removeIf(goal -> appliedIndex >= Math.min(goal.index(), dueIndex));
+    lasts = Duration.ofNanos(goals.isEmpty() ? 0 : nowNanos - goals.getFirst().sinceNanos());
+  }
+
+  Duration lasts() {
+    return lasts;
+  }
+}

@@ -1,0 +1,82 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.group.ReplicaReport;
+import io.ringhold.server.raft.replica.Replica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.RaftServer;
+
+/// Checks whether this node's replicas could serve clients as leaders. Raft cannot tell: its
+/// heartbeats continue while a node starts, and while its event loop, disk or state machine hangs.
+public final class LeaderFitness {
+  /// Not in [io.ringhold.server.time.Timing]: a disk is no quicker in a test.
+  private static final Duration LAG_MAX = Duration.ofSeconds(2);
+
+  /// One look may meet the end of a pause of the whole process.
+  private static final int LOOKS_UNTIL_STUCK = 2;
+
+  private final BooleanSupplier servesClients;
+  private final Map<Integer, ApplyLagTracker> lags = new ConcurrentHashMap<>();
+  private int looksWithoutServing;
+
+  public LeaderFitness(BooleanSupplier servesClients) {
+    this.servesClients = servesClients;
+  }
+
+  /// For one thread, like [#whyStuck].
+  void look(Iterable<Replica> replicas) {
+    looksWithoutServing = servesClients.getAsBoolean() ? 0 : looksWithoutServing + 1;
+    for (Replica replica : replicas) {
+      lag(replica).look(replica.appliedIndex(), heldByOthers(replica), System.nanoTime());
+    }
+  }
+
+  /// What is committed, or would be if this leader's own disk had synced it.
+  private static long heldByOthers(Replica replica) {
+    try {
+      RaftServer.Division division = replica.seat().division();
+      List<String> voters = replica.seat().voters();
+      return ReplicaReport.PeerProgress.of(division.getInfo()).stream()
+          .filter(follower -> voters.contains(follower.peerId()))
+          .map(ReplicaReport.PeerProgress::matchIndex)
+          .sorted(Comparator.reverseOrder())
+          .skip(Math.max(0, voters.size() / 2 - 1))
+          .reduce(division.getRaftLog().getLastCommittedIndex(), Math::max);
+    } catch (IOException | RuntimeException _) {
+      return -1; // closed, now or while we looked
+    }
+  }
+
+  private ApplyLagTracker lag(Replica replica) {
+    return lags.computeIfAbsent(replica.shard(), _ -> new ApplyLagTracker());
+  }
+
+  boolean isFit(Replica replica, long lastIndex) {
+    return servesClients.getAsBoolean()
+        && replica.stateMachine().halt() == null
+        && lastIndex - replica.appliedIndex() <= RaftMemberView.NEAR
+        && lag(replica).lasts().isZero()
+        && replica.pressure() < 1;
+  }
+
+  /// Why another replica should lead in place of this one; empty when nothing is wrong.
+  Optional<String> whyStuck(Replica replica) {
+    if (looksWithoutServing >= LOOKS_UNTIL_STUCK) {
+      return Optional.of("does not get to its clients' requests");
+    }
+    long unapplied = heldByOthers(replica) - replica.appliedIndex();
+    if (unapplied > RaftMemberView.NEAR) {
+      return Optional.of("has yet to apply %d entries".formatted(unapplied));
+    }
+    return Optional.of(lag(replica).lasts())
+        .filter(lasts -> lasts.compareTo(LAG_MAX) >= 0)
+        .map(lasts -> "applies its log %d ms late".formatted(lasts.toMillis()));
+  }
+}

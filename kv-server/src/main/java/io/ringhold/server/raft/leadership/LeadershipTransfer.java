@@ -1,0 +1,195 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.group.ReplicaReport.PeerProgress;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.RatisFailures;
+import io.ringhold.server.raft.ratis.Transport;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Timing;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/// Transfers the Raft leadership of a shard to a follower, or steps down without a successor.
+public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing timing) {
+  private static final Logger LOG = System.getLogger(LeadershipTransfer.class.getName());
+
+  private static final ClientId CLIENT = ClientId.randomId();
+  private static final AtomicLong CALL_IDS = new AtomicLong();
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
+
+  /// All that this node leads, in parallel; over when all are done.
+  public void handOverAll(Collection<Replica> replicas) {
+    List<Thread> transfers =
+        replicas.stream()
+            .map(replica -> Thread.ofPlatform().name("hand-over").start(() -> handOver(replica)))
+            .toList();
+    for (Thread transfer : transfers) {
+      try {
+        transfer.join();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+  }
+
+  /// To a follower that is alive, if this node leads the shard; to a fit one if there is any.
+  void handOver(Replica replica) {
+    fit(replica)
+        .findFirst()
+        .or(() -> alive(replica, Long.MAX_VALUE).stream().findFirst())
+        .ifPresent(to -> give(replica, to));
+  }
+
+  /// Only to a follower that is fit.
+  ///
+  /// @return the node that took over
+  Optional<String> handOverToFit(Replica replica) {
+    return fit(replica).findFirst().filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
+  }
+
+  /// To this follower, or to another one if only that is fit.
+  ///
+  /// @throws IOException also when none is: this leader then goes on serving
+  public void passToFit(Replica replica, String wanted) throws IOException {
+    List<String> fit = fit(replica).toList();
+    if (fit.isEmpty()) {
+      throw new IOException("no other replica is fit to lead the shard");
+    }
+    transfer(replica, RaftPeerId.valueOf(fit.contains(wanted) ? wanted : fit.getFirst()));
+  }
+
+  /// It must be near, too: nobody takes writes until it has the whole log.
+  private Stream<String> fit(Replica replica) {
+    return peers.candidates(alive(replica, RaftMemberView.NEAR), replica.shard()).stream()
+        .filter(ElectionCandidate::isFit)
+        .map(ElectionCandidate::peerId);
+  }
+
+  /// The followers with a vote, those that have most of the log first; none unless this node leads.
+  private List<String> alive(Replica replica, long entriesBehindMax) {
+    try {
+      List<String> voters = replica.seat().voters();
+      long committed = replica.seat().division().getRaftLog().getLastCommittedIndex();
+      List<PeerProgress> followers = PeerProgress.of(replica.seat().division().getInfo());
+      return successors(followers, committed, entriesBehindMax, timing.prompt())
+          .filter(voters::contains)
+          .toList();
+    } catch (IOException | RuntimeException _) {
+      return List.of(); // closed or deposed, now or while we looked
+    }
+  }
+
+  static Stream<String> successors(
+      List<PeerProgress> followers, long committed, long entriesBehindMax, Duration prompt) {
+    return followers.stream()
+        .filter(follower -> committed - follower.matchIndex() <= entriesBehindMax)
+        .filter(follower -> follower.lastResponseMs() < prompt.toMillis())
+        .sorted(
+            Comparator.comparingLong(PeerProgress::matchIndex)
+                .reversed()
+                .thenComparingLong(PeerProgress::lastResponseMs))
+        .map(PeerProgress::peerId);
+  }
+
+  /// Ratis refuses the handover of a leader that is not ready, or that waits for a new replica,
+  /// which can take hours. So those two order the election themselves.
+  private boolean give(Replica replica, String peerId) {
+    try {
+      RaftServer.Division division = replica.seat().division();
+      RaftPeerId successor = RaftPeerId.valueOf(peerId);
+      if (waitsForNewReplica(replica)) {
+        stepDownFor(replica, peerId);
+      } else if (division.getInfo().isLeaderReady()) {
+        transfer(replica, successor);
+        return true;
+      }
+      return division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
+          && Transport.orderElection(division, successor, replica.seat().peerId(), last);
+    } catch (IOException | RuntimeException e) {
+      // This is normal when all nodes stop together.
+      LOG.log(
+          Level.INFO,
+          "shard={0} its leadership was not handed over: {1}",
+          replica.shard(),
+          RatisFailures.message(e));
+      return false;
+    }
+  }
+
+  /// Holds the writes back until the successor has the whole log, or it would refuse to stand.
+  /// Waiting longer than an election takes would gain nothing.
+  private void stepDownFor(Replica replica, String successor) throws IOException {
+    try {
+      replica.lane().awaitRest();
+      Deadline end = Deadline.in(timing.electionMin());
+      replica.lane().hold(this, timing.electionMin());
+      while (lacksEntries(replica.seat().division(), successor) && !end.isOver()) {
+        Thread.sleep(LOOK_AGAIN);
+      }
+      stepDown(replica);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } finally {
+      replica.lane().release(this);
+    }
+  }
+
+  private static boolean lacksEntries(RaftServer.Division leader, String peerId) {
+    long last = leader.getRaftLog().getNextIndex() - 1;
+    return PeerProgress.of(leader.getInfo()).stream()
+        .anyMatch(follower -> follower.peerId().equals(peerId) && follower.matchIndex() < last);
+  }
+
+  private static boolean waitsForNewReplica(Replica replica) {
+    List<String> voters = replica.seat().voters();
+    return replica.seat().followers().stream()
+        .anyMatch(follower -> !voters.contains(follower.getId().getId().toStringUtf8()));
+  }
+
+  /// Makes this node stop leading a shard, without a successor.
+  void stepDown(Replica replica) throws IOException {
+    transfer(replica, null);
+  }
+
+  /// @throws IOException also for a refusal or a timeout, which Ratis only puts into its reply
+  public void transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
+    var request =
+        new TransferLeadershipRequest(
+            CLIENT,
+            server.getId(),
+            replica.seat().groupId(),
+            CALL_IDS.incrementAndGet(),
+            successor,
+            timing.handover().toMillis());
+    RaftClientReply reply;
+    try {
+      reply = server.transferLeadership(request);
+    } catch (IOException e) {
+      throw new IOException(RatisFailures.message(e), e);
+    }
+    if (!reply.isSuccess()) {
+      throw new IOException(RatisFailures.message(reply.getException()), reply.getException());
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.RaftConnections;
+import io.ringhold.server.time.Timing;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.ratis.server.RaftServer;
+
+/// Replaces the Raft connection to a node when that node responds again after an outage.
+///
+/// TCP repeats what was sent into a cut network at longer and longer intervals, so the old
+/// connection stays silent for up to as long again as the cut has lasted. In the same way gRPC
+/// waits longer and longer before it tries again to reach a node that is down.
+///
+/// A busy node may answer a question too late while Raft still works. So a peer that keeps
+/// answering this node's log entries and heartbeats does not count as silent.
+public final class PeerReconnector {
+  private static final Logger LOG = System.getLogger(PeerReconnector.class.getName());
+
+  private final long silenceNanosMax;
+  private final Consumer<String> renewConnection;
+  private final LongSupplier nanos;
+  private final long startedAtNanos;
+  private final Map<String, Long> heardAtNanos = new ConcurrentHashMap<>();
+
+  public PeerReconnector(RaftServer server, Timing timing) {
+    this(peerId -> RaftConnections.renew(server, peerId), timing, System::nanoTime);
+  }
+
+  /// @param renewConnection given a peer id
+  PeerReconnector(Consumer<String> renewConnection, Timing timing, LongSupplier nanos) {
+    this.silenceNanosMax = timing.peerSilence().toNanos();
+    this.renewConnection = renewConnection;
+    this.nanos = nanos;
+    this.startedAtNanos = nanos.getAsLong();
+  }
+
+  /// A follower answered in Raft `agoMs` ago. That never ends a silence that has begun: heartbeats
+  /// have a connection of their own, and the one for log entries may still be stuck.
+  void followed(String peerId, long agoMs) {
+    long answered = nanos.getAsLong() - Duration.ofMillis(agoMs).toNanos();
+    heardAtNanos.computeIfPresent(
+        peerId, (_, last) -> answered - last > silenceNanosMax ? last : Math.max(last, answered));
+  }
+
+  /// A peer has just answered a question.
+  public void heard(String peerId) {
+    long now = nanos.getAsLong();
+    Long last = heardAtNanos.put(peerId, now);
+    // One that was down when this node started has been silent since then.
+    long before = last == null ? startedAtNanos : last;
+    if (now - before > silenceNanosMax) {
+      // The gap need not be a silence: a node is asked only while it shares a shard with this one.
+      LOG.log(Level.DEBUG, "peer={0} gets a new connection", ShardGroup.nodeOf(peerId));
+      renewConnection.accept(peerId);
+    }
+  }
+}

@@ -1,0 +1,443 @@
+package io.ringhold.server.raft.log;
+
+import io.ringhold.server.raft.ratis.RaftMeters;
+import io.ringhold.server.raft.ratis.RatisFailures;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.LogEntry;
+import io.ringhold.server.shard.LogEntryCodec;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.txn.TxnLogCommand.Commit;
+import io.ringhold.txn.TxnLogCommand.Settle;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The group commit queue ("lane") of one shard. It collects the commands that arrive while a Raft
+/// log entry is in flight, and proposes them together as the next entry.
+///
+/// An idle lane proposes at once; a busy one fills entries of up to [#COMMANDS_PER_ENTRY_MAX]
+/// commands, so one fsync and one round to the followers serve them all. An entry costs the same
+/// processor time whatever it carries: a second one under way would only leave both emptier. For
+/// the same reason the next entry waits a moment for those whose writes were in the last one, as
+/// most of them write again at once ([BatchDelay]).
+public final class GroupCommitQueue implements AutoCloseable {
+  private static final int COMMANDS_PER_ENTRY_MAX = 256;
+  private static final int ENTRY_BYTES_TARGET = 512 * 1024;
+  private static final int WAITING_COMMANDS_MAX = 4_096;
+  private static final long WAITING_BYTES_MAX = 16 * 1024 * 1024;
+
+  /// How exactly deadlines are kept. A timer for each command would cost as much as its way through
+  /// the lane.
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /// Nobody waits for a transaction's clean-up, so it waits this long for an entry of other
+  /// commands.
+  private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /// Proposes an entry to the shard's log.
+  public interface Proposer {
+    /// What goes wrong is an outcome, the same for each command of the entry.
+    CompletableFuture<List<Outcome>> propose(LogEntry entry);
+  }
+
+  private record Waiting(
+      Command command,
+      int bytes,
+      long sinceNanos,
+      Deadline deadline,
+      CompletableFuture<Outcome> outcome) {
+    boolean isCleanUp() {
+      return command instanceof Command.Transact(Settle _);
+    }
+
+    boolean isStepAcrossShards() {
+      return command instanceof Command.Transact(var step)
+          && !(step instanceof Commit)
+          && !isCleanUp();
+    }
+
+    void answer(Outcome answer) {
+      outcome.complete(answer);
+    }
+  }
+
+  private final int shard;
+  private final Function<List<Command>, CompletableFuture<List<Outcome>>> log;
+  private final IntToLongFunction slowdown;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private final Condition idle = lock.newCondition();
+  private final ProposalPause hold = new ProposalPause(System.nanoTime());
+  private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+  private long queuedBytes;
+
+  /// The queued commands that are no clean-up.
+  private int awaited;
+
+  private long firstAwaitedAtNanos;
+  private long arrivedAtNanos;
+
+  /// Whether an entry is in the log that was not applied yet, and whose commands it carries.
+  private boolean isBusy;
+
+  private List<Waiting> underWay = List.of();
+
+  private final BatchDelay delay = new BatchDelay();
+  private long appliedAtNanos = System.nanoTime();
+  private long lookedAtNanos = System.nanoTime();
+  private volatile long stepIntervalNanos;
+  private boolean closed;
+
+  /// No entry begins before this.
+  private volatile long pausedUntilNanos = System.nanoTime();
+
+  /// The newest one. Until it is answered the lane does not pause, or its lease could end.
+  private @Nullable Waiting renewal;
+
+  /// @param log makes one entry of the commands, and gives it to a [Proposer]
+  /// @param slowdown the nanoseconds from an entry of so many bytes to the next, see
+  ///   [WriteBackpressure]
+  public GroupCommitQueue(
+      int shard,
+      Function<List<Command>, CompletableFuture<List<Outcome>>> log,
+      IntToLongFunction slowdown) {
+    this.shard = shard;
+    this.log = log;
+    this.slowdown = slowdown;
+    // A virtual thread would wait behind all the writes that wait for it.
+    Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
+  }
+
+  /// Done when the command is applied or surely will not be, or the deadline passes. What depends
+  /// on it runs on a thread of the shard, and must neither block nor submit.
+  public CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
+    Waiting waiting =
+        new Waiting(
+            command,
+            LogEntryCodec.encodedBytesMax(command),
+            System.nanoTime(),
+            deadline,
+            new CompletableFuture<>());
+    if (enqueue(waiting) instanceof Outcome refused) {
+      waiting.answer(refused);
+    }
+    return waiting.outcome();
+  }
+
+  /// Returns the refusal, if any.
+  private @Nullable Outcome enqueue(Waiting waiting) {
+    lock.lock();
+    try {
+      if (closed) {
+        return refused(Refusal.Reason.NOT_READY, "shard %d is closing on this node");
+      }
+      if (queue.size() >= WAITING_COMMANDS_MAX || queuedBytes > WAITING_BYTES_MAX) {
+        return refused(
+            Refusal.Reason.OVERLOADED,
+            "shard %d has "
+                + WAITING_COMMANDS_MAX
+                + " commands or "
+                + WAITING_BYTES_MAX
+                + " bytes waiting, its limit; not applied, try again later");
+      }
+      if (wouldBeLate(waiting)) {
+        return refused(
+            Refusal.Reason.OVERLOADED,
+            "shard %d has more writes waiting than it can commit before the deadline of this one; not applied, try again later");
+      }
+      queue.add(waiting);
+      boolean isRenewal = waiting.command() instanceof Command.Renew;
+      if (isRenewal) {
+        renewal = waiting;
+      }
+      queuedBytes += waiting.bytes();
+      firstAwaitedAtNanos = awaited == 0 ? waiting.sinceNanos() : firstAwaitedAtNanos;
+      awaited += waiting.isCleanUp() ? 0 : 1;
+      arrivedAtNanos = waiting.sinceNanos();
+      boolean mayBeDue = !isBusy && (awaited <= 1 || isRenewal || delay.isFull(awaited));
+      // Else the first write of a burst would take an entry for itself.
+      if (mayBeDue && !BatchingScope.afterwards(this::wake)) {
+        changed.signal();
+      }
+      return null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void wake() {
+    lock.lock();
+    try {
+      if (!isBusy) {
+        changed.signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Else each write would get its turn just when its client gives up. Only a lane that has applied
+  /// an entry while its first command waited is overloaded: another may have lost its majority.
+  /// Only writes are refused: a lease that is not renewed costs its holder the lock.
+  private boolean wouldBeLate(Waiting next) {
+    Waiting first = queue.peekFirst();
+    return first != null
+        && (next.command() instanceof Command.Write
+            || (next.command() instanceof Command.Transact step && step.work() != null))
+        && (isBusy || pausedUntilNanos - next.sinceNanos() > 0)
+        && appliedAtNanos - first.sinceNanos() > 0
+        && 2 * (next.sinceNanos() - first.sinceNanos()) > next.deadline().remainingNanos();
+  }
+
+  private void run() {
+    try {
+      for (List<Waiting> group = take(); !group.isEmpty(); group = take()) {
+        propose(group);
+        // While the entry is under way, so that no write waits for the question.
+        long nanos = slowdown.applyAsLong(group.stream().mapToInt(Waiting::bytes).sum());
+        pausedUntilNanos = System.nanoTime() + nanos;
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// The next group; empty once the lane is closed and nobody waits any more.
+  private List<Waiting> take() throws InterruptedException {
+    lock.lock();
+    try {
+      List<Waiting> group = new ArrayList<>();
+      while (group.isEmpty() && !isOver()) {
+        long nanos = untilNext();
+        if (nanos > 0) {
+          changed.awaitNanos(nanos);
+          endOverdue();
+        } else {
+          fill(group);
+        }
+      }
+      isBusy = true;
+      underWay = group;
+      return group;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isOver() {
+    return closed && (!isBusy || underWay.stream().allMatch(waiting -> waiting.outcome().isDone()));
+  }
+
+  /// How long to wait for a change before the next entry; 0 when it is time.
+  private long untilNext() {
+    if (isBusy) {
+      return LOOK_NANOS;
+    }
+    if (queue.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    long now = System.nanoTime();
+    if (hold.left(now) > 0) {
+      return Math.min(LOOK_NANOS, hold.left(now));
+    }
+    if (renewal != null && !renewal.outcome().isDone()) {
+      return 0;
+    }
+    long cleanUpDueInNanos = queue.getFirst().sinceNanos() + CLEAN_UP_DELAY_NANOS - now;
+    if (awaited == 0 && cleanUpDueInNanos > 0) {
+      return cleanUpDueInNanos;
+    }
+    return pausedUntilNanos - now > 0
+        ? Math.min(LOOK_NANOS, pausedUntilNanos - now)
+        : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
+  }
+
+  /// Tells those whose deadline has passed.
+  private void endOverdue() {
+    if (System.nanoTime() - lookedAtNanos < LOOK_NANOS) {
+      return;
+    }
+    lookedAtNanos = System.nanoTime();
+    for (Waiting waiting : underWay) {
+      if (waiting.deadline().isOver()) {
+        waiting.answer(
+            new Outcome.Indeterminate(
+                "the deadline passed while shard %d was committing the write; it may still be applied"
+                    .formatted(shard)));
+      }
+    }
+    queue.removeIf(this::isOverdue);
+  }
+
+  private boolean isOverdue(Waiting waiting) {
+    if (!waiting.deadline().isOver()) {
+      return false;
+    }
+    dequeued(waiting);
+    waiting.answer(
+        refused(
+            Refusal.Reason.DEADLINE,
+            "the deadline passed while the write waited for shard %d; not applied"));
+    return true;
+  }
+
+  private void dequeued(Waiting waiting) {
+    queuedBytes -= waiting.bytes();
+    awaited -= waiting.isCleanUp() ? 0 : 1;
+  }
+
+  private void fill(List<Waiting> group) {
+    int bytes = 0;
+    while (!queue.isEmpty() && fits(group, bytes, queue.getFirst())) {
+      Waiting next = queue.removeFirst();
+      if (!isOverdue(next)) {
+        dequeued(next);
+        bytes += next.bytes();
+        group.add(next);
+      }
+    }
+  }
+
+  private static boolean fits(List<Waiting> group, int bytes, Waiting next) {
+    return group.isEmpty()
+        || (group.size() < COMMANDS_PER_ENTRY_MAX
+            && bytes + next.bytes() <= ENTRY_BYTES_TARGET
+            && !goesAlone(next.command())
+            && !goesAlone(group.getFirst().command()));
+  }
+
+  private static boolean goesAlone(Command command) {
+    return command instanceof Command.Split || command instanceof Command.Install;
+  }
+
+  private void propose(List<Waiting> group) {
+    RaftMeters.ENTRY_COMMANDS.record(group.size());
+    long proposedAtNanos = System.nanoTime();
+    var _ =
+        outcomes(group.stream().map(Waiting::command).toList())
+            .whenComplete((outcomes, error) -> {
+              applied(group, proposedAtNanos);
+              BatchingScope.of(() -> {
+                for (int i = 0; i < group.size(); i++) {
+                  group.get(i).answer(error == null ? outcomes.get(i) : unknown(error));
+                }
+              });
+            });
+  }
+
+  /// An error that nobody foresaw must not end the lane: all later writes would wait for ever.
+  private CompletableFuture<List<Outcome>> outcomes(List<Command> commands) {
+    try {
+      return log.apply(commands);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private Outcome unknown(Throwable error) {
+    return new Outcome.Indeterminate(
+        "shard %d failed while it committed the write (%s); it may still be applied"
+            .formatted(shard, RatisFailures.message(error)));
+  }
+
+  private void applied(List<Waiting> group, long proposedAtNanos) {
+    int commands = 0;
+    double steps = 0;
+    for (Waiting waiting : group) {
+      steps += waiting.isStepAcrossShards() ? 1 : 0;
+      commands += waiting.isCleanUp() ? 0 : 1;
+    }
+    lock.lock();
+    try {
+      isBusy = false;
+      underWay = List.of();
+      appliedAtNanos = System.nanoTime();
+      int expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + awaited);
+      delay.applied(expected, steps / Math.max(1, commands), proposedAtNanos, appliedAtNanos);
+      stepIntervalNanos = delay.stepIntervalNanos();
+      idle.signalAll();
+      if (!queue.isEmpty()) { // else the next command wakes the lane
+        changed.signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// See [BatchDelay#stepIntervalNanos].
+  public long stepIntervalNanos() {
+    return stepIntervalNanos;
+  }
+
+  /// Returns when a [#hold] could begin at once.
+  public void awaitRest() throws InterruptedException {
+    lock.lock();
+    try {
+      for (long nanos; (nanos = hold.rest(System.nanoTime())) > 0; ) {
+        idle.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Proposes nothing until [#release], or until the [ProposalPause] ends by itself. Returns when
+  /// no entry is under way, or it has ended.
+  public void hold(Object holder, Duration longest) throws InterruptedException {
+    lock.lock();
+    try {
+      awaitRest();
+      hold.join(holder, longest, System.nanoTime());
+      for (long nanos; isBusy && (nanos = hold.left(System.nanoTime())) > 0; ) {
+        idle.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public void release(Object holder) {
+    lock.lock();
+    try {
+      hold.leave(holder, System.nanoTime());
+      changed.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Outcome refused(Refusal.Reason reason, String message) {
+    return new Outcome.Refused(Refusal.of(reason, message.formatted(shard)));
+  }
+
+  /// What waits is refused; what is under way ends as it ends.
+  @Override
+  public void close() {
+    List<Waiting> refused;
+    lock.lock();
+    try {
+      closed = true;
+      refused = List.copyOf(queue);
+      queue.clear();
+      queuedBytes = 0;
+      awaited = 0;
+      changed.signal();
+    } finally {
+      lock.unlock();
+    }
+    refused.forEach(waiting ->
+        waiting.answer(
+            refused(Refusal.Reason.NOT_READY, "shard %d is closing on this node; not applied")));
+  }
+}

@@ -1,0 +1,26 @@
+package io.ringhold.server.raft.log;
+
+import java.util.UUID;
+import java.util.function.LongSupplier;
+
+/// Decides how far a Raft log is truncated after a flush, keeping entries for lagging replicas.
+///
+/// @param bytesForLate a replica that is further behind gets a checkpoint
+/// @param heldFrom the last log index in the oldest checkpoint that somebody is just being given
+public record LogRetention(
+    LogDirectories logs, UUID group, long bytesForLate, LongSupplier heldFrom) {
+  public static final long BYTES_FOR_LATE_MAX = 64L << 20;
+
+  /// Not even a transfer holds more: the disk counts too.
+  private static final long BYTES_FOR_TRANSFERS_MAX = 1L << 30;
+
+  /// The last entry that may go.
+  ///
+  /// @param neededByNobody the last entry that no replica can ask for, as far as is known
+  long cut(long durable, long neededByNobody) {
+    long cut = Math.max(neededByNobody, logs.lastBeyond(group, bytesForLate));
+    // Ratis appends nothing to a replica whose last entry is the one right before its log.
+    cut = Math.min(cut, heldFrom.getAsLong() - 1);
+    return Math.min(durable, Math.max(cut, logs.lastBeyond(group, BYTES_FOR_TRANSFERS_MAX)));
+  }
+}

@@ -1,0 +1,43 @@
+package io.ringhold.server.raft.log;
+
+/// Counts what a replica has applied since its last flush, to decide when the next one is due.
+/// These entries must stay in the log, and be replayed after a restart before it can serve.
+final class ReplayBacklog {
+  private static final long BYTES_MAX = 24L * 1024 * 1024;
+
+  /// Small writes take minutes to reach [#BYTES_MAX], and a new JVM takes many seconds to apply
+  /// that many.
+  private static final Limit TRICKLE = new Limit(1_000, 30_000);
+
+  /// Batches of tiny writes pile up too much in 30 s.
+  private static final Limit FLOOD = new Limit(10_000, 5_000);
+
+  /// A limit needs both its writes and its span, or a busy or a quiet shard would make tiny tables.
+  private record Limit(long writes, long spanMs) {}
+
+  private long bytes;
+  private long writes;
+  private long firstAtMs;
+  private long lastAtMs;
+
+  /// @param entryWrites at least 1. One entry can carry thousands
+  /// @param atMs the shard's time
+  void add(long entryBytes, long entryWrites, long atMs) {
+    firstAtMs = writes == 0 ? atMs : firstAtMs;
+    lastAtMs = atMs;
+    bytes += entryBytes;
+    writes += entryWrites;
+  }
+
+  boolean isTooLarge() {
+    return bytes >= BYTES_MAX;
+  }
+
+  boolean isSlowToReplay() {
+    return reaches(TRICKLE) || reaches(FLOOD);
+  }
+
+  private boolean reaches(Limit limit) {
+    return writes >= limit.writes() && lastAtMs - firstAtMs >= limit.spanMs();
+  }
+}

@@ -1,0 +1,45 @@
+package io.ringhold.server.raft.ratis;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/// Orders the replication of a joint-consensus change, so that followers can elect a successor
+/// whenever the leader dies: first to those who join, then those who stay, then those who leave.
+///
+/// In Ratis 3.3.0 a replica that joins does not vote before it has the change, though those who
+/// have it need that vote. And only one that stays can be sure to be elected, so no other may be
+/// ahead of them all.
+///
+/// @param before the peer ids of the voters, like `after`
+/// @param index of the change in the log
+/// @param confirmed the last index of each follower
+record JointConsensusOrder(
+    Set<String> before, Set<String> after, long index, Map<String, Long> confirmed) {
+  /// For the new voters: nothing is committed while they wait, perhaps for a replica that has died.
+  static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+  /// The last entry that a follower may get now.
+  ///
+  /// @param next the first one that it needs
+  long lastFor(String follower, long next, Duration waited) {
+    Set<String> staying = Sets.intersection(before, after);
+    if (after.contains(follower) && waited.compareTo(WAIT_MAX) >= 0) {
+      return Long.MAX_VALUE;
+    }
+    if (!staying.contains(follower)) {
+      long free = after.contains(follower) ? index : index - 1;
+      return Math.max(free, confirmedBy(staying).max().orElse(Long.MAX_VALUE));
+    }
+    boolean waits =
+        next <= index && confirmedBy(Sets.difference(after, before)).anyMatch(last -> last < index);
+    return waits ? index - 1 : Long.MAX_VALUE;
+  }
+
+  private LongStream confirmedBy(Set<String> voters) {
+    return Maps.filterKeys(confirmed, voters::contains).values().stream().mapToLong(last -> last);
+  }
+}

@@ -1,0 +1,37 @@
+package io.ringhold.server.raft.ratis;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/// Raft's callbacks into the node: readiness, the disk rollback check, and extra RPCs on its port.
+public interface RaftNodeHooks {
+  /// Whether a client's request would be worked on promptly now.
+  boolean servesClients();
+
+  /// Whether this node has made sure that a peer remembers no later state of this node's disk.
+  /// Until then it neither answers that peer's Raft calls nor asks for its vote. Must not block.
+  default boolean isClearedBy(String peerId) {
+    return true;
+  }
+
+  /// The full names of the gRPC methods that the Raft port serves beside Raft. Clients cannot reach
+  /// that port, so these calls never wait behind theirs.
+  Set<String> questions();
+
+  /// Whether a method is a question whose answer takes no lock, so that a network thread may give
+  /// it.
+  default boolean isInstant(String method) {
+    return false;
+  }
+
+  /// Whether a call of this method carries many questions.
+  default boolean isStream(String method) {
+    return false;
+  }
+
+  /// Must not block.
+  ///
+  /// @param headers gives the value of a header, or nothing
+  CompletableFuture<byte[]> answer(String method, UnaryOperator<String> headers, byte[] request);
+}

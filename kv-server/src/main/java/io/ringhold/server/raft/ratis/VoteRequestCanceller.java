@@ -1,0 +1,80 @@
+package io.ringhold.server.raft.ratis;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.thirdparty.io.grpc.Context;
+import org.apache.ratis.thirdparty.io.grpc.Context.CancellableContext;
+
+/// Cancels this node's vote requests when waiting for a silent voter would leave a shard without a
+/// leader. To Raft that is only a lost message.
+final class VoteRequestCanceller {
+  private final Map<CancellableContext, RequestVoteRequestProto> open = new ConcurrentHashMap<>();
+
+  /// The term of the first round since the last pre-vote or [Transport#orderElection].
+  private final Map<RaftGroupIdProto, Long> firstTerms = new ConcurrentHashMap<>();
+
+  private final long repeatedRoundMs;
+
+  VoteRequestCanceller(Duration electionMin) {
+    repeatedRoundMs = electionMin.toMillis() * 9 / 10;
+  }
+
+  void electionBegins(RaftGroupIdProto group) {
+    firstTerms.remove(group);
+  }
+
+  <T> T ask(RequestVoteRequestProto vote, Callable<T> call) throws Exception {
+    try (CancellableContext context = contextOf(vote)) {
+      open.put(context, vote);
+      context.addListener(open::remove, Runnable::run);
+      return context.call(call);
+    }
+  }
+
+  /// Ratis 3.3.0 repeats an ordered election whenever it times out, with a higher term and without
+  /// a pre-vote. Each round deposes the leader of the voters that hear it. So the calls of the
+  /// second round fail just before its end, which makes the candidate a follower. The first round
+  /// keeps all its time, for voters with slow disks.
+  private CancellableContext contextOf(RequestVoteRequestProto vote) {
+    long term = vote.getCandidateTerm();
+    if (vote.getPreVote()) {
+      electionBegins(groupOf(vote));
+    } else if (firstTerms.computeIfAbsent(groupOf(vote), _ -> term) < term) {
+      return Context.ROOT.withDeadlineAfter(
+          repeatedRoundMs, TimeUnit.MILLISECONDS, ForkJoinPool.commonPool());
+    }
+    return Context.ROOT.withCancellation();
+  }
+
+  /// A candidate of Ratis 3.3.0 answers a rival with a higher term only when its own round has
+  /// ended. By then the rival's round may have timed out.
+  void giveWayTo(RequestVoteRequestProto rival) {
+    if (!rival.getPreVote()) {
+      cancelUpTo(groupOf(rival), rival.getCandidateTerm() - 1);
+    }
+  }
+
+  /// It makes a leader wait in the same way, and nothing is committed meanwhile.
+  void giveWayTo(AppendEntriesRequestProto leader) {
+    cancelUpTo(leader.getServerRequest().getRaftGroupId(), leader.getLeaderTerm());
+  }
+
+  private void cancelUpTo(RaftGroupIdProto group, long term) {
+    open.forEach((call, own) -> {
+      if (groupOf(own).equals(group) && own.getCandidateTerm() <= term) {
+        call.close();
+      }
+    });
+  }
+
+  private static RaftGroupIdProto groupOf(RequestVoteRequestProto vote) {
+    return vote.getServerRequest().getRaftGroupId();
+  }
+}

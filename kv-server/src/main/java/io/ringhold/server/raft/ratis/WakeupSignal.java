@@ -1,0 +1,32 @@
+package io.ringhold.server.raft.ratis;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.AwaitForSignal;
+
+/// Wakes the thread of an [Appender], and remembers a signal that comes before the wait. Ratis
+/// 3.3.0 loses such a signal, and an entry would wait for the next heartbeat.
+final class WakeupSignal extends AwaitForSignal {
+  private final Semaphore rings = new Semaphore(0);
+
+  WakeupSignal() {
+    super("bell");
+  }
+
+  @Override
+  public void signal() {
+    if (rings.availablePermits() == 0) {
+      rings.release();
+    }
+  }
+
+  @Override
+  public void await() throws InterruptedException {
+    rings.acquire();
+  }
+
+  @Override
+  public boolean await(long time, TimeUnit unit) throws InterruptedException {
+    return rings.tryAcquire(time, unit);
+  }
+}

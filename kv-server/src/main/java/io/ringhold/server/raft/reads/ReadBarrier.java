@@ -1,0 +1,127 @@
+package io.ringhold.server.raft.reads;
+
+import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.log.AppliedIndex;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.CoarseTimeouts;
+import io.ringhold.server.time.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/// Blocks a read until the replica has applied enough of its log for the requested [ReadLevel].
+public final class ReadBarrier {
+  /// How long a read waits for a follower that is a few entries behind, before it goes to the
+  /// leader.
+  private static final Duration BEHIND_MAX = Duration.ofMillis(100);
+
+  private final RaftMemberView seat;
+  private final AppliedIndex applied;
+  private final TermConfirmation confirmation;
+  private final RaftPeerClient peers;
+  private final ReadIndexBatcher<Long> leaderIndex = new ReadIndexBatcher<>(this::askLeader);
+  private volatile ReadPoint newestReadPoint = new ReadPoint(-1, Long.MIN_VALUE);
+
+  /// A read index and when the round that confirmed it began, on the monotonic clock.
+  private record ReadPoint(long index, long beganAtNanos) {}
+
+  public ReadBarrier(
+      RaftMemberView seat,
+      AppliedIndex applied,
+      TermConfirmation confirmation,
+      RaftPeerClient peers) {
+    this.seat = seat;
+    this.applied = applied;
+    this.confirmation = confirmation;
+    this.peers = peers;
+  }
+
+  /// @return why the read cannot be served; null when it can
+  public @Nullable Refusal await(ReadLevel level, ReadBatch cohort, Deadline deadline)
+      throws InterruptedException {
+    return switch (level) {
+      case ReadLevel.Linearizable() -> cohort.once(this, deadline, () -> awaitConfirmed(deadline));
+      case ReadLevel.Session(var receipt) -> awaitApplied(receipt.index(), deadline);
+      case ReadLevel.Bounded(var age) -> awaitBounded(age, deadline);
+      case ReadLevel.Leader() ->
+          switch (seat.standing()) {
+            case LeadershipStatus.Claim claim -> awaitApplied(claim.readIndex(), deadline);
+            case LeadershipStatus.NotLeading(var refusal) -> refusal;
+          };
+      case ReadLevel.Stale() -> seat.problem() == null ? null : seat.unavailable();
+    };
+  }
+
+  /// The leader asks the other voters whether it still leads. A follower asks the leader.
+  private @Nullable Refusal awaitConfirmed(Deadline deadline) throws InterruptedException {
+    if (!seat.follows()) {
+      return awaitOwnConfirmation(deadline);
+    }
+    long beganAtNanos = System.nanoTime();
+    try {
+      long index = CoarseTimeouts.SYSTEM.within(deadline, leaderIndex.ask().copy()).get();
+      newestReadPoint = new ReadPoint(index, beganAtNanos);
+      // A follower that is behind refuses, and says who leads.
+      return isSoonApplied(index, deadline) ? null : awaitOwnConfirmation(deadline);
+    } catch (ExecutionException _) {
+      return Refusal.of(
+          Refusal.Reason.NO_LEADER,
+          "the leader of shard %d did not confirm to node %s in time that it leads; the read was not served"
+              .formatted(seat.shard(), seat.node()));
+    }
+  }
+
+  private CompletableFuture<Long> askLeader() {
+    String leader = seat.leaderId();
+    return leader == null
+        ? CompletableFuture.failedFuture(new IOException("no leader"))
+        : peers.readIndex(leader, seat.shard());
+  }
+
+  private boolean isSoonApplied(long index, Deadline deadline) throws InterruptedException {
+    long nanos = Math.min(BEHIND_MAX.toNanos(), deadline.remainingNanos());
+    return seat.problem() == null
+        && index - applied.get() <= RaftMemberView.NEAR
+        && applied.await(index, Deadline.in(Duration.ofNanos(nanos)));
+  }
+
+  private @Nullable Refusal awaitOwnConfirmation(Deadline deadline) throws InterruptedException {
+    long beganAtNanos = System.nanoTime();
+    return switch (confirmation.confirm(seat, deadline)) {
+      case ReadIndexResult.Denied(var refusal) -> refusal;
+      case ReadIndexResult.Confirmed(var readIndex) -> {
+        newestReadPoint = new ReadPoint(readIndex, beganAtNanos);
+        yield awaitApplied(readIndex, deadline);
+      }
+    };
+  }
+
+  /// Reuses the last confirmed read index while it is young enough, so bounded reads cost a round
+  /// only now and then.
+  private @Nullable Refusal awaitBounded(Duration age, Deadline deadline)
+      throws InterruptedException {
+    ReadPoint point = newestReadPoint;
+    boolean isYoung =
+        point.index() >= 0
+            && Duration.ofNanos(System.nanoTime() - point.beganAtNanos()).compareTo(age) <= 0;
+    return isYoung && isSoonApplied(point.index(), deadline) ? null : awaitConfirmed(deadline);
+  }
+
+  private @Nullable Refusal awaitApplied(long index, Deadline deadline)
+      throws InterruptedException {
+    if (seat.problem() != null) {
+      return seat.unavailable();
+    }
+    return applied.await(index, deadline)
+        ? null
+        : Refusal.of(
+            Refusal.Reason.DEADLINE,
+            "the replica of shard %d on node %s has applied %d and did not reach %d in time; the read was not served"
+                .formatted(seat.shard(), seat.node(), applied.get(), index));
+  }
+}

@@ -1,0 +1,60 @@
+package io.ringhold.server.raft.reads;
+
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Shares one ReadIndex check per replica among linearizable reads that came in one message, or in
+/// messages that were started together. All of them arrived before the first check began, so a
+/// replica that is fresh enough for one is fresh enough for all.
+///
+/// Not for reads that must see a write of their own call, such as those of a SQL statement.
+public final class ReadBatch {
+  interface Check {
+    /// @return why the replica cannot serve the read; null when it can
+    @Nullable Refusal make() throws InterruptedException;
+  }
+
+  /// A read makes its own check if it might wait this much beyond its deadline for a shared one.
+  private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+  private record Shared(Deadline deadline, CompletableFuture<@Nullable Refusal> result) {}
+
+  private final Map<Object, Shared> byReplica = new ConcurrentHashMap<>();
+
+  /// The first read of a replica makes the check, and the others wait for it. A refusal is not
+  /// kept, so that a retry checks again.
+  @Nullable Refusal once(Object replica, Deadline deadline, Check check)
+      throws InterruptedException {
+    CompletableFuture<@Nullable Refusal> own = new CompletableFuture<>();
+    Shared first = byReplica.putIfAbsent(replica, new Shared(deadline, own));
+    if (first != null) {
+      if (first.deadline().atNanos() - deadline.atNanos() > OVERRUN_NANOS_MAX) {
+        return check.make();
+      }
+      try {
+        Refusal refusal = first.result().get();
+        boolean hasMoreTime = refusal != null && first.deadline().isOver() && !deadline.isOver();
+        return hasMoreTime ? check.make() : refusal;
+      } catch (ExecutionException _) {
+        return check.make();
+      }
+    }
+    try {
+      Refusal refusal = check.make();
+      if (refusal != null) {
+        byReplica.remove(replica);
+      }
+      own.complete(refusal);
+      return refusal;
+    } catch (InterruptedException | RuntimeException | Error e) {
+      own.completeExceptionally(e);
+      throw e;
+    }
+  }
+}

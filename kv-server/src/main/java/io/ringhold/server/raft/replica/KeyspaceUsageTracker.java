@@ -1,0 +1,119 @@
+package io.ringhold.server.raft.replica;
+
+import com.google.common.primitives.Ints;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StorageException;
+import io.ringhold.storage.WriteBatch;
+import io.ringhold.storage.entry.Entry;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// Keeps a replica's key and byte counts per keyspace current, while quota checks ask for them.
+///
+/// An LSM tree does not know whether a put adds a key, so each write looks up the value that it
+/// replaces. That can need the disk. When the lookups take too much of the writer's time, the
+/// ranges that are written are counted again instead.
+public final class KeyspaceUsageTracker {
+  /// Writes stop paying for a count that nobody has asked for in this time.
+  private static final Duration KEPT = Duration.ofMinutes(10);
+
+  /// Lookups may take this long in a row, and after that 1/SHARE of the time.
+  private static final Duration BURST = Duration.ofMillis(250);
+
+  private static final int SHARE = 20;
+
+  private record Asked(KeyspaceCounter counter, long atNanos) {}
+
+  private final Shard store;
+  private final Supplier<Snapshot> snapshots;
+  private final LongSupplier nanos;
+  private final Map<Integer, Asked> byKeyspace = new ConcurrentHashMap<>();
+
+  /// When the lookups so far will be within their share of the time. Only the writer uses it.
+  private long paidAtNanos;
+
+  /// @param snapshots must wait for a write that has begun, or a count could miss it
+  public KeyspaceUsageTracker(Shard store, Supplier<Snapshot> snapshots, LongSupplier nanos) {
+    this.store = store;
+    this.snapshots = snapshots;
+    this.nanos = nanos;
+    this.paidAtNanos = nanos.getAsLong();
+  }
+
+  /// Returns the counter of the keys that a keyspace has in a part of the ring. Get it anew for
+  /// each page, because one that was not asked for is no longer kept up to date.
+  public KeyspaceCounter of(int keyspaceId, Arc arc) {
+    long now = nanos.getAsLong();
+    return byKeyspace
+        .compute(
+            keyspaceId,
+            (_, old) ->
+                new Asked(
+                    old != null && old.counter().arc().equals(arc)
+                        ? old.counter()
+                        : new KeyspaceCounter(keyspaceId, arc, snapshots),
+                    now))
+        .counter();
+  }
+
+  /// Frees the counters that nobody asks for any more.
+  public void forgetUnused() {
+    long now = nanos.getAsLong();
+    byKeyspace.values().removeIf(asked -> now - asked.atNanos() > KEPT.toNanos());
+  }
+
+  /// The listener for [Shard#beforeEachWrite].
+  public void beforeWrite(WriteBatch batch) {
+    if (byKeyspace.isEmpty()) {
+      return;
+    }
+    Set<Bytes> written = new HashSet<>();
+    batch.forEach((key, value, expiresAtMs) -> {
+      if (key.length() >= Integer.BYTES
+          && byKeyspace.get(Ints.fromByteArray(key.array())) instanceof Asked asked) {
+        // The store does not show yet what the same batch has written to the key before.
+        boolean isRepeated = !written.add(key);
+        asked
+            .counter()
+            .beforeWrite(
+                key,
+                range ->
+                    isRepeated
+                        ? Optional.empty()
+                        : withoutOldValue(range, key)
+                            .map(rest ->
+                                value == null
+                                    ? rest
+                                    : rest.with(key, value.length(), expiresAtMs)));
+      }
+    });
+  }
+
+  private Optional<RangeCount> withoutOldValue(RangeCount range, Bytes key) {
+    long began = nanos.getAsLong();
+    if (paidAtNanos - began > SHARE * BURST.toNanos()) {
+      return Optional.empty();
+    }
+    try {
+      var old = new Entry();
+      return Optional.of(
+          store.get(key.array(), old)
+              ? range.without(key, old.valueLength(), old.expiresAtMs())
+              : range);
+    } catch (StorageException _) {
+      // A count must not fail a write. The scrub reports the damage.
+      return Optional.empty();
+    } finally {
+      paidAtNanos = Math.max(paidAtNanos, began) + SHARE * (nanos.getAsLong() - began);
+    }
+  }
+}

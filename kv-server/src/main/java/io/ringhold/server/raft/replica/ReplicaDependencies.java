@@ -1,0 +1,35 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.raft.clock.PeerClocks;
+import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.GroupCommitQueue;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.ShardStateMachine;
+import io.ringhold.server.raft.reads.TermConfirmation;
+import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.CheckpointProvider;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.server.RaftServer;
+
+/// The node-wide services and settings from which every [Replica] is built.
+///
+/// @param allowed what all nodes of the cluster understand
+/// @param conflicts of them all: a sum over the open replicas would fall when one moves away
+public record ReplicaDependencies(
+    ShardGroup.Member self,
+    LogDirectories logs,
+    Timing timing,
+    UnaryOperator<GroupCommitQueue.Proposer> proposers,
+    long logBytesForLate,
+    RaftServer server,
+    RaftPeerClient peers,
+    TermConfirmation confirmation,
+    PeerClocks clocks,
+    CheckpointProvider checkpoints,
+    Predicate<Feature> allowed,
+    ShardStateMachine.Division division,
+    LongAdder conflicts) {}

@@ -1,0 +1,433 @@
+package io.ringhold.server.raft.replica;
+
+import com.google.common.base.Throwables;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Causes;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.RaftGroups;
+import io.ringhold.server.raft.replica.ReplicaTransitions.Event;
+import io.ringhold.server.raft.replica.ReplicaTransitions.Next;
+import io.ringhold.server.raft.replica.ReplicaTransitions.Work;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.StorageException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.channels.ClosedByInterruptException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the lifecycle of this node's replica of one shard: it copies, opens, closes, reopens and
+/// deletes it. Each opening creates a new [Replica], which serves the requests.
+///
+/// Everybody may look at the state, without a lock, and say what has happened; only [#tell] changes
+/// it. What [ReplicaTransitions] then wants to be done takes long, and is done by one thread at a
+/// time: else one that closes a replica could take the log away from under another that opens the
+/// next one.
+public final class ReplicaLifecycle {
+  private static final Logger LOG = System.getLogger(ReplicaLifecycle.class.getName());
+
+  /// Puts a newer state in the place of a closed replica's own.
+  interface Installation {
+    void run() throws IOException;
+  }
+
+  private final int shard;
+  private final ReplicaLifecycleTasks work;
+  private final Executor aside;
+  private volatile ShardGroup group;
+  private volatile ReplicaState state = new ReplicaState.Absent(0);
+  private volatile @Nullable Replica replica;
+
+  /// What is to be done and nobody has begun; guarded by this object, as all below.
+  private @Nullable Work due;
+
+  private @Nullable Thread copying;
+  private @Nullable Long failedAtNanos;
+
+  /// @param aside runs what must not hold up whoever says that a replica has failed
+  public ReplicaLifecycle(ShardGroup group, ReplicaLifecycleTasks work, Executor aside) {
+    this.shard = group.shard();
+    this.work = work;
+    this.aside = aside;
+    this.group = group;
+  }
+
+  public ReplicaState state() {
+    return state;
+  }
+
+  /// Null while there is none, and while it is being opened and has no store yet.
+  public @Nullable Replica replica() {
+    return replica;
+  }
+
+  /// Returns false when it made no difference.
+  private synchronized boolean tell(Event event) {
+    ReplicaState before = state;
+    Next next = ReplicaTransitions.after(before, event);
+    state = next.state();
+    if (next.work() != null) {
+      due = next.work();
+    }
+    Replica now = replica;
+    if (now != null && now.problem() != null) {
+      now.close();
+    }
+    notifyAll();
+    return !next.state().equals(before);
+  }
+
+  private synchronized boolean tell(Event event, ShardGroup next) {
+    if (!tell(event)) {
+      return false;
+    }
+    group = next;
+    return true;
+  }
+
+  private synchronized @Nullable Work take() {
+    Work taken = due;
+    due = null;
+    return taken;
+  }
+
+  /// Does what is due. Returns why it could not be done.
+  private @Nullable String doNext() {
+    Work what = take();
+    Event end = what == null ? null : perform(what);
+    if (end != null) {
+      var _ = tell(end);
+    }
+    if (!(end instanceof Event.Broke(_, var why, _))) {
+      return null;
+    }
+    if (state.quarantine() != null) {
+      LOG.log(
+          Level.ERROR,
+          "shard={0} not served by this node, its data was left as it is: {1}",
+          shard,
+          why);
+    }
+    return why;
+  }
+
+  private void doAll() {
+    while (isDue()) {
+      var _ = doNext();
+    }
+  }
+
+  private synchronized boolean isDue() {
+    return due != null;
+  }
+
+  /// Not on the caller's thread: it may be one of those that the closing waits for.
+  private void doAllAside() {
+    if (isDue()) {
+      try {
+        aside.execute(this::doAll);
+      } catch (RejectedExecutionException _) {
+        // The node stops, and closes all groups.
+      }
+    }
+  }
+
+  /// Null when nothing follows.
+  private @Nullable Event perform(Work what) {
+    try {
+      switch (what) {
+        case OPEN -> {
+          replica = null;
+          work.open(group, new Incarnation(state.incarnation()), begun -> replica = begun);
+        }
+        case CLOSE -> {
+          Replica closing = replica;
+          if (closing != null) {
+            work.close(closing);
+          }
+        }
+        case AWAIT_ROOM -> {
+          return awaitRoom();
+        }
+        case PAUSE -> {
+          return pause();
+        }
+        case REWRITE_LOG -> work.rewriteLog(group);
+        case INSTALL -> Objects.requireNonNull(replica).incarnation().newer.run();
+        case DELETE -> {
+          replica = null;
+          work.delete(group);
+        }
+      }
+      return new Event.Done(what);
+    } catch (RaftGroups.NotClosed e) {
+      return new Event.Broke(Work.CLOSE, Causes.message(e), false);
+    } catch (IOException | RuntimeException e) {
+      if (what == Work.OPEN && isInterrupt(e)) {
+        LOG.log(Level.INFO, "shard={0} stopped while it was opened", shard);
+        Thread.currentThread().interrupt();
+        return new Event.Stopped();
+      }
+      return new Event.Broke(what, Causes.message(e), isDamage(e));
+    }
+  }
+
+  private static boolean isInterrupt(Throwable failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(cause ->
+            cause instanceof InterruptedException
+                || cause instanceof InterruptedIOException
+                || cause instanceof ClosedByInterruptException);
+  }
+
+  private @Nullable Event awaitRoom() {
+    int waiting = state.incarnation();
+    try {
+      while (state instanceof ReplicaState.Failed && !work.hasRoom()) {
+        Thread.sleep(work.timing().replicaPeriod());
+      }
+      return new Event.Room(waiting);
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "shard={0} {1}", shard, Causes.message(e));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return null;
+  }
+
+  /// Ends early when something else becomes of the replica.
+  private synchronized @Nullable Event pause() {
+    int waiting = state.incarnation();
+    Deadline end = Deadline.in(work.timing().mendPeriod());
+    try {
+      while (!end.isOver() && state instanceof ReplicaState.Damaged) {
+        TimeUnit.NANOSECONDS.timedWait(this, end.remainingNanos());
+      }
+      return new Event.Retry(waiting);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return null;
+    }
+  }
+
+  /// Opens the shard's store and joins its group. A shard that cannot be opened is quarantined; the
+  /// others are served. Does nothing when the thread was interrupted: the node is about to stop.
+  public void open(ShardGroup held) {
+    if (tell(new Event.Open(), held)) {
+      var _ = doNext();
+      doAllAside();
+    }
+  }
+
+  /// Makes a replica of a shard that this node does not hold: fetches its state from another node,
+  /// installs it, and opens the group without peers, so that it neither votes nor stands for
+  /// election before the shard's leader has added it. Blocks; an interrupt ends it and leaves
+  /// behind only what the next try need not fetch again. Does nothing when there is a replica.
+  ///
+  /// A replica that was copied is opened at the next start by [#open], with no peers again.
+  ///
+  /// @param joined without members
+  /// @param source names the node that leads the shard; null when none is known, and then nothing
+  ///   is done
+  public void copy(ShardGroup joined, Supplier<@Nullable String> source)
+      throws IOException, InterruptedException {
+    if (!joined.members().isEmpty()) {
+      throw new IllegalArgumentException("a copy knows no members: " + joined);
+    }
+    synchronized (this) {
+      if (!tell(new Event.Copy(), joined)) {
+        return;
+      }
+      copying = Thread.currentThread();
+    }
+    boolean fetched = false;
+    try {
+      String from = source.get();
+      if (from != null) {
+        work.fetch(joined, from, (done, total) -> tell(new Event.Copied(done, total)));
+        fetched = true;
+      }
+    } finally {
+      var _ = tell(fetched ? new Event.Fetched() : new Event.Stopped());
+    }
+    String problem = doNext();
+    doAllAside();
+    if (state instanceof ReplicaState.Absent) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      if (problem != null) {
+        throw new IOException(problem);
+      }
+    }
+  }
+
+  /// Makes the replica from the shard that it is split off, and has it opened. Does nothing when
+  /// there is one, or was: the log entry is read again after a restart, while the node opens what
+  /// it holds.
+  void splitOff(Command.Split split, long term, Shard store, Bytes attachment) throws IOException {
+    if (work.hasVotes(group)) {
+      return;
+    }
+    synchronized (this) {
+      if (!(state instanceof ReplicaState.Absent) || !tell(new Event.Copy())) {
+        return;
+      }
+      copying = null;
+    }
+    boolean made = false;
+    try {
+      work.splitOff(split, term, store, attachment);
+      made = true;
+    } finally {
+      var _ = tell(made ? new Event.Fetched() : new Event.Stopped());
+    }
+    // Not here: the group of the other shard may be closing, and Ratis does one thing at a time.
+    doAllAside();
+  }
+
+  synchronized void stopCopying() {
+    if (state instanceof ReplicaState.Copying && copying != null) {
+      copying.interrupt();
+    }
+  }
+
+  /// Deletes what a copy has left that did not come to its end. Under the lock, so that no copy and
+  /// no split begins in the same directory meanwhile.
+  public synchronized void dropPartialCopy() throws IOException {
+    if (state instanceof ReplicaState.Absent && !work.isOnDisk(group)) {
+      work.transfers().staging(shard).drop();
+    }
+  }
+
+  /// From now on it is not called open, so that nobody gives it a vote; [#drop] does the rest.
+  public void giveUp() {
+    var _ = tell(new Event.Drop());
+  }
+
+  /// Gives a replica up: closes its group and deletes its tables and its log. Its term and vote
+  /// stay for ever, so that the same disk, when it joins the group again, does not vote twice in
+  /// one term. To be repeated when it was cut short.
+  ///
+  /// Only for a replica that is no voter any more. A voter whose log is emptied has confirmed
+  /// entries that it cannot show; with it a majority could elect a leader that lacks them. A
+  /// damaged replica is therefore first taken out of the group's configuration, and then dropped
+  /// and, if it is to live here again, copied and added anew.
+  public void drop() throws IOException {
+    giveUp();
+    doAll();
+    awaitDropped();
+  }
+
+  /// Whoever was at work on it when it was given up goes on with that.
+  private synchronized void awaitDropped() throws IOException {
+    try {
+      while (state instanceof ReplicaState.Dropping) {
+        wait();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while the replica was dropped", e);
+    }
+    if (state instanceof ReplicaState.Damaged(_, var problem)) {
+      throw new IOException(problem);
+    }
+  }
+
+  private synchronized boolean fails(int incarnation, String problem, boolean damage) {
+    long now = System.nanoTime();
+    Duration sinceLast =
+        Duration.ofNanos(failedAtNanos == null ? Long.MAX_VALUE : now - failedAtNanos);
+    boolean heeded = tell(new Event.Fails(incarnation, problem, damage, sinceLast));
+    if (heeded && !damage) {
+      failedAtNanos = now;
+    }
+    return heeded;
+  }
+
+  private static boolean isDamage(Throwable failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(StorageException.Corruption.class::isInstance);
+  }
+
+  /// The replica from one opening to the next. What is said of it later changes nothing.
+  public final class Incarnation {
+    private final int number;
+    private volatile Installation newer = () -> {};
+
+    private Incarnation(int number) {
+      this.number = number;
+    }
+
+    /// See [ReplicaState#problemOf].
+    @Nullable String problem() {
+      return state.problemOf(number);
+    }
+
+    /// Its log or its store has failed.
+    public void failed(Throwable cause) {
+      String problem = "failed: " + Causes.message(cause);
+      if (fails(number, problem, isDamage(cause))) {
+        LOG.log(
+            Level.ERROR,
+            "shard={0} replica closed after a failure; what was acknowledged is on the other"
+                + " replicas: {1}",
+            shard,
+            problem);
+        doAllAside();
+      }
+    }
+
+    /// Ratis has closed its group, see [ReplicaSupervisor].
+    public void hasNoVote() {
+      if (tell(new Event.Voteless(number))) {
+        LOG.log(Level.INFO, "shard={0} replica opened again: it has no vote in its shard", shard);
+        doAllAside();
+      }
+    }
+
+    /// The leader's log begins behind what it knows of this replica.
+    void behind(String leader, long firstIndex, CompletableFuture<TermIndex> answer) {
+      Replica behind = replica;
+      if (behind == null || problem() != null) {
+        answer.completeExceptionally(new IOException("the replica is closed"));
+      } else {
+        work.transfers().catchUp(behind, leader, firstIndex, answer);
+      }
+    }
+
+    /// It has come to a log entry that installs tables.
+    void halted() {
+      if (replica instanceof Replica halted) {
+        work.transfers().resume(halted);
+      }
+    }
+
+    boolean isOpen() {
+      return state instanceof ReplicaState.Open(var open) && open == number;
+    }
+
+    /// Closes it, has a newer state installed and opens it again, unless it is dropped meanwhile.
+    void install(Installation installation) throws IOException {
+      newer = installation;
+      if (!tell(new Event.Outdated(number))) {
+        throw new IOException("the replica has failed");
+      }
+      doAll();
+      if (state instanceof ReplicaState.Stuck(_, var problem)) {
+        throw new IOException(problem);
+      }
+    }
+  }
+}

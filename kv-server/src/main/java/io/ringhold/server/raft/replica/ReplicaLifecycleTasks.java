@@ -1,0 +1,236 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Causes;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.ratis.RaftGroups;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.ShardCompactionFilter;
+import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.CheckpointStaging;
+import io.ringhold.server.transfer.TransferProgress;
+import io.ringhold.storage.Engine;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.Shard;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.util.function.Consumer;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// The blocking steps of a [ReplicaLifecycle], such as fetching, opening, closing and deleting a
+/// replica. They run on one thread at a time for each replica.
+///
+/// Opening brings the two halves of a replica, tables and Raft log, together, or says why they do
+/// not fit.
+public record ReplicaLifecycleTasks(
+    Engine engine, RaftGroups groups, ReplicaTransfers transfers, ReplicaDependencies assembly) {
+  private static final Logger LOG = System.getLogger(ReplicaLifecycleTasks.class.getName());
+
+  /// Room that a log needs to be opened and to grow.
+  private static final long FREE_BYTES_MIN = 64L << 20;
+
+  private LogDirectories logs() {
+    return assembly.logs();
+  }
+
+  Timing timing() {
+    return assembly.timing();
+  }
+
+  /// Whether there is something to open, founded here or copied to its end.
+  public boolean isOnDisk(ShardGroup group) throws IOException {
+    return engine.shardExists(ShardGroup.storeName(group.shard()))
+        || transfers.uploads(group.shard()).isCommitted()
+        || transfers.staging(group.shard()).isCommitted();
+  }
+
+  /// Fetches what is to be opened, unless it is here.
+  void fetch(ShardGroup group, String from, TransferProgress progress)
+      throws IOException, InterruptedException {
+    if (!isOnDisk(group)) {
+      transfers.fetch(group, from, logs().hasVotes(group.id()), progress);
+    }
+  }
+
+  /// Whether this node has ever had the replica, whatever has become of it since.
+  boolean hasVotes(ShardGroup group) {
+    return logs().hasVotes(group.id());
+  }
+
+  /// Makes a replica of a new shard from the state of the one that it is split off.
+  void splitOff(Command.Split split, long term, Shard store, Bytes attachment) throws IOException {
+    CheckpointStaging staging = transfers.staging(split.child());
+    if (!staging.isCommitted()) {
+      store.flush(attachment);
+      staging.take(store);
+    }
+    logs()
+        .begin(
+            split.group(),
+            term,
+            RaftGroups.configuration(term, store.durable().index(), split.voters()));
+  }
+
+  /// @param begun is given the replica before its group starts: the replay of its log may fail, and
+  ///   then it must be told; and null when it could not be opened
+  void open(
+      ShardGroup group, ReplicaLifecycle.Incarnation incarnation, Consumer<@Nullable Replica> begun)
+      throws IOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("the node stops");
+    }
+    CheckpointStaging staging = transfers.staging(group.shard());
+    Shard store = openStore(group, staging);
+    Replica replica = new Replica(assembly, group, store, incarnation);
+    begun.accept(replica);
+    try {
+      replica.opened(join(group, store, staging));
+    } catch (IOException | RuntimeException e) {
+      begun.accept(null);
+      replica.close();
+      store.close();
+      if (!(e instanceof RaftGroups.NotClosed)) {
+        logs().park(group.id());
+      }
+      throw e;
+    }
+  }
+
+  /// Opens the store if it and the log are halves of one history. A log without entries is right
+  /// for a store that is new or was just installed, and for no other.
+  private Shard openStore(ShardGroup group, CheckpointStaging staging) throws IOException {
+    String name = ShardGroup.storeName(group.shard());
+    transfers.uploads(group.shard()).finish(engine, name);
+    staging.finish(engine, name, () -> logs().discardEntries(group.id()));
+    boolean entries = logs().hasEntries(group.id());
+    boolean votes = logs().hasVotes(group.id());
+    if (!engine.shardExists(name) && !entries && group.members().isEmpty()) {
+      throw new IOException("it was not copied to its end; copy it again");
+    }
+    if (!engine.shardExists(name) && (entries || votes)) {
+      throw new IOException("its Raft log is there but its tables are not; replace the replica");
+    }
+    Shard store = engine.openShard(name, new ShardCompactionFilter(group.shard()));
+    try {
+      requireLog(entries, votes, store, staging);
+      return store;
+    } catch (IOException | RuntimeException e) {
+      // Else it could not be opened again before the node restarts.
+      store.close();
+      throw e;
+    }
+  }
+
+  private static void requireLog(
+      boolean entries, boolean votes, Shard store, CheckpointStaging staging) throws IOException {
+    CheckpointStaging.Installed installed = staging.installed();
+    boolean justInstalled =
+        installed != null && installed.isAt(store.durable()) && (votes || !installed.votes());
+    if (!entries && !store.durable().equals(LogPosition.ZERO) && !justInstalled) {
+      throw new IOException("its tables are there but its Raft log is not; replace the replica");
+    }
+    if (entries) {
+      staging.forgetInstalled();
+    }
+    staging.clearIfStale(store.durable());
+  }
+
+  /// Starts the group on its log. When anything is wrong the group does not stay: the shard could
+  /// not be opened again before the node restarts.
+  private RaftServer.Division join(ShardGroup group, Shard store, CheckpointStaging staging)
+      throws IOException {
+    logs().serve(group.id());
+    mend(group, store.durable());
+    try {
+      groups.add(group);
+    } catch (IOException e) {
+      throw new IOException(
+          "its Raft log in %s cannot be opened: %s; replace the replica"
+              .formatted(logs().parked().resolve(group.id().toString()), Causes.message(e)));
+    }
+    RaftGroupId groupId = RaftGroupId.valueOf(group.id());
+    try {
+      RaftServer.Division division = assembly.server().getDivision(groupId);
+      requireNoGap(division, store.durable());
+      // Before it is open and hears calls: an entry that it confirms must not be in a log that a
+      // power cut takes away.
+      logs().force(group.id());
+      CheckpointStaging.Installed installed = staging.installed();
+      if (installed != null && !installed.votes()) {
+        staging.votes(installed);
+      }
+      return division;
+    } catch (IOException | RuntimeException e) {
+      RaftGroups.await(groups.beginRemoval(groupId));
+      throw e;
+    }
+  }
+
+  private void mend(ShardGroup group, LogPosition durable) throws IOException {
+    if (logs().mendVotes(group.id(), durable.term())) {
+      LOG.log(
+          Level.WARNING,
+          "shard={0} its Raft log had lost the term of its last vote, as on a full disk; its next vote will be in a term that nobody has used",
+          group.shard());
+    }
+    long cut = logs().mend(group.id(), next(durable) - 1);
+    if (cut > 0) {
+      LOG.log(
+          Level.WARNING,
+          "shard={0} its Raft log ended in {1,number,#} bytes of a batch that had not been synced"
+              + " when the machine stopped; they were cut",
+          group.shard(),
+          cut);
+    }
+    logs().mendVoters(group.id(), next(durable) - 1);
+  }
+
+  /// Tables and log are two files of one history: what lies between them would be lost without a
+  /// word.
+  private static void requireNoGap(RaftServer.Division division, LogPosition durable)
+      throws IOException {
+    long logStart = division.getRaftLog().getStartIndex();
+    if (logStart > next(durable)) {
+      throw new IOException(
+          "its tables end before log index %d and its Raft log begins at %d: the entries between are missing; replace the replica"
+              .formatted(next(durable), logStart));
+    }
+  }
+
+  private static long next(LogPosition durable) {
+    return durable.term() == 0 ? 0 : durable.index() + 1;
+  }
+
+  /// Closes a replica's group and its store; the log is parked then.
+  void close(Replica replica) throws IOException {
+    // Who applies entries may wait there for room on the disk, and the group waits for him.
+    Thread.startVirtualThread(replica.store()::close);
+    RaftGroups.await(replica.removal(groups));
+    logs().park(replica.group().id());
+    replica.store().close();
+  }
+
+  boolean hasRoom() throws IOException {
+    return Files.getFileStore(logs().parked()).getUsableSpace() >= FREE_BYTES_MIN;
+  }
+
+  void rewriteLog(ShardGroup group) throws IOException {
+    logs().rewriteEntries(group.id());
+    LOG.log(Level.INFO, "shard={0} replica is opened again", group.shard());
+  }
+
+  /// All but term and vote, see [ReplicaLifecycle#drop].
+  void delete(ShardGroup group) throws IOException {
+    logs().park(group.id());
+    transfers.uploads(group.shard()).drop();
+    transfers.staging(group.shard()).drop();
+    engine.dropShard(ShardGroup.storeName(group.shard()));
+    logs().discardAllButVotes(group.id());
+  }
+}

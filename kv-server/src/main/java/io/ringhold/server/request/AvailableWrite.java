@@ -1,0 +1,37 @@
+package io.ringhold.server.request;
+
+import io.ringhold.available.Change;
+import io.ringhold.available.Verb;
+import io.ringhold.available.VersionVector;
+import io.ringhold.bytes.Bytes;
+
+/// A client's request to write one key of an AVAILABLE keyspace.
+///
+/// @param change its own context is not looked at
+/// @param context as the client has read it; empty for none
+/// @param replaces all values that can be read now, instead of those of a context
+/// @param w 0 for that of the keyspace
+public record AvailableWrite(
+    String keyspace, Bytes key, Change change, String context, boolean replaces, int w) {
+  Verb verb() {
+    return switch (change) {
+      case Change.Increment _ -> Verb.INCREMENT;
+      case Change.Add _, Change.Remove _ -> Verb.ADD_AND_REMOVE;
+      case Change.Put _, Change.Delete _ -> w == 0 ? Verb.CONTEXT : Verb.CHOSEN_QUORUM;
+    };
+  }
+
+  /// Whether it takes away values that are there, which needs the permission to read them.
+  boolean takesAway() {
+    return replaces || change.removes();
+  }
+
+  Change after(VersionVector seen) {
+    return switch (change) {
+      case Change.Put(var value, var _) -> new Change.Put(value, seen);
+      case Change.Delete _ -> new Change.Delete(seen);
+      case Change.Remove(var element, var _) -> new Change.Remove(element, seen);
+      case Change.Increment _, Change.Add _ -> change;
+    };
+  }
+}

@@ -1,0 +1,18 @@
+package io.ringhold.server.request;
+
+import io.ringhold.server.failure.BlockingTask;
+import io.ringhold.server.time.Deadline;
+
+/// Per-call state that a protocol adapter gives the request layer: the deadline, cancellation, and
+/// the memory that the response may take.
+public interface CallContext {
+  /// Of the whole call if the caller has named one; otherwise of the next answer.
+  Deadline deadline();
+
+  boolean hasGone();
+
+  /// For work on another thread: what that passes on to other nodes ends when the caller has gone.
+  <T> T within(BlockingTask<T> work) throws InterruptedException;
+
+  ResponseMemory memory();
+}

@@ -1,0 +1,90 @@
+package io.ringhold.server.request;
+
+import com.google.common.collect.Lists;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.ReadModifyWrite;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A request's read or write of one key or range, as [RequestAuthorizer] checks and audits it. It
+/// has storage keys, so exactly the keys that the request uses are checked.
+///
+/// @param verb for the audit log
+/// @param range null when only the key is used
+/// @param lease that fences the write, and has to be read for that
+record KeyAccess(
+    String verb,
+    Bytes key,
+    @Nullable KeyRange range,
+    boolean reads,
+    boolean writes,
+    @Nullable Bytes lease) {
+  static KeyAccess read(Bytes key) {
+    return new KeyAccess("get", key, null, true, false, null);
+  }
+
+  /// Whether its condition holds tells what is there.
+  static KeyAccess check(Bytes key) {
+    return new KeyAccess("check", key, null, true, false, null);
+  }
+
+  static KeyAccess read(String verb, KeyRange range) {
+    return new KeyAccess(verb, range.from(), range, true, false, null);
+  }
+
+  /// @param reads whether its answer tells what is there
+  static KeyAccess write(String verb, Bytes key, boolean reads) {
+    return new KeyAccess(verb, key, null, reads, true, null);
+  }
+
+  static KeyAccess delete(KeyRange range) {
+    return new KeyAccess("delete", range.from(), range, true, true, null);
+  }
+
+  static KeyAccess of(Operation operation) {
+    String verb =
+        switch (operation) {
+          case Operation.Put _ -> "put";
+          case Operation.Delete _ -> "delete";
+          case Operation.Edit edit ->
+              switch (edit.rewrite()) {
+                case ReadModifyWrite.Increment _ -> "increment";
+                case ReadModifyWrite.Ttl _ -> "ttl";
+                case ReadModifyWrite.Value _ -> "put";
+              };
+        };
+    return new KeyAccess(
+        verb,
+        operation.key(),
+        null,
+        !(operation instanceof Operation.Put) || !(operation.condition() instanceof Condition.None),
+        true,
+        operation.condition() instanceof Condition.IfHeld fence ? fence.lease() : null);
+  }
+
+  /// A view, since nobody looks at the uses of a caller that is trusted.
+  static List<KeyAccess> of(Command.Write write) {
+    return Lists.transform(write.operations(), KeyAccess::of);
+  }
+
+  /// An end outside of the keyspace of the start is the end of that keyspace.
+  KeyRange userKeys() {
+    Bytes to = range == null ? key.next() : range.to();
+    return new KeyRange(
+        Keyspace.userKey(key),
+        to != null && to.startsWith(key.slice(0, Integer.BYTES)) ? Keyspace.userKey(to) : null);
+  }
+
+  String words() {
+    KeyRange keys = userKeys();
+    return range == null
+        ? "'" + keys.from() + "'"
+        : "'%s' to %s"
+            .formatted(keys.from(), keys.to() == null ? "the end" : "'" + keys.to() + "'");
+  }
+}

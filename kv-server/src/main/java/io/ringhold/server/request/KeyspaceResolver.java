@@ -1,0 +1,86 @@
+package io.ringhold.server.request;
+
+import io.ringhold.available.Verb;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.time.Deadline;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Finds keyspaces by name, and rejects what their mode or the feature level does not support.
+public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refresh refresh) {
+  /// The one that every cluster has.
+  public static final Keyspace DEFAULT =
+      new Keyspace(
+          Keyspace.DEFAULT, 1, RequestLimits.KEY_BYTES_MAX, RequestLimits.VALUE_BYTES_MAX, false);
+
+  public interface Refresh {
+    /// @return whether the state is now the newest
+    boolean until(Deadline deadline) throws InterruptedException;
+  }
+
+  /// Fails if the mode of the keyspace refuses the verb.
+  public Keyspace named(Caller caller, String name, Verb verb) throws InterruptedException {
+    return offering(named(caller, name), verb);
+  }
+
+  static Keyspace offering(Keyspace keyspace, Verb verb) {
+    if (keyspace.refusal(verb).orElse(null) instanceof String refusal) {
+      throw Errors.wrongMode(refusal);
+    }
+    return keyspace;
+  }
+
+  /// A node that has not heard of a keyspace asks before it says that there is none: it may just
+  /// have been created.
+  public Keyspace named(Caller caller, String name) throws InterruptedException {
+    Optional<Keyspace> known = find(name);
+    if (known.isEmpty() && !refresh.until(caller.line().deadline())) {
+      throw Errors.metaUnavailable(
+          "node %s knows no keyspace '%s', and cannot ask the meta group whether there is one by now; nothing was changed, try again later"
+              .formatted(node, name));
+    }
+    return known.or(() -> find(name)).orElseThrow(() -> Errors.unknownKeyspace(name));
+  }
+
+  /// An empty name is the first keyspace of a cluster.
+  public Optional<Keyspace> find(String name) {
+    return state.get().keyspace(name.isEmpty() ? Keyspace.DEFAULT : name);
+  }
+
+  /// Fails until all nodes can read the log entries of leases and histories.
+  void requireLeasesAndHistories() {
+    require(Feature.HISTORY_AND_LEASES, "watch, leases and backup");
+  }
+
+  void requireEdits() {
+    require(
+        Feature.EDITS, "increments, changing or keeping a time to live, and deletes of many keys");
+  }
+
+  void requireTransactions() {
+    require(
+        Feature.TRANSACTIONS,
+        "transactions, snapshots, and atomic batches and fences without a {tag}");
+  }
+
+  void requireRangesAndManyEdits() {
+    require(
+        Feature.ANCHOR_COMMITS_LAST,
+        "ranges, increments and changes of a time to live in transactions and batches");
+  }
+
+  boolean allows(Feature feature) {
+    return state.get().allows(feature);
+  }
+
+  private void require(Feature feature, String verbs) {
+    if (!allows(feature)) {
+      throw Errors.notReady(
+          "%s work once all nodes have reported feature level %d; nothing was changed. A new cluster needs a few seconds for that. Otherwise upgrade all nodes"
+              .formatted(verbs, feature.level()));
+    }
+  }
+}

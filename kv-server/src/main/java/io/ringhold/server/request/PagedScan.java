@@ -1,0 +1,277 @@
+package io.ringhold.server.request;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.ringhold.available.Mode;
+import io.ringhold.available.Verb;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.cluster.AvailableLayout;
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.ScatterScan;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.transaction.SnapshotToken;
+import io.ringhold.storage.Direction;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a client's range scan page by page, within its permissions, quota and memory budget.
+public final class PagedScan {
+  private static final Duration SPLIT_PAUSE = Duration.ofMillis(50);
+
+  /// @param end empty for the end of the keyspace
+  /// @param limit of rows; 0 for none
+  /// @param level null when the caller names none
+  /// @param snapshot null for none, empty for a new one, or that of an earlier page
+  public record Options(
+      String keyspace,
+      Bytes start,
+      Bytes end,
+      boolean reverse,
+      long limit,
+      @Nullable ReadLevel level,
+      boolean keysOnly,
+      @Nullable String snapshot) {
+    public Options(
+        String keyspace,
+        Bytes start,
+        Bytes end,
+        boolean reverse,
+        long limit,
+        @Nullable ReadLevel level) {
+      this(keyspace, start, end, reverse, limit, level, false, null);
+    }
+  }
+
+  /// @param resume the start, or in reverse the end, of what is left; null after the last page
+  /// @param snapshot empty for none. See [Requests#endSnapshot]
+  public record Page(
+      List<UserEntry> entries, List<Receipt> receipts, @Nullable Bytes resume, String snapshot) {}
+
+  private final Requests requests;
+  private final Caller caller;
+  private final Options options;
+  private final Keyspace keyspace;
+  private final KeyAccess use;
+  private final ResponseMemory memory;
+  private final @Nullable SnapshotToken cut;
+  private final String cutText;
+  private final ScatterScan scan;
+  private long rowsLeft;
+  private long lastPageBytes;
+
+  /// The next page is the first of a new snapshot: its quota is charged already, and the caller
+  /// cannot end the snapshot yet.
+  private boolean opensSnapshot;
+
+  /// @param extent see [Requests#scan(Caller, Options, KeyRange)]
+  PagedScan(Requests requests, Caller caller, Options options, @Nullable KeyRange extent)
+      throws InterruptedException {
+    this.requests = requests;
+    this.caller = caller;
+    this.options = options;
+    boolean isOrdered = options.level() != null && !(options.level() instanceof ReadLevel.Stale);
+    Verb verb =
+        options.snapshot() != null ? Verb.SNAPSHOT : isOrdered ? Verb.READ_LEVEL : Verb.SCAN;
+    keyspace = requests.keyspaces().named(caller, options.keyspace(), verb);
+    KeyRange range = RequestLimits.range(keyspace, options.start(), options.end());
+    use = KeyAccess.read("scan", range);
+    memory = caller.line().memory();
+    Direction direction = options.reverse() ? Direction.REVERSE : Direction.FORWARD;
+    KeyRange pinned =
+        extent == null
+            ? range
+            : keyspace.range(extent.from(), requireNonNullElse(extent.to(), Bytes.EMPTY));
+    cut = options.snapshot() instanceof String snapshot ? cut(snapshot, pinned) : null;
+    if (cut != null && !cut.covers(range)) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "this snapshot was taken for one key or {tag}, and the range has other keys; nothing was read. Take a snapshot of a range that has all keys that you need");
+    }
+    cutText = cut == null ? "" : cut.text();
+    opensSnapshot = "".equals(options.snapshot());
+    scan =
+        new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, new Reader());
+    rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
+  }
+
+  private SnapshotToken cut(String snapshot, KeyRange pinned) {
+    if (options.level() != null && !(options.level() instanceof ReadLevel.Linearizable)) {
+      throw Errors.invalid(
+          "INVALID_RANGE",
+          "a snapshot is linearizable; ask for it or for a weaker level, not both");
+    }
+    SnapshotToken found = snapshot.isEmpty() ? newCut(pinned) : SnapshotToken.of(snapshot);
+    if (keyspace.id() >= found.nextKeyspace()) {
+      throw Errors.newerThanSnapshot(keyspace.name());
+    }
+    return found;
+  }
+
+  /// It can hold up all writes for a moment, so its first page is permitted and charged in advance.
+  private SnapshotToken newCut(KeyRange pinned) {
+    RequestAuthorizer gate = requests.gate();
+    gate.permit(caller.who(), List.of(use));
+    requests.keyspaces().requireTransactions();
+    gate.admit(caller.who());
+    gate.charge(caller.who(), 1, () -> 0);
+    long nextKeyspace = requests.keyspaces().state().get().nextId();
+    OptionalLong hash =
+        requests.keyspaces().allows(Feature.SINGLE_SHARD_READS)
+            ? StorageKeys.commonHash(pinned)
+            : OptionalLong.empty();
+    Result<SnapshotToken> taken =
+        Result.of(() -> requests.strong().snapshots().take(nextKeyspace, hash, caller.trip()));
+    if (taken instanceof Result.Failed<SnapshotToken>) {
+      gate.log(caller.who(), List.of(use), taken);
+    }
+    return taken.orThrow();
+  }
+
+  private Sharding sharding() {
+    return keyspace.mode() == Mode.STRONG
+        ? requests.strong().shards().sharding()
+        : AvailableLayout.SHARDING;
+  }
+
+  /// There is always a first page, which may be empty.
+  public boolean hasNext() {
+    return rowsLeft > 0;
+  }
+
+  /// A scan is charged for the pages that its caller gets, not for what it reads ahead. After a
+  /// failure the page can be asked for again.
+  public Result<Page> next() {
+    RequestAuthorizer gate = requests.gate();
+    Result<Page> page =
+        Result.of(() ->
+            page(
+                opensSnapshot
+                    ? gate.finish(caller.who(), use, this::withinMemory, PagedScan::bytes)
+                    : gate.pass(caller.who(), use, 0, this::withinMemory, PagedScan::bytes)));
+    if (page instanceof Result.Done<Page>) {
+      opensSnapshot = false;
+    } else if (opensSnapshot || isEndOfSnapshot(page)) {
+      endSnapshot();
+    }
+    return page;
+  }
+
+  /// Whether a failure leaves the reader no way to go on with its snapshot. After any other, it may
+  /// ask for the page again.
+  static boolean isEndOfSnapshot(Result<?> result) {
+    return result instanceof Result.Failed<?>(var why)
+        && (why.isRefusal(Refusal.Reason.CLOCKS_DIFFER)
+            || why.is(Errors.SNAPSHOT_ENDED)
+            || why.is("UNKNOWN_KEYSPACE"));
+  }
+
+  /// Frees all parts of its snapshot, if it reads one.
+  public void endSnapshot() {
+    if (cut != null) {
+      requests.strong().snapshots().end(cut);
+    }
+  }
+
+  private static long bytes(ScatterScan.Page page) {
+    return page.rows().stream().mapToLong(QueryResult.Row::bytes).sum();
+  }
+
+  /// For a client that is slow to take a page: what was read ahead of it is read again later.
+  public void forgetReadAhead() {
+    scan.forgetReadAhead();
+    memory.shrinksTo(lastPageBytes);
+  }
+
+  private ScatterScan.Page withinMemory() throws InterruptedException {
+    memory.shrinksTo(scan.bytesReadAhead());
+    if (!memory.finds(RequestLimits.PAGE_BYTES_MAX)) {
+      scan.forgetReadAhead(); // others may wait for just that
+      memory.shrinksTo(0);
+    }
+    return memory.answer(RequestLimits.PAGE_BYTES_MAX, this::merge);
+  }
+
+  /// When a shard is split on the way, it takes a moment until this node knows the new one.
+  private ScatterScan.Page merge() throws InterruptedException {
+    // A page has at most the quota of one second.
+    long quota = requests.gate().quotaOf(caller.who()).bytesPerSecond();
+    long bytes =
+        quota == 0 ? RequestLimits.PAGE_BYTES_MAX : Math.min(RequestLimits.PAGE_BYTES_MAX, quota);
+    while (true) {
+      try {
+        return scan.next(Math.min(rowsLeft, RequestLimits.PAGE_ROWS_MAX), bytes);
+      } catch (Failure failure) {
+        if (!failure.isRefusal(Refusal.Reason.SHARD_SPLIT)
+            || requests.time().until(caller.line().deadline()) < SPLIT_PAUSE.toNanos()) {
+          throw failure;
+        }
+        requests.time().pass(SPLIT_PAUSE);
+        scan.divide(sharding());
+      }
+    }
+  }
+
+  private Page page(ScatterScan.Page page) {
+    rowsLeft = page.more() ? rowsLeft - page.rows().size() : 0;
+    lastPageBytes = ScatterScan.bytes(page.rows());
+    List<UserEntry> entries = page.rows().stream().map(UserEntry::of).toList();
+    Bytes last = page.more() && !entries.isEmpty() ? entries.getLast().key() : null;
+    return new Page(
+        entries,
+        keyspace.mode() == Mode.STRONG ? page.receipts() : List.of(),
+        last == null || options.reverse() ? last : last.next(),
+        cutText);
+  }
+
+  private QueryResult.Page readStrong(int shard, Query.Scan query) throws InterruptedException {
+    return cut == null
+        ? requests.strong().scan(caller, shard, query, options.level())
+        : requests.strong().snapshots().page(cut, shard, query, caller.trip());
+  }
+
+  private final class Reader implements ScatterScan.ShardReader {
+    @Override
+    public Optional<String> nodeOf(int shard) {
+      if (cut != null) {
+        return requests.strong().snapshots().otherNode(cut, shard);
+      }
+      return keyspace.mode() == Mode.STRONG
+          ? requests.strong().shards().routes().forRead(shard, false).otherNode()
+          : Optional.empty();
+    }
+
+    /// On any of the scan's threads.
+    @Override
+    public QueryResult.Page read(int shard, Query.Scan whole) throws InterruptedException {
+      Query.Scan query = options.keysOnly() ? whole.withoutValues() : whole;
+      ReadLevel level = options.level();
+      QueryResult.Page part =
+          keyspace.mode() == Mode.STRONG
+              ? caller.line().within(() -> readStrong(shard, query))
+              : requests.available().in(keyspace, caller).scan(shard, query, level != null);
+      if (options.keysOnly()) {
+        // Older nodes and AVAILABLE replicas send values all the same.
+        part =
+            new QueryResult.Page(
+                part.receipt(),
+                part.rows().stream().map(QueryResult.Row::withoutValues).toList(),
+                part.more());
+      }
+      memory.grows(ScatterScan.bytes(part.rows()));
+      return part;
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.ringhold.server.request;
+
+import io.ringhold.available.Verb;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.ReadModifyWrite;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.RequestIdentity;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// A client's request to put, edit or delete one or more keys of a STRONG keyspace.
+///
+/// @param operations with the user's keys
+public record StrongWrite(
+    String keyspace, List<Operation> operations, @Nullable RequestIdentity identity, Scope scope) {
+  public enum Scope {
+    /// One operation, which is no batch.
+    SINGLE,
+    ATOMIC,
+    PER_SHARD,
+    /// The sender has divided a batch by shard itself: another node, or a client of `Kv/Map`.
+    DIVIDED
+  }
+
+  /// @param receipts one for each shard
+  /// @param eachExisted for each operation that is a delete, whether its key did
+  /// @param number of a single edit, see [ReadModifyWrite.Stored]. With several operations, it is
+  ///   the bytes of the values whose time to live has changed
+  public record Done(
+      List<Long> versions, List<Receipt> receipts, List<Boolean> eachExisted, long number) {
+    public static Done of(Outcome.Written written) {
+      return new Done(
+          // A renewal has no operation, but a version.
+          LongStream.range(0, Math.max(1, written.existed().size()))
+              .mapToObj(i -> written.firstVersion() + i)
+              .toList(),
+          List.of(written.receipt()),
+          written.existed(),
+          written.number());
+    }
+
+    /// Whether the key of a single delete did.
+    public boolean existed() {
+      return eachExisted.contains(true);
+    }
+  }
+
+  public StrongWrite(String keyspace, Operation operation, @Nullable RequestIdentity identity) {
+    this(keyspace, List.of(operation), identity, Scope.SINGLE);
+  }
+
+  /// The most demanding feature of this write. A keyspace that refuses the write names it.
+  Verb verb() {
+    if (scope != Scope.SINGLE) {
+      return Verb.ATOMIC_BATCH;
+    }
+    return switch (operations.getFirst()) {
+      case Operation.Put put when put.ttlMs() != 0 -> Verb.TIME_TO_LIVE;
+      case Operation.Edit edit when !(edit.rewrite() instanceof ReadModifyWrite.Increment) ->
+          Verb.TIME_TO_LIVE;
+      case Operation one when !(one.condition() instanceof Condition.None) -> Verb.CONDITION;
+      default -> identity == null ? Verb.VERSION_AND_RECEIPT : Verb.EXACTLY_ONCE;
+    };
+  }
+}

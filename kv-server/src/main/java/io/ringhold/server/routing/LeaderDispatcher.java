@@ -1,0 +1,127 @@
+package io.ringhold.server.routing;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.failure.BlockingTask;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.raft.replica.ShardReplica;
+import io.ringhold.server.shard.ChangeHistory;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.ContentionRequest;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Sends lease, history and transaction requests to a shard's leader, which alone serves them.
+public final class LeaderDispatcher {
+  private static final long WAIT_MS_MAX = 5_000;
+
+  /// A client asks again after this time, long before it would lose its place.
+  private static final Duration TURN_WAIT_MAX = Duration.ofMillis(500);
+
+  private final ShardDispatcher shards;
+  private final Time time;
+
+  public LeaderDispatcher(ShardDispatcher shards, Time time) {
+    this.shards = shards;
+    this.time = time;
+  }
+
+  public Outcome.Written acquire(
+      Keyspace keyspace, Command.Write write, long waitMs, DispatchContext trip)
+      throws InterruptedException {
+    Bytes key = write.operations().getFirst().key();
+    long waitNanos = TimeUnit.MILLISECONDS.toNanos(Math.clamp(waitMs, 0, WAIT_MS_MAX));
+    Deadline wait =
+        time.after(Duration.ofNanos(Math.min(waitNanos, time.until(trip.deadline()) / 2)));
+    return shards.onLeader(
+        shards.shardOf(Keyspace.userKey(key)),
+        trip.endsHere(),
+        replica -> {
+          if (shards.noRoom(DiskUse.GROWS) instanceof Refusal noRoom) {
+            throw Errors.refused(noRoom);
+          }
+          return Errors.written(replica.acquire(write, wait, trip.deadline(), trip.isAbandoned()));
+        },
+        (others, node) -> others.acquire(node, keyspace, write, waitMs, trip.deadline()));
+  }
+
+  /// A full disk does not refuse it: the holder would lose its lock.
+  public Outcome.Written renew(Keyspace keyspace, Command.Renew renew, DispatchContext trip)
+      throws InterruptedException {
+    return shards.onLeader(
+        shards.shardOf(Keyspace.userKey(renew.lease())),
+        trip.endsHere(),
+        replica -> Errors.written(replica.write(renew, trip.deadline())),
+        (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
+  }
+
+  /// Does not block. A full disk never refuses the steps that end an attempt, which free keys.
+  ///
+  /// @param use of the whole transaction, so that no shard prepares a part of one that the others
+  ///   will refuse
+  public CompletableFuture<Outcome.Replied> transact(
+      int shard, Command.Transact step, DiskUse use, DispatchContext trip) {
+    return switch (shards.routes().forWrite(shard, trip.endsHere())) {
+      case Route.Refused(var refusal) -> CompletableFuture.failedFuture(Errors.refused(refusal));
+      case Route.Local(var replica) when step.work() == null || shards.disk().hadRoom() ->
+          replica.transact(step, trip.deadline()).thenApply(Errors::replied);
+      case Route.Local(var replica) ->
+          BlockingTask.fork(() ->
+              Errors.replied(
+                  shards.noRoom(use) instanceof Refusal noRoom
+                      ? new Outcome.Refused(noRoom)
+                      : replica.write(step, trip.deadline())));
+      case Route.Remote(var node) -> {
+        var sent = shards.others().transact(node, shard, step, use, trip.deadline());
+        yield sent.handle((_, _) ->
+            shards.onOtherLeader(
+                node, shard, trip.endsHere(), (_, _) -> Forwarding.resultOf(sent)));
+      }
+    };
+  }
+
+  /// Waits a while in the queue of a key, or leaves it. Returns whether the transaction may go on.
+  public boolean take(Keyspace keyspace, ContentionRequest turn, DispatchContext trip)
+      throws InterruptedException {
+    long nanos = Math.min(TURN_WAIT_MAX.toNanos(), time.until(trip.deadline()) / 2);
+    return shards.onLeader(
+        shards.shardOfStored(turn.key()),
+        trip.endsHere(),
+        replica -> replica.take(turn).completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).join(),
+        (others, node) -> others.take(node, keyspace, turn, trip.deadline()));
+  }
+
+  /// The time of a shard, which stays ahead of the clocks after they were set back.
+  public long timeMs(int shard, DispatchContext trip) throws InterruptedException {
+    return shards.onLeader(
+        shard,
+        trip.endsHere(),
+        ShardReplica::appliedAtMs,
+        (others, node) -> others.timeMs(node, shard, trip.deadline()));
+  }
+
+  /// Returns the node that is taken for the leader of a shard, unless it is this one.
+  public Optional<String> otherLeader(int shard) {
+    return shards.routes().forWrite(shard, false).otherNode();
+  }
+
+  /// @param here reads it, if this node leads
+  public ChangeHistory.Page history(
+      ChangeHistory.Query query,
+      DispatchContext trip,
+      ShardDispatcher.Here<ChangeHistory.Page> here)
+      throws InterruptedException {
+    return shards.onLeader(
+        query.source().shard(),
+        trip.endsHere(),
+        here,
+        (others, node) -> others.history(node, query, trip.deadline()));
+  }
+}

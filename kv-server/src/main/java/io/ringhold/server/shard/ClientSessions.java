@@ -1,0 +1,269 @@
+package io.ringhold.server.shard;
+
+import io.ringhold.bytes.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers the outcomes of each client's writes to a shard, so that a retry is applied only once.
+///
+/// A client's answers are kept until the client says that it will not retry them
+/// (`acknowledged_below`, after RIFL, SOSP 2015). When it has too many, or all clients' answers
+/// take more than [#ANSWER_BYTES_MAX] and it holds most, its oldest ones are forgotten, and its
+/// requests up to them are refused.
+///
+/// A client that has written nothing for [#IDLE_MS] of log time is forgotten, and so is the one
+/// idle longest when there are more than [#CLIENTS_MAX]. What makes that safe is a watermark: a
+/// request of an unknown client that was issued no later than the newest request of any forgotten
+/// client may be a retry of something applied long ago, and is refused; so is one of a client that
+/// was forgotten and came back, if it was issued no later than the watermark of that time.
+///
+/// A watermark in the future would refuse everybody. So a client whose clock is ahead counts as
+/// busy until the time that it has named, and only [#CLIENTS_AHEAD_MAX] of them are let in.
+///
+/// Everything here is part of the replicated state: it depends on the log alone and travels with
+/// flushes and checkpoints ([#encode]).
+final class ClientSessions {
+  static final long IDLE_MS = 3_600_000;
+  static final int CLIENTS_MAX = 10_000;
+  static final int ANSWERS_PER_CLIENT_MAX = 4_096;
+
+  /// Of all clients together, in bytes of heap, roughly. All replicas must reckon alike: another
+  /// limit needs another format of log entries.
+  static final long ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+
+  /// What an answer takes besides its own bytes.
+  private static final int BYTES_AROUND_ANSWER = 100;
+
+  /// A client whose clock is further ahead of the shard's time is refused.
+  static final long CLOCK_AHEAD_MS_MAX = 60_000;
+
+  /// So far a right clock can be ahead of the shard's time.
+  static final long CLOCK_AHEAD_MS_USUAL = 1_000;
+
+  /// Of the clients that are further ahead than usual. The rest of the room keeps the watermark in
+  /// the past.
+  static final int CLIENTS_AHEAD_MAX = CLIENTS_MAX / 4;
+
+  private static final Comparator<Session> IDLEST_FIRST =
+      Comparator.comparingLong(Session::busyUntilMs).thenComparingLong(session -> session.turn);
+
+  private static final byte FORMAT = 1;
+
+  /// In the order of the last write, as they are stored.
+  private final LinkedHashMap<Bytes, Session> clients = new LinkedHashMap<>();
+
+  // Both follow from the clients, and are not stored.
+  private final NavigableSet<Session> byIdleness = new TreeSet<>(IDLEST_FIRST);
+  private final NavigableSet<Session> ahead = new TreeSet<>(IDLEST_FIRST);
+
+  private long turns;
+  private long forgottenIssuedAtMs = Long.MIN_VALUE;
+  private long answerBytes;
+
+  private static final class Session {
+    final Bytes clientId;
+
+    /// By request id, encoded: a batch has up to a thousand results.
+    final TreeMap<Long, byte[]> answers = new TreeMap<>();
+
+    /// The watermark when the session began: what is older may have been applied before it.
+    final long beganAboveIssuedAtMs;
+
+    long floor;
+    long newestIssuedAtMs = Long.MIN_VALUE;
+    long lastWriteMs;
+    long answerBytes;
+
+    /// Rises with the place among the clients.
+    long turn;
+
+    Session(Bytes clientId, long beganAboveIssuedAtMs) {
+      this.clientId = clientId;
+      this.beganAboveIssuedAtMs = beganAboveIssuedAtMs;
+    }
+
+    long busyUntilMs() {
+      return Math.max(lastWriteMs, newestIssuedAtMs);
+    }
+
+    void remember(long requestId, byte[] answer) {
+      answers.put(requestId, answer);
+      answerBytes += answer.length + BYTES_AROUND_ANSWER;
+    }
+
+    /// What the client asks up to this request is refused from now on, answered or not.
+    void forgetOldest() {
+      Map.Entry<Long, byte[]> oldest = answers.pollFirstEntry();
+      floor = Math.max(floor, oldest.getKey() + 1);
+      answerBytes -= oldest.getValue().length + BYTES_AROUND_ANSWER;
+    }
+  }
+
+  /// What to do with a request.
+  sealed interface Verdict {
+    record Apply() implements Verdict {}
+
+    record Repeat(Outcome answer) implements Verdict {}
+
+    record Refuse(String why) implements Verdict {}
+
+    /// Issued later than the shard's time allows, and not applied before either.
+    record TooEarly(long aheadMs, long allowedMs) implements Verdict {}
+  }
+
+  Verdict judge(RequestIdentity request, EntryTime moment) {
+    Session session = clients.get(request.clientId());
+    byte[] answer = session == null ? null : session.answers.get(request.requestId());
+    if (answer != null) {
+      return new Verdict.Repeat(OutcomeCodec.decode(ByteBuffer.wrap(answer)));
+    }
+    if (session != null && request.requestId() < session.floor) {
+      return new Verdict.Refuse(
+          "request ids of this client below %d are forgotten".formatted(session.floor));
+    }
+    long issuedAtMs = request.issuedAtMs();
+    if (issuedAtMs <= (session == null ? forgottenIssuedAtMs : session.beganAboveIssuedAtMs)) {
+      return new Verdict.Refuse(
+          "the client is not known (any more), and its request is older than one of a forgotten client");
+    }
+    if (issuedAtMs > moment.latestMs() + CLOCK_AHEAD_MS_MAX) {
+      return new Verdict.TooEarly(issuedAtMs - moment.latestMs(), CLOCK_AHEAD_MS_MAX);
+    }
+    long usualMs = moment.nowMs() + CLOCK_AHEAD_MS_USUAL;
+    return moment.guardsWatermark() && issuedAtMs > usualMs && !hasRoomAfter(usualMs, session)
+        ? new Verdict.TooEarly(issuedAtMs - moment.nowMs(), CLOCK_AHEAD_MS_USUAL)
+        : new Verdict.Apply();
+  }
+
+  private boolean hasRoomAfter(long usualMs, @Nullable Session session) {
+    while (!ahead.isEmpty() && ahead.first().busyUntilMs() <= usualMs) {
+      ahead.removeFirst();
+    }
+    return ahead.size() < CLIENTS_AHEAD_MAX || (session != null && ahead.contains(session));
+  }
+
+  void remember(RequestIdentity request, Outcome answer, EntryTime moment) {
+    Session session = clients.get(request.clientId());
+    if (session == null) {
+      session = new Session(request.clientId(), forgottenIssuedAtMs);
+    } else {
+      remove(session);
+    }
+    session.remember(request.requestId(), OutcomeCodec.encode(answer));
+    session.floor = Math.max(session.floor, request.acknowledgedBelow());
+    while (session.answers.firstKey() < session.floor
+        || session.answers.size() > ANSWERS_PER_CLIENT_MAX) {
+      session.forgetOldest();
+    }
+    session.newestIssuedAtMs = Math.max(session.newestIssuedAtMs, request.issuedAtMs());
+    session.lastWriteMs = moment.nowMs();
+    add(session);
+    forgetIdle(moment);
+  }
+
+  private void add(Session session) {
+    session.turn = turns++;
+    clients.put(session.clientId, session);
+    byIdleness.add(session);
+    if (session.newestIssuedAtMs > session.lastWriteMs + CLOCK_AHEAD_MS_USUAL) {
+      ahead.add(session);
+    }
+    answerBytes += session.answerBytes;
+  }
+
+  private void remove(Session session) {
+    clients.remove(session.clientId);
+    byIdleness.remove(session);
+    ahead.remove(session);
+    answerBytes -= session.answerBytes;
+  }
+
+  private void forgetIdle(EntryTime moment) {
+    while (true) {
+      Session idlest =
+          moment.guardsWatermark() ? byIdleness.first() : clients.firstEntry().getValue();
+      long idleSinceMs = moment.guardsWatermark() ? idlest.busyUntilMs() : idlest.lastWriteMs;
+      if (clients.size() <= CLIENTS_MAX && idleSinceMs + IDLE_MS >= moment.nowMs()) {
+        return;
+      }
+      forgottenIssuedAtMs = Math.max(forgottenIssuedAtMs, idlest.newestIssuedAtMs);
+      remove(idlest);
+    }
+  }
+
+  /// Halves what one client may hold until a quarter of the room is free, so that this is seldom
+  /// done and meets those that hold most.
+  void limitAnswers() {
+    if (answerBytes <= ANSWER_BYTES_MAX) {
+      return;
+    }
+    for (long each = ANSWER_BYTES_MAX / 2; answerBytes > ANSWER_BYTES_MAX * 3 / 4; each /= 2) {
+      for (Session session : clients.values()) {
+        answerBytes -= session.answerBytes;
+        while (session.answerBytes > each) {
+          session.forgetOldest();
+        }
+        answerBytes += session.answerBytes;
+      }
+    }
+  }
+
+  int size() {
+    return clients.size();
+  }
+
+  Bytes encode() {
+    int bytes = 1 + Long.BYTES + Integer.BYTES;
+    for (Session session : clients.values()) {
+      bytes += RequestIdentity.CLIENT_ID_BYTES + 4 * Long.BYTES + Integer.BYTES;
+      for (byte[] answer : session.answers.values()) {
+        bytes += Long.BYTES + answer.length;
+      }
+    }
+    ByteBuffer out = ByteBuffer.allocate(bytes);
+    out.put(FORMAT).putLong(forgottenIssuedAtMs).putInt(clients.size());
+    // Idlest first: reading them back in this order restores it.
+    for (Map.Entry<Bytes, Session> client : clients.entrySet()) {
+      Session session = client.getValue();
+      out.put(client.getKey().toArray()).putLong(session.beganAboveIssuedAtMs);
+      out.putLong(session.floor).putLong(session.newestIssuedAtMs).putLong(session.lastWriteMs);
+      out.putInt(session.answers.size());
+      session.answers.forEach((id, answer) -> out.putLong(id).put(answer));
+    }
+    return Bytes.wrap(out.array());
+  }
+
+  static ClientSessions decode(@Nullable Bytes encoded) {
+    ClientSessions sessions = new ClientSessions();
+    if (encoded == null || encoded.length() == 0) {
+      return sessions;
+    }
+    ByteBuffer in = ByteBuffer.wrap(encoded.array());
+    byte format = in.get();
+    if (format != FORMAT) {
+      throw new IllegalArgumentException("sessions of format " + format + ", known is " + FORMAT);
+    }
+    sessions.forgottenIssuedAtMs = in.getLong();
+    int count = in.getInt();
+    for (int i = 0; i < count; i++) {
+      byte[] clientId = new byte[RequestIdentity.CLIENT_ID_BYTES];
+      in.get(clientId);
+      Session session = new Session(Bytes.wrap(clientId), in.getLong());
+      session.floor = in.getLong();
+      session.newestIssuedAtMs = in.getLong();
+      session.lastWriteMs = in.getLong();
+      int answers = in.getInt();
+      for (int j = 0; j < answers; j++) {
+        session.remember(in.getLong(), OutcomeCodec.encode(OutcomeCodec.decode(in)));
+      }
+      sessions.add(session);
+    }
+    return sessions;
+  }
+}

@@ -1,0 +1,17 @@
+package io.ringhold.server.shard;
+
+import io.ringhold.bytes.Bytes;
+
+/// A transaction's request to join or leave the wait queue of a contended key (ADR 45).
+///
+/// @param ticket the lowest goes first
+public record ContentionRequest(Bytes key, long ticket, Step step) {
+  public enum Step {
+    /// The transaction has found a queue at the key.
+    JOIN,
+    /// The transaction has lost a conflict at the key.
+    JOIN_AFTER_CONFLICT,
+    LEAVE,
+    LEAVE_AFTER_WRITE
+  }
+}

@@ -1,0 +1,345 @@
+package io.ringhold.server.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.hash.Hashing;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.Versioned;
+import io.ringhold.storage.WriteBatch;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Participant;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.TxnLimits;
+import io.ringhold.txn.TxnReply;
+import io.ringhold.txn.TxnWatermarks;
+import io.ringhold.txn.TxnWrite;
+import io.ringhold.txn.TxnWriteResult;
+import io.ringhold.txn.Value;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the steps of transactions in one shard, by connecting a [Participant] to its store,
+/// leases and history. Until the first transaction comes, it changes nothing in them.
+///
+/// Only the thread that holds the [ShardMachine] may call it, unless a method says otherwise.
+public final class ShardTransactions implements TransactionRowStore.Keys {
+  /// All replicas must reckon alike: other limits need another feature level.
+  public static final TxnLimits LIMITS = new TxnLimits(2_000, 600_000, 3 << 20, 16 << 10, 8 << 20);
+
+  static final long LOCKED = -1;
+
+  private final int shard;
+  private final Shard store;
+  private final ChangeHistory history;
+  private final Leases leases;
+  private final Supplier<Arc> arc;
+  private final LongConsumer onDelete;
+  private final TransactionRowStore rows;
+  private @Nullable Participant participant;
+  private EntryTime moment;
+  private boolean claimsStopAll;
+  private ReadBudget budget = new ReadBudget(false);
+  private volatile long freeSince;
+  private volatile long completeAtMs;
+  private volatile boolean isAtRest;
+
+  /// @param onDelete is told the bytes of each key and value that a transaction deletes
+  ShardTransactions(
+      int shard, Shard store, ShardMetadata attachment, Supplier<Arc> arc, LongConsumer onDelete) {
+    this.shard = shard;
+    this.store = store;
+    this.history = attachment.history();
+    this.leases = attachment.leases();
+    this.arc = arc;
+    this.onDelete = onDelete;
+    this.rows = new TransactionRowStore(store, leases, this);
+    LogPosition applied = store.applied();
+    this.moment = new EntryTime(applied.timestampMs(), applied.timestampMs(), false);
+    open(attachment.marks());
+    publish(applied.index());
+  }
+
+  /// What watchers and clients know a transaction by. It does not tell the client's id, with which
+  /// others could repeat its requests.
+  public static String id(TxnId txn) {
+    long hash =
+        Hashing.sha256()
+            .newHasher()
+            .putLong(txn.issuedAtMs())
+            .putBytes(txn.client().array())
+            .putLong(txn.request())
+            .hash()
+            .asLong();
+    return HexFormat.of().toHexDigits(hash);
+  }
+
+  private void open(@Nullable TxnWatermarks marks) {
+    participant = marks == null ? null : new Participant(rows, marks, LIMITS);
+    if (participant != null) {
+      participant.letClaimsStopAll(claimsStopAll);
+    }
+  }
+
+  /// Null until the first transaction.
+  @Nullable Participant participant() {
+    return participant;
+  }
+
+  @Nullable TxnWatermarks marks() {
+    return participant == null ? null : participant.marks();
+  }
+
+  void afterSplit() {
+    open(marks());
+  }
+
+  void beginEntry(EntryTime now, long elapsedMs, boolean hasRulesOfLevel12) {
+    moment = now;
+    budget = new ReadBudget(hasRulesOfLevel12);
+    claimsStopAll = !hasRulesOfLevel12;
+    if (participant != null) {
+      participant.letClaimsStopAll(claimsStopAll);
+      participant.advance(now.nowMs(), elapsedMs);
+    }
+  }
+
+  void endEntry(long index) {
+    if (participant != null && rows.takeChanges() instanceof WriteBatch notes && notes.size() > 0) {
+      history.note(store, notes, stamp());
+    }
+    publish(index);
+  }
+
+  private void publish(long index) {
+    completeAtMs = participant == null ? moment.nowMs() : participant.completeAtMs();
+    isAtRest = participant == null || participant.isAtRest();
+    if (participant != null && participant.hasLocks()) {
+      freeSince = LOCKED;
+    } else if (freeSince == LOCKED) {
+      freeSince = index;
+    }
+  }
+
+  /// [#LOCKED] while the shard has locks; otherwise the index of the entry that removed the last
+  /// one. If it is the same index before and after a read, the read has passed no lock. Any thread
+  /// may ask this.
+  long freeSince() {
+    return freeSince;
+  }
+
+  /// No later write has an earlier time. Any thread may ask this.
+  long completeAtMs() {
+    return completeAtMs;
+  }
+
+  /// Any thread may ask this.
+  boolean isAtRest() {
+    return isAtRest;
+  }
+
+  /// Of the last entry.
+  EntryTime moment() {
+    return moment;
+  }
+
+  /// For a write that is no transaction.
+  ChangeHistory.Stamp stamp() {
+    long nowMs = moment.nowMs();
+    return participant == null
+        ? new ChangeHistory.Stamp(nowMs, nowMs, nowMs, "")
+        : new ChangeHistory.Stamp(nowMs, participant.timeMs(), participant.completeAtMs(), "");
+  }
+
+  boolean hasIntent(Bytes key) {
+    return participant != null
+        && participant.intents(new KeyRange(key, key.next())).findAny().isPresent();
+  }
+
+  /// Whether no lock is in the way of a write that is no transaction.
+  ///
+  /// @param place see [Command.Queued]
+  boolean admit(Command.Write write, @Nullable Attempt place) {
+    if (participant == null || !participant.hasLocks()) {
+      return true;
+    }
+    Set<Bytes> written = new TreeSet<>();
+    Set<Bytes> keys = new TreeSet<>();
+    for (Operation operation : write.operations()) {
+      written.add(operation.key());
+      // Ending a lease deletes its attached keys. Only those with an intent count: each gets a
+      // claim, and a lease can have very many.
+      leases.attachedTo(operation.key()).stream().filter(this::hasIntent).forEach(written::add);
+      if (operation.condition() instanceof Condition.IfHeld fence) {
+        keys.add(fence.lease());
+      }
+    }
+    keys.addAll(written);
+    return participant.admits(place, keys, written);
+  }
+
+  Outcome apply(Command.Transact command, Receipt receipt) {
+    budget.beginStep();
+    if (command.work() instanceof Txn work) {
+      if (moment.doubtMs() > 0 && dependsOnTheTime(work)) {
+        return new Outcome.Refused(Refusal.clocksDiffer(shard, moment.doubtMs()));
+      }
+      if (!budget.admits(work)) {
+        return new Outcome.Refused(
+            Refusal.of(
+                Refusal.Reason.OVERLOADED,
+                "shard %d was asked to read too many large values at once; not applied, try again"
+                    .formatted(shard)));
+      }
+    }
+    if (participant == null) {
+      open(TxnWatermarks.NEW);
+      requireNonNull(participant).advance(moment.nowMs(), 0);
+    }
+    TxnReply reply = requireNonNull(participant).apply(command.step());
+    budget.answered(
+        switch (reply) {
+          case TxnReply.Voted(var answer) -> answer.bytes();
+          case TxnReply.Decided(var decision) -> decision.answer().bytes();
+          default -> 0;
+        });
+    return new Outcome.Replied(receipt, reply);
+  }
+
+  private long beginsTtlMs(TxnWrite write) {
+    return switch (write) {
+      case TxnWrite.Put put -> put.ttlMs();
+      case TxnWrite.Delete _ -> 0;
+      case TxnWrite.Edit edit -> rewrite(edit).beginsTtlMs(current(edit));
+      case TxnWrite.Edited edited -> edited.ttlMs();
+    };
+  }
+
+  /// What a split has left behind must not count: each replica drops it at another time.
+  private boolean dependsOnTheTime(Txn work) {
+    return work.writes().stream()
+            .anyMatch(write -> rows.owns(write.key()) && beginsTtlMs(write) != 0)
+        || work.ranges().stream()
+            .anyMatch(is ->
+                rows.owns(is.key())
+                    && count(is.range(), is.count() + 1)
+                        != countAt(moment.latestMs(), is.range(), is.count() + 1))
+        || work.keys().stream()
+            .anyMatch(key ->
+                rows.owns(key)
+                    && rows.value(key) instanceof Value value
+                    && value.expiresAtMs() <= moment.latestMs());
+  }
+
+  @Override
+  public Arc arc() {
+    return arc.get();
+  }
+
+  @Override
+  public @Nullable Value value(Bytes key) {
+    if (!(Versioned.living(store.get(key), moment.nowMs()) instanceof Versioned found)) {
+      return null;
+    }
+    budget.lookedUp(key, found.value().length());
+    return new Value(found.value(), found.version(), found.expiresAtMs());
+  }
+
+  @Override
+  public int count(KeyRange range, int atMost) {
+    return countAt(moment.nowMs(), range, atMost);
+  }
+
+  private int countAt(long atMs, KeyRange range, int atMost) {
+    int count = 0;
+    try (Snapshot snapshot = store.snapshot();
+        Cursor cursor = snapshot.scan(range, Direction.FORWARD, atMs)) {
+      while (count < atMost && cursor.next()) {
+        budget.lookedUp(cursor.key(), cursor.value().length());
+        count++;
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public long nowMs() {
+    return moment.nowMs();
+  }
+
+  @Override
+  public TxnWrite.Effect effect(TxnWrite.Edit edit) {
+    if (leases.contains(edit.key())) {
+      return new TxnWrite.Impossible(Outcome.ConditionFailed.LEASED);
+    }
+    ReadModifyWrite rewrite = rewrite(edit);
+    Versioned current = current(edit);
+    budget.edited(edit.key(), current == null ? 0 : current.value().length());
+    return switch (rewrite.applyTo(current, moment.nowMs())) {
+      case ReadModifyWrite.Impossible(var cause) -> new TxnWrite.Impossible(cause);
+      case ReadModifyWrite.Stored(var value, var expiresAtMs, var number) ->
+          new TxnWrite.Edited(edit.key(), value, rewrite.beginsTtlMs(current), expiresAtMs, number);
+    };
+  }
+
+  private @Nullable Versioned current(TxnWrite.Edit edit) {
+    return Versioned.living(store.get(edit.key()), moment.nowMs());
+  }
+
+  private static ReadModifyWrite rewrite(TxnWrite.Edit edit) {
+    return switch (edit) {
+      case TxnWrite.Increment(var _, var by, var ttlMs) -> new ReadModifyWrite.Increment(by, ttlMs);
+      case TxnWrite.SetTtl(var _, var ttlMs) -> new ReadModifyWrite.Ttl(ttlMs);
+      case TxnWrite.SetValue(var _, var value) -> new ReadModifyWrite.Value(value);
+    };
+  }
+
+  @Override
+  public List<TxnWriteResult> write(List<TxnWrite> writes, TxnId txn, long timeMs) {
+    long nowMs = moment.nowMs();
+    // A clock that once ran ahead stays in the commit times, and must not prolong values here.
+    long bornMs = Math.min(timeMs, nowMs);
+    var batch = new WriteBatch();
+    List<TxnWriteResult> written = new ArrayList<>();
+    for (TxnWrite write : writes) {
+      long version = store.lastSequence() + 1 + batch.size();
+      switch (write) {
+        case TxnWrite.Put(var key, var value, var ttlMs) -> {
+          long expiresAtMs = ttlMs == 0 ? Versioned.NEVER : bornMs + ttlMs;
+          batch.put(key, value, expiresAtMs);
+          written.add(new TxnWriteResult(version, false, expiresAtMs));
+        }
+        case TxnWrite.Edited(var key, var value, var ttlMs, var keptMs, var number) -> {
+          long expiresAtMs = ttlMs == 0 ? keptMs : bornMs + ttlMs;
+          batch.put(key, value, expiresAtMs);
+          written.add(new TxnWriteResult(version, false, expiresAtMs, number));
+        }
+        case TxnWrite.Edit edit -> throw new IllegalArgumentException("not its effect: " + edit);
+        case TxnWrite.Delete(var key) -> {
+          Value old = rows.value(key);
+          batch.delete(key);
+          onDelete.accept(old == null ? 0 : key.length() + old.bytes().length());
+          written.add(new TxnWriteResult(version, old != null, Versioned.NEVER));
+        }
+      }
+      leases.free(write.key());
+    }
+    long boundMs = Math.min(timeMs, requireNonNull(participant).completeAtMs());
+    history.write(
+        store, batch, _ -> false, new ChangeHistory.Stamp(nowMs, timeMs, boundMs, id(txn)));
+    return written;
+  }
+}

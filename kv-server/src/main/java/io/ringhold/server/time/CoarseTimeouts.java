@@ -1,0 +1,65 @@
+package io.ringhold.server.time;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+
+/// Cheap timeouts for futures that nearly always complete in time. A JDK timer wakes its thread
+/// when it is set and again when it is cancelled; here one sweep every few ms serves all futures.
+public final class CoarseTimeouts {
+  public static final CoarseTimeouts SYSTEM =
+      new CoarseTimeouts(
+          System::nanoTime,
+          look ->
+              CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Runnable::run)
+                  .execute(look));
+
+  private record Alarm(CompletableFuture<?> awaited, Deadline deadline) {}
+
+  private final LongSupplier nanos;
+  private final Executor soon;
+  private final Queue<Alarm> alarms = new ConcurrentLinkedQueue<>();
+
+  /// A look is due exactly while this is above 0.
+  private final AtomicInteger count = new AtomicInteger();
+
+  CoarseTimeouts(LongSupplier nanos, Executor soon) {
+    this.nanos = nanos;
+    this.soon = soon;
+  }
+
+  /// Like [CompletableFuture#orTimeout]. What depends on the future must not block.
+  public <T> CompletableFuture<T> within(Deadline deadline, CompletableFuture<T> awaited) {
+    if (!awaited.isDone()) {
+      alarms.add(new Alarm(awaited, deadline));
+      if (count.getAndIncrement() == 0) {
+        soon.execute(this::look);
+      }
+    }
+    return awaited;
+  }
+
+  private void look() {
+    long now = nanos.getAsLong();
+    int ended = 0;
+    for (int left = count.get(); left > 0; left--) {
+      Alarm alarm = alarms.remove();
+      if (alarm.awaited().isDone()) {
+        ended++;
+      } else if (alarm.deadline().atNanos() - now <= 0) {
+        alarm.awaited().completeExceptionally(new TimeoutException());
+        ended++;
+      } else {
+        alarms.add(alarm);
+      }
+    }
+    if (count.addAndGet(-ended) > 0) {
+      soon.execute(this::look);
+    }
+  }
+}

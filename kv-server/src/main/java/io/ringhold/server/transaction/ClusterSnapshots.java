@@ -1,0 +1,153 @@
+package io.ringhold.server.transaction;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.DispatchContext;
+import io.ringhold.server.routing.FanOut;
+import io.ringhold.server.routing.PinDispatcher;
+import io.ringhold.server.routing.PinStep;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.QueryResult;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Takes, reads and releases consistent read snapshots across all shards (ADR 37).
+///
+/// All shards are pinned, and then each confirms that it has not changed since. So at the moment
+/// between the two steps, the cluster was as the pins show it. A snapshot of one key or tag pins
+/// only its shard (ADR 42).
+public record ClusterSnapshots(PinDispatcher calls) {
+  private static final Duration TRYING_MAX = Duration.ofSeconds(5);
+  private static final Duration DROP_WITHIN = Duration.ofSeconds(2);
+  private static final int PAUSE_MS_MAX = 100;
+
+  /// @param nextKeyspace see [SnapshotToken]
+  /// @param hash of all keys that will be read, if they have the same
+  public SnapshotToken take(long nextKeyspace, OptionalLong hash, DispatchContext trip)
+      throws InterruptedException {
+    Time time = calls.shards().time();
+    long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 2);
+    Deadline lastTry = time.after(Duration.ofNanos(nanos));
+    while (true) {
+      try {
+        return hash.isPresent() && calls.shards().sharding().shards() > 1
+            ? takeOneShard(nextKeyspace, hash.getAsLong(), trip.deadline())
+            : takeAllShards(nextKeyspace, trip.deadline());
+      } catch (Failure why) {
+        if (time.until(lastTry) == 0 || trip.isAbandoned().getAsBoolean()) {
+          throw why.facts().retryAfter() == null ? notTaken(why) : why;
+        }
+        time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(PAUSE_MS_MAX)));
+      }
+    }
+  }
+
+  private static Failure notTaken(Failure why) {
+    return Errors.refused(
+        Refusal.of(
+            Refusal.Reason.NO_LEADER,
+            "no snapshot was taken, because a shard did not answer; nothing was read, try again. The cause: "
+                + Errors.asCause(why)));
+  }
+
+  /// If a transaction across shards is writing the keys, this pins all shards instead. Waiting for
+  /// a moment without one might never end.
+  private SnapshotToken takeOneShard(long nextKeyspace, long hash, Deadline deadline)
+      throws InterruptedException {
+    int shard = calls.shards().sharding().shardAt(hash);
+    String pin = UUID.randomUUID().toString();
+    String node = calls.ready(pin, shard, deadline);
+    var cut =
+        new SnapshotToken(
+            pin,
+            Sharding.equal(1),
+            List.of(node),
+            nextKeyspace,
+            new SnapshotToken.OneHash(hash, shard));
+    try {
+      var _ = calls.step(node, pin, shard, new PinStep.TakeHash(hash), deadline);
+    } catch (Failure why) {
+      if (why.isRefusal(Refusal.Reason.LOCKED)) {
+        return takeAllShards(nextKeyspace, deadline);
+      }
+      end(cut); // The node may have pinned the shard although its answer was lost.
+      throw why;
+    }
+    return cut;
+  }
+
+  private SnapshotToken takeAllShards(long nextKeyspace, Deadline deadline)
+      throws InterruptedException {
+    Sharding sharding = calls.shards().sharding();
+    String pin = UUID.randomUUID().toString();
+    // First, so that no shard is held while another one has no leader.
+    List<String> nodes =
+        FanOut.run(
+            all(sharding),
+            shard -> calls.shards().routes().forWrite(shard, false).otherNode(),
+            shard -> calls.ready(pin, shard, deadline));
+    var cut = new SnapshotToken(pin, sharding, nodes, nextKeyspace);
+    boolean holds = sharding.shards() > 1;
+    try {
+      IntFunction<PinStep> take =
+          shard -> new PinStep.Take(sharding.wasSplit() ? sharding.arcOf(shard) : Arc.ALL, holds);
+      Set<Long> committed = onAll(cut, take, deadline);
+      if (holds) {
+        var _ = onAll(cut, _ -> new PinStep.Confirm(committed), deadline);
+      }
+      return cut;
+    } catch (InterruptedException | RuntimeException e) {
+      end(cut);
+      throw e;
+    }
+  }
+
+  public QueryResult.Page page(
+      SnapshotToken cut, int part, Query.Scan query, DispatchContext trip) {
+    return calls.page(cut.nodes().get(part), cut.pin(), cut.shardOf(part), query, trip.deadline());
+  }
+
+  /// Does not wait. A pin that this does not reach ends by itself.
+  public void end(SnapshotToken cut) {
+    Thread.startVirtualThread(() -> {
+      try {
+        var _ = onAll(cut, _ -> new PinStep.Drop(), calls.shards().time().after(DROP_WITHIN));
+      } catch (Failure | InterruptedException _) {
+        // The pins end by themselves.
+      }
+    });
+  }
+
+  private Set<Long> onAll(SnapshotToken cut, IntFunction<PinStep> step, Deadline deadline)
+      throws InterruptedException {
+    FanOut.Task<Integer, List<Long>> ask =
+        part ->
+            calls.step(
+                cut.nodes().get(part), cut.pin(), cut.shardOf(part), step.apply(part), deadline);
+    return FanOut.run(all(cut.sharding()), part -> otherNode(cut, part), ask).stream()
+        .flatMap(List::stream)
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the node that has a part of a snapshot, unless it is this one.
+  public Optional<String> otherNode(SnapshotToken cut, int part) {
+    return Optional.of(cut.nodes().get(part)).filter(node -> !node.equals(calls.shards().self()));
+  }
+
+  private static List<Integer> all(Sharding sharding) {
+    return IntStream.range(0, sharding.shards()).boxed().toList();
+  }
+}

@@ -1,0 +1,107 @@
+package io.ringhold.server.transaction;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.txn.TxnLogCommand;
+import io.ringhold.txn.TxnReply;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the commands of one coordinator or resolver to the shards' leaders, and gives it their
+/// replies one at a time. No thread waits meanwhile.
+final class TxnCommandSender {
+  /// A leader that has gone silent is replaced in less than this.
+  private static final Duration SILENCE = Duration.ofSeconds(2);
+
+  private static final long PAUSE_MS_MAX = 64;
+
+  /// Takes one command to one shard.
+  interface Way {
+    /// Must not block. The result fails with a [Failure] when no reply has come.
+    CompletableFuture<Outcome.Replied> send(TxnLogCommand command, Deadline deadline);
+  }
+
+  /// @param receipt null unless a shard has replied
+  /// @param failure null if one has
+  record Heard(
+      TxnLogCommand sent, TxnReply reply, @Nullable Receipt receipt, @Nullable Failure failure) {}
+
+  private final Way way;
+  private final Time time;
+  private final Deadline deadline;
+  private final Executor events;
+  private final Consumer<Heard> listener;
+  private int unanswered;
+  private long pauseMs = 1;
+
+  /// @param deadline each command has its reply by then
+  TxnCommandSender(Way way, Time time, Deadline deadline, Consumer<Heard> listener) {
+    this.events = MoreExecutors.newSequentialExecutor(time::execute);
+    this.listener = listener;
+    this.way = way;
+    this.time = time;
+    this.deadline = deadline;
+  }
+
+  /// Runs a task between two replies. Only such tasks and the listener may call the other methods.
+  void execute(Runnable task) {
+    events.execute(task);
+  }
+
+  void send(TxnLogCommand command) {
+    unanswered++;
+    ask(command);
+  }
+
+  void sendLater(TxnLogCommand command) {
+    unanswered++;
+    long nanos = Math.min(pauseMs * 1_000_000, time.until(deadline));
+    var _ = time.schedule(nanos, () -> ask(command));
+    pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
+  }
+
+  private void ask(TxnLogCommand command) {
+    long nanos = Math.min(SILENCE.toNanos(), time.until(deadline));
+    if (nanos == 0) {
+      deliver(new Heard(command, new TxnReply.Elsewhere(), null, null));
+      return;
+    }
+    try {
+      var sent = way.send(command, time.after(Duration.ofNanos(nanos)));
+      var _ =
+          sent.whenComplete((replied, thrown) ->
+              deliver(
+                  thrown == null
+                      ? new Heard(command, replied.reply(), replied.receipt(), null)
+                      : failed(command, sent.exceptionNow())));
+    } catch (RuntimeException | Error e) {
+      deliver(failed(command, e));
+    }
+  }
+
+  private static Heard failed(TxnLogCommand command, Throwable thrown) {
+    Failure why = Errors.of(thrown);
+    boolean isRefused = why.facts().outcome() instanceof Outcome.Refused;
+    return new Heard(
+        command, isRefused ? new TxnReply.Elsewhere() : new TxnReply.Silent(), null, why);
+  }
+
+  private void deliver(Heard heard) {
+    execute(() -> {
+      unanswered--;
+      listener.accept(heard);
+    });
+  }
+
+  boolean awaitsReplies() {
+    return unanswered > 0;
+  }
+}

@@ -1,0 +1,263 @@
+package io.ringhold.server.transaction;
+
+import static io.ringhold.server.shard.Command.Write.NOTHING;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.failure.BlockingTask;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.DispatchContext;
+import io.ringhold.server.routing.LeaderDispatcher;
+import io.ringhold.server.routing.Route;
+import io.ringhold.server.routing.ShardDispatcher;
+import io.ringhold.server.shard.Command.Transact;
+import io.ringhold.server.shard.Outcome.Refused;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.ShardTransactions;
+import io.ringhold.server.time.BatchingScope;
+import io.ringhold.server.time.Time;
+import io.ringhold.txn.Coordinator;
+import io.ringhold.txn.Coordinator.Plan;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnAnswer;
+import io.ringhold.txn.TxnCondition;
+import io.ringhold.txn.TxnFailureReason;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.TxnLogCommand;
+import io.ringhold.txn.TxnOutcome;
+import io.ringhold.txn.TxnResolver;
+import io.ringhold.txn.TxnWrite;
+import io.ringhold.txn.TxnWriteResult;
+import io.ringhold.txn.Value;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Coordinates the commit of transactions that this node receives, and resolves abandoned ones.
+public final class TxnCoordinators {
+  private static final Duration ENTRY_WITHIN = Duration.ofMillis(250);
+  private static final Duration IDLE_AFTER = Duration.ofMillis(100);
+
+  /// Each look copies a value, outside of any budget.
+  private static final int CHECKS_LOOKED_AT_MAX = 8;
+
+  /// @param written empty unless it has committed
+  public record Answered(
+      TxnAnswer answer, Map<Bytes, TxnWriteResult> written, List<Receipt> receipts) {}
+
+  private final ShardDispatcher shards;
+  private final LeaderDispatcher leaders;
+  private final Time time;
+  private final ResolverRunner resolvers;
+
+  private volatile ShardTimes shardTimes = ShardTimes.of(List.of());
+
+  public TxnCoordinators(ShardDispatcher shards, LeaderDispatcher leaders) {
+    this.shards = shards;
+    this.leaders = leaders;
+    this.time = shards.time();
+    this.resolvers = new ResolverRunner(way(false, DiskUse.FREES), time);
+  }
+
+  /// @param endsHere a transaction of one shard is refused unless this node leads that
+  private TxnCommandSender.Way way(boolean endsHere, DiskUse use) {
+    return (command, deadline) ->
+        leaders.transact(
+            shards.shardOfStored(command.target().getFirst()),
+            new Transact(command),
+            use,
+            new DispatchContext(deadline, endsHere && command instanceof TxnLogCommand.Commit));
+  }
+
+  /// For a transaction that nobody retries.
+  public TxnId newId(Txn txn, long nowMs) {
+    byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
+    ThreadLocalRandom.current().nextBytes(client);
+    long atMs = shardTimes.dateOf(() -> txn.keys().stream().mapToInt(shards::shardOfStored), nowMs);
+    return new TxnId(atMs, Bytes.wrap(client), 0);
+  }
+
+  /// The latest time of a transaction's shards. It asks their leaders, because this node may hold
+  /// no replica of them.
+  ///
+  /// @throws Failure when a shard has no leader
+  public long shardTimeMs(Txn txn, DispatchContext trip) throws InterruptedException {
+    long latestMs = 0;
+    for (int shard : txn.keys().stream().mapToInt(shards::shardOfStored).distinct().toArray()) {
+      try {
+        latestMs =
+            Math.max(latestMs, leaders.timeMs(shard, new DispatchContext(trip.deadline(), false)));
+      } catch (Failure why) {
+        if (!why.isIndeterminate()) {
+          throw why;
+        }
+        // A leader of an older build does not know the question.
+        latestMs = shardTimes.dateOf(() -> IntStream.of(shard), latestMs);
+      }
+    }
+    return latestMs;
+  }
+
+  /// For [#newId].
+  public void noteTimes(List<Replica> replicas) {
+    shardTimes = ShardTimes.of(replicas);
+  }
+
+  /// Does not block. The result fails with a [Failure] when the transaction has no answer.
+  ///
+  /// @param txn with storage keys
+  /// @param anchorMayCommitLast whether all nodes know that plan
+  /// @param findsRoom see [CoordinatorDriver]
+  public CompletableFuture<Answered> commit(
+      TxnId id,
+      Txn txn,
+      boolean anchorMayCommitLast,
+      DispatchContext trip,
+      LongPredicate findsRoom) {
+    TxnCommandSender.Way way = way(trip.endsHere(), DiskUse.of(txn));
+    // The plan depends on values of the anchor's shard, which may have to be read from the disk.
+    return CompletableFuture.supplyAsync(
+            () -> coordinator(id, txn, anchorMayCommitLast),
+            BatchingScope.executor(shards.shardOfStored(txn.anchor())))
+        .thenCompose(coordinator ->
+            new CoordinatorDriver(coordinator, resolvers, way, time, trip, findsRoom).start())
+        .thenCompose(ended -> answer(txn, trip, ended));
+  }
+
+  private Coordinator coordinator(TxnId id, Txn txn, boolean anchorMayCommitLast) {
+    Plan plan = Plan.PREPARE_ALL;
+    if (anchorMayCommitLast) {
+      plan = seemsOutdated(txn) ? Plan.CHECK_FIRST : Plan.ANCHOR_LAST;
+    }
+    long call = ThreadLocalRandom.current().nextLong();
+    return new Coordinator(shards::shardOfStored, ShardTransactions.LIMITS, id, call, txn, plan);
+  }
+
+  private CompletableFuture<Answered> answer(
+      Txn txn, DispatchContext trip, CoordinatorDriver.Ended ended) {
+    return switch (ended.outcome()) {
+      case TxnOutcome.Answered(var answer, var written) ->
+          CompletableFuture.completedFuture(new Answered(answer, written, ended.receipts()));
+      case TxnOutcome.Unknown(var reason) when !txn.writes().isEmpty() ->
+          throw unknown(reason, ended.trouble());
+      case TxnOutcome.Unknown(var reason) -> refuse(reason, txn, trip, ended);
+      case TxnOutcome.NotApplied(var reason) -> refuse(reason, txn, trip, ended);
+    };
+  }
+
+  /// Takes a thread, because the error may need facts from the shards.
+  private CompletableFuture<Answered> refuse(
+      TxnFailureReason reason, Txn txn, DispatchContext trip, CoordinatorDriver.Ended ended) {
+    return BlockingTask.fork(() -> {
+      throw notApplied(reason, txn, trip, ended);
+    });
+  }
+
+  /// Whether this node leads the anchor's shard, and sees there that a check across shards is
+  /// false.
+  private boolean seemsOutdated(Txn txn) {
+    int shard = shards.shardOfStored(txn.anchor());
+    return txn.keys().stream().anyMatch(key -> shards.shardOfStored(key) != shard)
+        && shards.routes().forWrite(shard, false) instanceof Route.Local(Replica replica)
+        && txn.conditions().stream()
+            .filter(check -> shards.shardOfStored(check.key()) == shard)
+            .limit(CHECKS_LOOKED_AT_MAX)
+            .filter(check -> !(check instanceof TxnCondition.IfCount))
+            .anyMatch(check -> !check.fits(peek(replica, check.key())));
+  }
+
+  private static @Nullable Value peek(Replica replica, Bytes key) {
+    return replica
+        .reader()
+        .peek(key)
+        .map(found -> new Value(found.value(), found.version(), found.expiresAtMs()))
+        .orElse(null);
+  }
+
+  private static Failure unknown(TxnFailureReason reason, @Nullable Failure trouble) {
+    return Errors.indeterminate(
+        reason == TxnFailureReason.ANSWER_LOST
+            ? "the transaction has committed, but its first answer was lost, and the values that it read or the versions that it wrote are no longer known"
+            : "not all shards of the transaction have confirmed it in time; it may be applied, whole or not at all"
+                + (trouble == null ? "" : ". The cause: " + Errors.asCause(trouble)));
+  }
+
+  private Failure notApplied(
+      TxnFailureReason reason, Txn txn, DispatchContext trip, CoordinatorDriver.Ended ended)
+      throws InterruptedException {
+    Failure trouble = ended.trouble();
+    return switch (reason) {
+      case TOO_LARGE -> Errors.readsTooMuch(ShardTransactions.LIMITS.readBytes());
+      case FORGOTTEN ->
+          Errors.transactionForgotten(
+              shards.shardOfStored(txn.anchor()),
+              ShardTransactions.LIMITS.keepMs(),
+              shardTimeMs(txn, trip));
+      case FULL ->
+          Errors.overloaded(
+              "a shard has no room for the locks of another transaction; not applied, try again later");
+      case DEADLINE, ANSWER_LOST -> {
+        if (trouble == null) {
+          yield Errors.refused(Refusal.lockedOut(lockedKey(txn, ended.awaited())));
+        }
+        yield trouble.facts().outcome() instanceof Refused
+            ? trouble
+            : Errors.refused(
+                Refusal.of(
+                    Refusal.Reason.NO_LEADER,
+                    "a shard of the transaction did not answer in time; not applied, try again"));
+      }
+    };
+  }
+
+  /// Shards do not say which key is locked. This node knows it if only one key was awaited, or if a
+  /// local replica shows the lock.
+  private @Nullable Bytes lockedKey(Txn txn, List<Bytes> awaited) {
+    if (awaited.size() == 1
+        && txn.ranges().stream().noneMatch(range -> awaited.contains(range.key()))) {
+      return awaited.getFirst();
+    }
+    Set<Bytes> written = txn.writes().stream().map(TxnWrite::key).collect(Collectors.toSet());
+    return awaited.stream()
+        .filter(key ->
+            shards.routes().forRead(shards.shardOfStored(key), false)
+                    instanceof Route.Local(var replica)
+                && replica.isLocked(key, written.contains(key)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Ends what is overdue in the shards that this node leads. Does not wait for that.
+  public void sweep(List<Replica> replicas) {
+    for (Replica replica : replicas) {
+      if (!replica.isAtRest() && replica.leads()) {
+        Thread.startVirtualThread(() -> sweep(replica));
+      }
+    }
+  }
+
+  private void sweep(Replica replica) {
+    try {
+      // Only a log entry lets a shard's time pass.
+      if (time.nanos() - replica.stateMachine().appliedAtNanos() > IDLE_AFTER.toNanos()) {
+        var _ = replica.write(NOTHING, time.after(ENTRY_WITHIN));
+      }
+      replica
+          .overdue()
+          .forEach(holder -> resolvers.run(new TxnResolver(shards::shardOfStored, holder)));
+    } catch (InterruptedException _) {
+      // The node stops.
+    }
+  }
+}

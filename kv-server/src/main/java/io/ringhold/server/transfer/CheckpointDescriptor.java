@@ -1,0 +1,20 @@
+package io.ringhold.server.transfer;
+
+import io.ringhold.storage.LogPosition;
+import java.util.List;
+
+/// The id, log position and file list of a checkpoint that another node offers for download.
+///
+/// @param id names it there, for as long as it is read
+/// @param position up to where it holds the shard's history
+/// @param voters as that node knew them at the position or later; empty from an older version
+public record CheckpointDescriptor(
+    String id, LogPosition position, String voters, List<CheckpointFile> files) {
+  public CheckpointDescriptor {
+    files = List.copyOf(files);
+  }
+
+  public long bytes() {
+    return files.stream().mapToLong(CheckpointFile::bytes).sum();
+  }
+}

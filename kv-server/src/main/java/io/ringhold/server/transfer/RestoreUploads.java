@@ -1,0 +1,149 @@
+package io.ringhold.server.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.DirectoryTrees;
+import io.ringhold.storage.Checkpoint;
+import io.ringhold.storage.CheckpointEdits;
+import io.ringhold.storage.Engine;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Stages the SSTables that a restore uploads for one shard, on the stores' file system (ADR 32).
+///
+/// ```
+/// <shard>/<version>.part/          the upload of a reservation, on its way
+/// <shard>/<version>.part/*.part    a file that lacks its last piece
+/// <shard>/<version>/               the upload, complete and durable
+/// <shard>/commit/                  the same, once the log has said that it counts
+/// ```
+///
+/// [#finish] must run before the shard is opened; it can be repeated.
+///
+/// @param root of this shard alone
+public record RestoreUploads(Path root) {
+  private static final String PART = ".part";
+  private static final Pattern UPLOAD = Pattern.compile("(\\d{1,18})(\\.part)?");
+
+  /// @throws IllegalArgumentException for a name that could lead out of the directory
+  public void write(long version, String name, UploadChunk piece) throws IOException {
+    var file = new CheckpointFile(name, null, piece.offset(), 0);
+    Path part = arriving(version).resolve(file.name() + PART);
+    if (piece.offset() == 0) {
+      new DiskFileSystem().createDirectories(arriving(version));
+    }
+    try {
+      piece.addTo(part);
+    } catch (IOException e) {
+      Files.deleteIfExists(part); // a second fsync would hide the failure of the first
+      throw e;
+    }
+    if (piece.isLast()) {
+      Files.move(part, part.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  /// Ends an upload, if it is a whole checkpoint that takes the shard's version forward.
+  public void seal(long version) throws IOException {
+    if (Checkpoint.read(new DiskFileSystem(), arriving(version)).lastSequence() <= version) {
+      throw new IOException("the upload has no version above " + version);
+    }
+    DirectoryTrees.force(arriving(version));
+    rename(arriving(version), sealed(version));
+  }
+
+  /// Frees the disk of an upload that is not sealed, and will not be.
+  public void giveUp(long version) throws IOException {
+    if (Files.exists(arriving(version))) {
+      // No reservation has the version 0. Under its own name, half of it could still be sealed.
+      DirectoryTrees.delete(arriving(0));
+      rename(arriving(version), arriving(0));
+      DirectoryTrees.delete(arriving(0));
+    }
+  }
+
+  public boolean has(long version) {
+    return Files.exists(sealed(version));
+  }
+
+  /// The upload is the shard's state from now on. The shard must be closed.
+  public void commit(long version, LogPosition position, Bytes attachment) throws IOException {
+    new CheckpointEdits(new DiskFileSystem(), sealed(version)).placeAt(position, attachment);
+    rename(sealed(version), committed());
+  }
+
+  public boolean isCommitted() {
+    return Files.exists(committed());
+  }
+
+  /// Puts a committed state in its place, if there is one. Also deletes the files that lack their
+  /// last piece: a crash may have left holes in them.
+  public void finish(Engine engine, String shard) throws IOException {
+    if (Files.exists(root)) {
+      for (Path upload : DirectoryTrees.children(root)) {
+        try (var unfinished = Files.newDirectoryStream(upload, "*" + PART)) {
+          for (Path file : unfinished) {
+            Files.deleteIfExists(file);
+          }
+        } catch (NoSuchFileException | NotDirectoryException _) {
+          // It has just been dropped, or is somebody else's file.
+        }
+      }
+    }
+    if (isCommitted()) {
+      engine.replaceShard(shard, committed());
+      DirectoryTrees.force(root);
+    }
+  }
+
+  /// Deletes the uploads that no log entry can install any more.
+  ///
+  /// @param version that the shard has reached
+  public void dropBefore(long version) throws IOException {
+    if (!Files.exists(root)) {
+      return;
+    }
+    for (Path upload : DirectoryTrees.children(root)) {
+      Matcher name = UPLOAD.matcher(upload.getFileName().toString());
+      if (name.matches() && Long.parseLong(name.group(1)) < version) {
+        DirectoryTrees.delete(upload);
+      }
+    }
+  }
+
+  /// Deletes everything. It is renamed first, so that half an upload never looks complete.
+  public void drop() throws IOException {
+    Path leaving = root.resolveSibling(root.getFileName() + ".leaving");
+    DirectoryTrees.delete(leaving);
+    if (Files.exists(root)) {
+      rename(root, leaving);
+      DirectoryTrees.delete(leaving);
+    }
+  }
+
+  private static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    DirectoryTrees.force(requireNonNull(to.getParent()));
+  }
+
+  private Path arriving(long version) {
+    return root.resolve(version + PART);
+  }
+
+  private Path sealed(long version) {
+    return root.resolve(Long.toString(version));
+  }
+
+  private Path committed() {
+    return root.resolve("commit");
+  }
+}

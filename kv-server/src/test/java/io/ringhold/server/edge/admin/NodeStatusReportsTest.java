@@ -1,0 +1,40 @@
+package io.ringhold.server.edge.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.api.admin.v1.ReplicaStatus;
+import io.ringhold.api.admin.v1.ReplicaStatus.Role;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class NodeStatusReportsTest {
+  private static final ReplicaStatus DAMAGED = replica(1, Role.QUARANTINED, "damaged");
+
+  @Test
+  void aQuarantinedReplicaThatIsBeingOpenedIsListedOnceWithItsProblem() {
+    assertThat(besideADamagedShard(replica(1, Role.QUARANTINED, ""))).containsExactly(DAMAGED);
+  }
+
+  @Test
+  void oneThatIsClosedIsListedAfterTheOthers() {
+    ReplicaStatus other = replica(2, Role.LEADER, "");
+
+    assertThat(besideADamagedShard(other)).containsExactly(other, DAMAGED);
+  }
+
+  @Test
+  void oneThatHasOpenedMeanwhileHasNoProblem() {
+    ReplicaStatus opened = replica(1, Role.FOLLOWER, "");
+
+    assertThat(besideADamagedShard(opened)).containsExactly(opened);
+  }
+
+  private static List<ReplicaStatus> besideADamagedShard(ReplicaStatus reported) {
+    return NodeStatusReports.onePerShard(List.of(reported), Map.of(1, "damaged"));
+  }
+
+  private static ReplicaStatus replica(int shard, Role role, String problem) {
+    return ReplicaStatus.newBuilder().setShard(shard).setRole(role).setProblem(problem).build();
+  }
+}

@@ -1,0 +1,30 @@
+package io.ringhold.server.raft.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogRetentionTest {
+  private static final long NOT_KNOWN = -1;
+
+  @TempDir Path root;
+
+  /// What follows is appended behind it, and a leader must still know its term.
+  @Test
+  void theLastEntryOfACheckpointThatSomebodyIsGivenStaysInTheLog() throws Exception {
+    LogDirectories logs = LogDirectories.under(root);
+    UUID group = UUID.randomUUID();
+    Path segments = logs.served().resolve(group.toString()).resolve("current");
+    Files.createDirectories(segments);
+    Files.writeString(segments.resolve("log_0-100"), "older");
+    Files.writeString(segments.resolve("log_101-200"), "newer");
+    LogRetention keeping = new LogRetention(logs, group, 0, () -> 100);
+    assertThat(keeping.cut(200, NOT_KNOWN)).isLessThan(100);
+    assertThat(new LogRetention(logs, group, 0, () -> Long.MAX_VALUE).cut(200, NOT_KNOWN))
+        .isEqualTo(200);
+  }
+}

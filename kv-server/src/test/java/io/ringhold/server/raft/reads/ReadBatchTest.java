@@ -1,0 +1,69 @@
+package io.ringhold.server.raft.reads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ReadBatchTest {
+  private static final Refusal DEPOSED = Refusal.of(Refusal.Reason.NO_LEADER, "deposed");
+
+  private final ReadBatch cohort = new ReadBatch();
+  private final Deadline ample = Deadline.in(Duration.ofHours(1));
+
+  @Test
+  void aCheckHoldsForItsOwnCohortAndReplicaOnly() throws Exception {
+    assertThat(cohort.once("a", ample, () -> null)).isNull();
+
+    assertThat(cohort.once("a", ample, () -> DEPOSED)).isNull();
+    assertThat(cohort.once("b", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
+    assertThat(new ReadBatch().once("a", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
+  }
+
+  @Test
+  void readsThatWaitShareARefusalAndARetryChecksAgain() throws Exception {
+    assertThat(ofAReadThatWaitsFor(ample)).isEqualTo(DEPOSED);
+    assertThat(cohort.once("a", ample, () -> null)).isNull();
+  }
+
+  @Test
+  void aReadDoesNotFailByTheDeadlineOfAnother() throws Exception {
+    assertThat(ofAReadThatWaitsFor(Deadline.in(Duration.ZERO))).isNull();
+  }
+
+  @Test
+  void aReadDoesNotWaitForOneWithMuchMoreTime() throws Exception {
+    assertThat(ofAReadThatWaitsFor(Deadline.in(Duration.ofDays(1)))).isNull();
+  }
+
+  private @Nullable Refusal ofAReadThatWaitsFor(Deadline ofFirst) throws Exception {
+    var second = new FutureTask<>(() -> cohort.once("a", ample, () -> null));
+    ReadBatch.Check refusing =
+        () -> {
+          Thread thread = Thread.startVirtualThread(second);
+          while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+          }
+          return DEPOSED;
+        };
+    assertThat(cohort.once("a", ofFirst, refusing)).isEqualTo(DEPOSED);
+    return second.get();
+  }
+
+  @Test
+  void anInterruptedCheckProvesNothing() throws Exception {
+    ReadBatch.Check interrupted =
+        () -> {
+          throw new InterruptedException();
+        };
+    assertThatThrownBy(() -> cohort.once("a", ample, interrupted))
+        .isInstanceOf(InterruptedException.class);
+
+    assertThat(cohort.once("a", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
+  }
+}

@@ -1,0 +1,76 @@
+package io.ringhold.txn;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A precondition on a key or range. If it does not hold, the transaction writes nothing.
+public sealed interface TxnCondition {
+  Bytes key();
+
+  record IfVersion(Bytes key, long version) implements TxnCondition {}
+
+  record IfAbsent(Bytes key) implements TxnCondition {}
+
+  record IfValue(Bytes key, Bytes value) implements TxnCondition {}
+
+  /// The key is a lease with this token.
+  record IfHeld(Bytes key, long token) implements TxnCondition {}
+
+  /// So many keys exist from `key` up to, but without, `end`. Together with the versions of those
+  /// keys, this proves that the range has not changed. No split may divide the range.
+  record IfCount(Bytes key, Bytes end, int count) implements TxnCondition {
+    public KeyRange range() {
+      return new KeyRange(key, end);
+    }
+  }
+
+  /// False if the key's value alone shows that the condition does not hold.
+  default boolean fits(@Nullable Value current) {
+    return switch (this) {
+      case IfVersion(var _, var version) -> current != null && current.version() == version;
+      case IfAbsent _ -> current == null;
+      case IfValue(var _, var value) -> current != null && current.bytes().equals(value);
+      case IfHeld(var _, var token) -> current != null && current.version() == token;
+      case IfCount _ -> true;
+    };
+  }
+
+  default boolean holds(@Nullable Value current, TxnStorage rows) {
+    return switch (this) {
+      case IfVersion _, IfAbsent _, IfValue _ -> fits(current);
+      case IfHeld _ -> rows.isLease(key()) && fits(current);
+      case IfCount is -> rows.count(is.range(), is.count() + 1) == is.count();
+    };
+  }
+
+  /// Looks each key up once, however many conditions name it, and holds one value at a time.
+  static TxnAnswer.@Nullable Failed firstFailure(List<TxnCondition> conditions, TxnStorage rows) {
+    Map<Bytes, List<TxnCondition>> unchecked =
+        conditions.stream()
+            .collect(Collectors.groupingBy(TxnCondition::key, HashMap::new, Collectors.toList()));
+    Map<TxnCondition, TxnAnswer.Failed> failures = new HashMap<>();
+    for (TxnCondition condition : conditions) {
+      Bytes key = condition.key();
+      if (unchecked.remove(key) instanceof List<TxnCondition> ofKey) {
+        Value value = rows.value(key);
+        for (int place = 0; place < ofKey.size(); place++) {
+          if (!ofKey.get(place).holds(value, rows)) {
+            failures.put(
+                ofKey.get(place),
+                new TxnAnswer.Failed(key, place, value == null ? 0 : value.version()));
+            break;
+          }
+        }
+      }
+      if (failures.get(condition) instanceof TxnAnswer.Failed failed) {
+        return failed;
+      }
+    }
+    return null;
+  }
+}

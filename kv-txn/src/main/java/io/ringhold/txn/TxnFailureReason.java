@@ -1,0 +1,18 @@
+package io.ringhold.txn;
+
+/// The reason why a call of a transaction ends without a [TxnAnswer].
+public enum TxnFailureReason {
+  DEADLINE,
+
+  /// A shard has no room for more intents or open decisions.
+  FULL,
+
+  /// The values that the transaction reads are above the limit.
+  TOO_LARGE,
+
+  /// A shard has forgotten transactions of this age. An earlier call may have been applied.
+  FORGOTTEN,
+
+  /// It has committed, but the values that it read or the versions that it wrote are not known.
+  ANSWER_LOST
+}

@@ -1,0 +1,85 @@
+package io.ringhold.txn;
+
+import io.ringhold.bytes.Bytes;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finishes a transaction attempt: asks the anchor's shard for the decision, which aborts an
+/// undecided one, then applies or drops its intents. Many resolvers can work on one attempt.
+public final class TxnResolver implements TxnStateMachine {
+  private final TxnRoutes routes;
+  private final LockHolder holder;
+  private final @Nullable TxnReply verdict;
+  private final Set<Bytes> unresolved = new HashSet<>();
+
+  public TxnResolver(TxnRoutes routes, LockHolder holder) {
+    this(routes, holder, null);
+  }
+
+  /// @param verdict what the anchor would say, if that is known
+  TxnResolver(TxnRoutes routes, LockHolder holder, @Nullable TxnReply verdict) {
+    this.routes = routes;
+    this.holder = holder;
+    this.verdict = verdict;
+  }
+
+  /// Two resolvers with the same holder do the same work.
+  public LockHolder holder() {
+    return holder;
+  }
+
+  /// If so, it does not need the anchor's shard.
+  public boolean knowsFate() {
+    return verdict != null;
+  }
+
+  @Override
+  public List<Action> start() {
+    var abort = new TxnLogCommand.Abort(holder.attempt());
+    return verdict == null ? List.of(new Action.Send(abort)) : on(abort, verdict);
+  }
+
+  @Override
+  public List<Action> on(TxnLogCommand sent, TxnReply reply) {
+    return switch (reply) {
+      case TxnReply.Decided(var decision) ->
+          switch (decision.fateOf(holder.attempt())) {
+            // All of its keys, not only those that were met: only then can it be settled.
+            case IntentResolution.Committed fate -> resolve(decision.unresolved(), fate);
+            case IntentResolution.Aborted fate -> resolve(holder.keys(), fate);
+          };
+      case TxnReply.Aborted _ -> resolve(holder.keys(), new IntentResolution.Aborted());
+      // What the anchor has forgotten has no intent to commit. No other refusal proves anything.
+      case TxnReply.Refused(var reason) when reason == TxnFailureReason.FORGOTTEN ->
+          resolve(holder.keys(), new IntentResolution.Aborted());
+      case TxnReply.Done _ ->
+          sent instanceof TxnLogCommand.Resolve resolve ? resolved(resolve) : List.of();
+      case TxnReply.Elsewhere _, TxnReply.Silent _, TxnReply.Refused _ ->
+          sent instanceof TxnLogCommand.Resolve(var _, var keys, var fate)
+              ? commands(keys, fate).<Action>map(Action.SendLater::new).toList()
+              : List.of(new Action.SendLater(sent));
+      case TxnReply.Voted _, TxnReply.Blocked _ ->
+          throw new IllegalArgumentException(reply + " is no reply to " + sent);
+    };
+  }
+
+  private List<Action> resolve(List<Bytes> keys, IntentResolution fate) {
+    unresolved.addAll(keys);
+    return commands(keys, fate).<Action>map(Action.Send::new).toList();
+  }
+
+  private Stream<TxnLogCommand> commands(List<Bytes> keys, IntentResolution fate) {
+    return routes.divide(keys).stream()
+        .map(part -> new TxnLogCommand.Resolve(holder.attempt(), part, fate));
+  }
+
+  private List<Action> resolved(TxnLogCommand.Resolve resolve) {
+    resolve.keys().forEach(unresolved::remove);
+    return unresolved.isEmpty() && resolve.fate() instanceof IntentResolution.Committed
+        ? List.of(new Action.Send(new TxnLogCommand.Settle(holder.attempt())))
+        : List.of();
+  }
+}

@@ -1,0 +1,29 @@
+package io.ringhold.verify.check;
+
+import java.time.Duration;
+
+/// Computes the earliest and latest time at which a value's TTL may end, by the clients' clock.
+///
+/// A shard goes by the clock of whichever node leads it, as long as that is about right.
+final class ExpiryBounds {
+  /// The clocks of two leaders differ by no more than this, if they are on one machine or kept
+  /// right: over a slow network, leaders know each other's clocks only roughly.
+  private static final long SLACK_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private ExpiryBounds() {}
+
+  /// From when on there may be nothing any more of what was written; [Long#MAX_VALUE] when it stays
+  /// for ever.
+  static long earliestEnd(KeyOperation.Write write) {
+    return write.ttlNanos() == 0
+        ? Long.MAX_VALUE
+        : write.start() + Math.max(0, write.ttlNanos() - SLACK_NANOS);
+  }
+
+  /// From when on nobody may see any more what was written; [Long#MAX_VALUE] when nobody knows.
+  static long latestEnd(KeyOperation.Write write) {
+    return write.ttlNanos() == 0 || write.receipt() == null
+        ? Long.MAX_VALUE
+        : write.end() + write.ttlNanos() + SLACK_NANOS;
+  }
+}

@@ -1,0 +1,45 @@
+package io.ringhold.verify.check;
+
+import io.ringhold.client.Receipt;
+import io.ringhold.verify.history.Action;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Verb;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A recorded write and the consecutive shard versions that it took, one for each key.
+///
+/// @param size how many versions
+/// @param first the lowest of them; 0 when nobody knows
+/// @param receipt null when the outcome is unknown
+record VersionedWrite(Operation source, int size, long first, @Nullable Receipt receipt) {
+  long last() {
+    return first + size - 1;
+  }
+
+  boolean isKnown() {
+    return first != 0;
+  }
+
+  /// The shard that took it, or [KeyHistory#NOBODY] knows.
+  int shard(Map<String, KeyHistory> keys) {
+    return receipt != null
+        ? receipt.shard()
+        : writes(source.action()).stream()
+            .map(write -> Objects.requireNonNull(keys.get(write.key())).shard())
+            .max(Comparator.naturalOrder())
+            .orElse(KeyHistory.NOBODY);
+  }
+
+  /// The keys that an action writes, each with its value and condition.
+  static List<? extends Action.Write> writes(Action action) {
+    return switch (action) {
+      case Action.Write write -> List.of(write);
+      case Action.Batch(var puts) -> puts;
+      case Action.Get _, Action.Scan _, Action.Filler _, Verb _ -> List.of();
+    };
+  }
+}

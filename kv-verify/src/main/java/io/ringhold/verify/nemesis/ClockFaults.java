@@ -1,0 +1,77 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.ServerProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/// Faults that shift a running node's wall clock for a while: by minutes, as after a suspend, or by
+/// days, as with a wrong date. Only one node's clock is wrong at a time.
+final class ClockFaults {
+  private static final int WRONG_MILLIS_MIN = 5_000;
+
+  /// The time of a shard never goes back. Only after a minute is it further behind than its clients
+  /// may be ahead, so that a leader whose clock is wrong shows what it does to them.
+  private static final int WRONG_MILLIS_MAX = 100_000;
+
+  private final ProcessCluster cluster;
+  private final FaketimeClocks clocks;
+  private final VictimPicker victims;
+  private final FaultLog log;
+
+  ClockFaults(ProcessCluster cluster, FaketimeClocks clocks, VictimPicker victims, FaultLog log) {
+    this.cluster = cluster;
+    this.clocks = clocks;
+    this.victims = victims;
+    this.log = log;
+  }
+
+  List<Fault> faults() {
+    return List.of(
+        jump("minutes ahead", Duration.ofMinutes(1), 1),
+        jump("minutes behind", Duration.ofMinutes(1), -1),
+        jump("days ahead", Duration.ofDays(1), 1),
+        jump("days behind", Duration.ofDays(1), -1));
+  }
+
+  private Fault jump(String name, Duration unit, int direction) {
+    return new Fault(
+        FaultKind.CLOCK,
+        name,
+        1,
+        (fault, random) -> {
+          Duration ahead = unit.multipliedBy(direction * random.nextLong(2, 10));
+          jump(fault, random.nextBoolean() ? leader() : any(random), ahead, random);
+        });
+  }
+
+  private ServerProcess leader() {
+    Map<String, Integer> led = victims.led();
+    return cluster.nodes().stream()
+        .max(Comparator.comparingInt(node -> led.getOrDefault(node.name(), 0)))
+        .orElseThrow();
+  }
+
+  private ServerProcess any(Random random) {
+    List<ServerProcess> nodes = cluster.nodes();
+    return nodes.get(random.nextInt(nodes.size()));
+  }
+
+  private void jump(Fault fault, ServerProcess node, Duration ahead, Random random)
+      throws IOException, InterruptedException {
+    String what = "%s by %+d min".formatted(node.name(), ahead.toMinutes());
+    // Nobody is down by this: a majority has the right time.
+    try (var _ = log.begin(fault, what, Outage.NONE)) {
+      try {
+        clocks.set(ProcessCluster.endpoint(node), ahead);
+        Thread.sleep(random.nextInt(WRONG_MILLIS_MIN, WRONG_MILLIS_MAX));
+      } finally {
+        clocks.set(ProcessCluster.endpoint(node), Duration.ZERO);
+      }
+    }
+  }
+}

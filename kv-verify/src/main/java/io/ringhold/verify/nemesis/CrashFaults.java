@@ -1,0 +1,119 @@
+package io.ringhold.verify.nemesis;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.ringhold.verify.ServerProcess;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Faults that crash and restart the busiest leader, any node or all, by SIGKILL or a power cut.
+final class CrashFaults {
+  private static final int DOWN_MILLIS_MAX = 800;
+
+  // Nobody leads for a moment, or another lane has the node.
+  private static final int TRIES = 20;
+  private static final int TRY_AGAIN_MILLIS = 300;
+
+  private interface Blow {
+    /// Ends all of them at the same moment, also when interrupted; does not wait until they are
+    /// gone.
+    void strike(List<ServerProcess> nodes) throws IOException;
+  }
+
+  private final FaultKind kind;
+  private final int leaders;
+  private final Blow blow;
+  private final VictimPicker victims;
+  private final FaultLog log;
+
+  /// @param leaders how often the leader is hit for each time that any node is, and for each time
+  ///   that all are
+  private CrashFaults(FaultKind kind, int leaders, Blow blow, VictimPicker victims, FaultLog log) {
+    this.kind = kind;
+    this.leaders = leaders;
+    this.blow = blow;
+    this.victims = victims;
+    this.log = log;
+  }
+
+  /// The disk gets all that was written.
+  static CrashFaults bySignal(VictimPicker victims, FaultLog log) {
+    return new CrashFaults(
+        FaultKind.KILL, 20, nodes -> nodes.forEach(ServerProcess::killAtOnce), victims, log);
+  }
+
+  /// The disk has what was synced.
+  static CrashFaults byPowerCut(PowerCutDisks disks, VictimPicker victims, FaultLog log) {
+    return new CrashFaults(FaultKind.POWER, 2, disks::cut, victims, log);
+  }
+
+  List<Fault> faults() {
+    var all = new Fault(kind, "all", 1, this::all);
+    if (!victims.canSpareOne()) {
+      return List.of(all);
+    }
+    return List.of(
+        new Fault(
+            kind,
+            "leader",
+            leaders,
+            (fault, random) -> one(fault, () -> victims.leader(random), random)),
+        new Fault(kind, "any", 1, (fault, random) -> one(fault, () -> victims.any(random), random)),
+        all);
+  }
+
+  private void one(Fault fault, Supplier<Optional<VictimPicker.Claim>> pick, Random random)
+      throws IOException, InterruptedException {
+    Optional<VictimPicker.Claim> claim = pick.get();
+    for (int tries = 0; claim.isEmpty() && tries < TRIES; tries++) {
+      Thread.sleep(TRY_AGAIN_MILLIS);
+      claim = pick.get();
+    }
+    if (claim.isPresent()) {
+      try (var victim = claim.get()) {
+        strike(fault, List.of(victim.node()), random);
+      }
+    }
+  }
+
+  private void all(Fault fault, Random random) throws IOException {
+    List<VictimPicker.Claim> claims = victims.all();
+    try {
+      if (!claims.isEmpty()) {
+        strike(fault, claims.stream().map(VictimPicker.Claim::node).toList(), random);
+      }
+    } finally {
+      claims.forEach(VictimPicker.Claim::close);
+    }
+  }
+
+  /// Goes to its end also when interrupted. If the outage ended with the interrupt, the time that
+  /// the nodes need to start would count as a standstill of a cluster that has them all.
+  private void strike(Fault fault, List<ServerProcess> nodes, Random random) throws IOException {
+    var afterAWhile =
+        CompletableFuture.delayedExecutor(
+            random.nextInt(DOWN_MILLIS_MAX), MILLISECONDS, Thread::startVirtualThread);
+    try (var _ = log.begin(fault, names(nodes), Outage.of(nodes))) {
+      try {
+        blow.strike(nodes);
+      } finally {
+        CompletableFuture.runAsync(() -> revive(nodes), afterAWhile).join();
+      }
+    }
+  }
+
+  private static void revive(List<ServerProcess> nodes) {
+    nodes.forEach(ServerProcess::awaitGone);
+    nodes.forEach(ServerProcess::start);
+    // Before that it is as good as down, and another one that is killed would be one too many.
+    nodes.forEach(ServerProcess::awaitServing);
+  }
+
+  private static String names(List<ServerProcess> nodes) {
+    return String.join(", ", nodes.stream().map(ServerProcess::name).toList());
+  }
+}

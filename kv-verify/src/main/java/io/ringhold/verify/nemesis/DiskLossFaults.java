@@ -1,0 +1,119 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.client.ClusterState;
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.ServerProcess;
+import io.ringhold.verify.check.Violation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Faults in which a disk loses writes that it has confirmed, and is then replaced: it is emptied,
+/// or set back to an earlier copy. They share the lane of [MembershipFaults].
+record DiskLossFaults(
+    ProcessCluster cluster,
+    RetryingAdmin operator,
+    VictimPicker victims,
+    FaultLog log,
+    Consumer<Violation> violations) {
+  private interface Loss {
+    /// Returns when the node asks to be admitted with a new disk.
+    void inflict(ServerProcess node) throws IOException, InterruptedException;
+  }
+
+  List<Fault> faults() {
+    return List.of(
+        new Fault(FaultKind.WIPE, "disk", 3, (fault, random) -> lose(fault, random, this::wipe)),
+        new Fault(
+            FaultKind.SETBACK, "disk", 2, (fault, random) -> lose(fault, random, this::setBack)));
+  }
+
+  private void lose(Fault fault, Random random, Loss loss)
+      throws IOException, InterruptedException {
+    operator.awaitSettled();
+    // Its votes are lost until its replicas are back, so it counts as killed until then; and for
+    // ever when the disk could not be replaced, so that no second one is lost.
+    try (var victim = operator.pick(() -> victims.any(random))) {
+      ServerProcess node = victim.node();
+      if (fault.kind() == FaultKind.SETBACK && neighbours(node).isEmpty()) {
+        return;
+      }
+      try (var _ = log.begin(fault, node.name(), Outage.of(node), Set.of(node.name()))) {
+        cluster.joinsOthers(node);
+        loss.inflict(node);
+        replace(node.name());
+      } catch (IOException | RuntimeException e) {
+        victim.lose();
+        throw e;
+      }
+    }
+  }
+
+  private void wipe(ServerProcess node) throws IOException, InterruptedException {
+    VolumeSnapshot.wipe(node);
+    node.start();
+    operator.until(
+        "the new disk of " + node.name() + " to ask",
+        state -> isWaiting(state, node.name()),
+        state -> WaitReasons.node(state, node.name()));
+  }
+
+  private void setBack(ServerProcess node) throws IOException, InterruptedException {
+    String name = node.name();
+    VolumeSnapshot snapshot = VolumeSnapshot.of(node);
+    operator.untilAll(
+        "the others to see " + name + " go on", neighbours(node), snapshot::isOutdatedFor);
+    snapshot.restore();
+    node.start();
+    operator.until(
+        "the older copy of " + name + " to be found",
+        state -> {
+          // A node that was cut off at its start finds it out later, and stops.
+          node.restartIfItSaid("so that it can be replaced");
+          return isWaiting(state, name) || node.isReady();
+        },
+        state -> WaitReasons.node(state, name));
+    if (!isWaiting(operator.awaitState(), name)) {
+      violations.accept(
+          new Violation(
+              "setback",
+              name,
+              "it serves and votes from an older copy of its disk, which lacks writes that it confirmed",
+              List.of()));
+      wipe(node);
+    }
+  }
+
+  /// The other nodes that share a Raft group with this one.
+  private List<ServerProcess> neighbours(ServerProcess node) throws InterruptedException {
+    ClusterState state = operator.awaitState();
+    return Stream.concat(
+            Stream.of(state.metaVoters()), state.shards().stream().map(ClusterState.Placed::nodes))
+        .filter(voters -> voters.contains(node.name()))
+        .flatMap(List::stream)
+        .filter(name -> !name.equals(node.name()))
+        .distinct()
+        .map(cluster::node)
+        .toList();
+  }
+
+  private void replace(String name) throws InterruptedException {
+    // It waits no more when an earlier try was carried out, whose answer was lost.
+    operator.change(
+        "the replacement of the disk of " + name,
+        epoch ->
+            isWaiting(operator.state(), name)
+                ? operator.admin().replaceNode(name, "", epoch)
+                : epoch);
+    operator.awaitSettled();
+  }
+
+  private static boolean isWaiting(ClusterState state, String name) {
+    return state.members().stream()
+        .anyMatch(member ->
+            member.node().equals(name) && member.state() == ClusterState.MemberState.WAITING);
+  }
+}

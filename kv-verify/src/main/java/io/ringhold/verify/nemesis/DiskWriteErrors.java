@@ -1,0 +1,30 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.verify.ServerProcess;
+import java.io.IOException;
+
+/// Makes a node's disk writes fail for a moment, while reads still work. The node must close and
+/// recover every replica that had something to write.
+///
+/// They fail because of a limit for the size of files, which Linux lets others change while a
+/// process runs. What the server prints meanwhile is lost too.
+final class DiskWriteErrors {
+  private DiskWriteErrors() {}
+
+  /// Heals also when interrupted.
+  static void on(ServerProcess node, int millis) throws IOException, InterruptedException {
+    limit(node, "0");
+    try {
+      Thread.sleep(millis);
+    } finally {
+      // A node that was killed meanwhile starts without a limit.
+      if (node.isRunning()) {
+        limit(node, "unlimited");
+      }
+    }
+  }
+
+  private static void limit(ServerProcess node, String bytes) throws IOException {
+    Shell.run("prlimit", "--pid", Long.toString(node.pid()), "--fsize=" + bytes + ":");
+  }
+}

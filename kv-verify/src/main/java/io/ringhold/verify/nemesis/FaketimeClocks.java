@@ -1,0 +1,145 @@
+package io.ringhold.verify.nemesis;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.ringhold.verify.NodeEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Gives each node of a test cluster its own wall clock, which can be set while the node runs.
+///
+/// libfaketime stands between a server and the system and adds what a file says. The monotonic
+/// clock, by which a server waits and measures, stays true, as it does when a machine's clock is
+/// set.
+public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
+  private static final List<Path> LIBRARIES =
+      List.of(Path.of("/usr/lib"), Path.of("/usr/lib64"), Path.of("/usr/local/lib"));
+  private static final String LIBRARY = "faketime/libfaketime.so.1";
+
+  // libfaketime shares its state with processes that a process starts; one that is killed leaves it
+  // behind, and the next one of the same number would end at once.
+  private static final Path SHARED = Path.of("/dev/shm");
+  private static final Pattern OF_PROCESS =
+      Pattern.compile("(?:sem\\.)?faketime_(?:sem|shm)_(\\d+)");
+
+  private final NodeEnvironment network;
+  private final Path library;
+  private final Path directory;
+  private final Map<String, Path> offsets = new ConcurrentHashMap<>();
+
+  private FaketimeClocks(NodeEnvironment network, Path library, Path directory) {
+    this.network = network;
+    this.library = library;
+    this.directory = directory;
+  }
+
+  /// Whether clocks can be set on this machine.
+  public static boolean arePossible() {
+    return library().isPresent();
+  }
+
+  /// What to do where they cannot.
+  public static String howToGetThem() {
+    return "there is no libfaketime here (Debian, Ubuntu: apt-get install faketime), so no clock is set";
+  }
+
+  private static Optional<Path> library() {
+    return LIBRARIES.stream()
+        .flatMap(FaketimeClocks::withSubdirectories)
+        .map(directory -> directory.resolve(LIBRARY))
+        .filter(Files::exists)
+        .findFirst();
+  }
+
+  /// Debian has a directory for each kind of processor.
+  private static Stream<Path> withSubdirectories(Path directory) {
+    try (Stream<Path> inside = Files.list(directory)) {
+      return Stream.concat(Stream.of(directory), inside.sorted().toList().stream());
+    } catch (IOException _) {
+      return Stream.of();
+    }
+  }
+
+  /// @param network where the nodes live
+  /// @param directory for files that say how far each clock is off
+  public static FaketimeClocks over(NodeEnvironment network, Path directory) throws IOException {
+    removeLeftBehind();
+    return new FaketimeClocks(
+        network,
+        library().orElseThrow(() -> new IOException(howToGetThem())),
+        Files.createDirectories(directory).toAbsolutePath());
+  }
+
+  @Override
+  public Place next() throws IOException {
+    Place place = network.next();
+    Path offset = directory.resolve("clock-" + offsets.size());
+    write(offset, Duration.ZERO);
+    offsets.put(place.host() + ":" + place.ports().getFirst(), offset);
+    var launcher = new ArrayList<>(place.launcher());
+    launcher.addAll(
+        List.of(
+            "env",
+            "LD_PRELOAD=" + library,
+            "FAKETIME_TIMESTAMP_FILE=" + offset,
+            "FAKETIME_CACHE_DURATION=1",
+            "FAKETIME_DONT_FAKE_MONOTONIC=1",
+            // Else timed waits of a JVM return at once.
+            "FAKETIME_FORCE_MONOTONIC_FIX=0",
+            "NO_FAKE_STAT=1"));
+    return new Place(place.host(), place.ports(), launcher);
+  }
+
+  /// Sets a node's clock; the node sees it within a second.
+  ///
+  /// @param node host:port of its gRPC service
+  /// @param ahead of the true time; negative = behind
+  void set(String node, Duration ahead) throws IOException {
+    removeLeftBehind();
+    Path offset = offsets.get(node);
+    if (offset == null) {
+      throw new IOException(node + " has no clock of its own");
+    }
+    write(offset, ahead);
+  }
+
+  /// In one piece: a server reads it at any time.
+  private static void write(Path offset, Duration ahead) throws IOException {
+    Path next = offset.resolveSibling(offset.getFileName() + ".next");
+    Files.writeString(next, "%+d\n".formatted(ahead.toSeconds()));
+    Files.move(next, offset, ATOMIC_MOVE);
+  }
+
+  /// Sets all clocks right.
+  void heal() throws IOException {
+    for (Path offset : offsets.values()) {
+      write(offset, Duration.ZERO);
+    }
+  }
+
+  private static void removeLeftBehind() throws IOException {
+    try (Stream<Path> files = Files.list(SHARED)) {
+      for (Path file : files.toList()) {
+        Matcher name = OF_PROCESS.matcher(file.getFileName().toString());
+        if (name.matches() && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    removeLeftBehind();
+  }
+}

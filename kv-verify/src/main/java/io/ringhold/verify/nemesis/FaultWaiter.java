@@ -1,0 +1,131 @@
+package io.ringhold.verify.nemesis;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Polls for a condition on behalf of a fault, and reports what it waits for. The timeout is long
+/// while other faults may interfere, and short once they are healed. Thread-safe.
+final class FaultWaiter {
+  /// Pauses of 75 s, one after the other, leave shards without a majority for minutes.
+  static final Duration AMID_FAULTS = Duration.ofMinutes(8);
+
+  static final Duration WHEN_HEALED = Duration.ofSeconds(90);
+  static final Duration IN_A_HURRY = Duration.ofSeconds(15);
+
+  private static final Duration TELL_AMID_FAULTS = Duration.ofSeconds(30);
+  private static final Duration TELL_WHEN_HEALED = Duration.ofSeconds(10);
+
+  interface Sleep {
+    void of(Duration time) throws InterruptedException;
+  }
+
+  /// What one look has shown.
+  sealed interface Look<T> {}
+
+  record Found<T>(T value) implements Look<T> {}
+
+  /// @param why for a person: what stands in the way
+  record NotYet<T>(String why) implements Look<T> {}
+
+  /// Who has to act so that a wait ends.
+  enum On {
+    CLUSTER,
+    ANOTHER_FAULT
+  }
+
+  /// The message says what was waited for, how long, and what stood in the way at last.
+  static final class GaveUp extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final boolean clusterHadItsTime;
+
+    private GaveUp(String message, boolean clusterHadItsTime) {
+      super(message);
+      this.clusterHadItsTime = clusterHadItsTime;
+    }
+
+    /// Whether it was up to the cluster, which had all of [#WHEN_HEALED] without another fault.
+    boolean clusterHadItsTime() {
+      return clusterHadItsTime;
+    }
+  }
+
+  private final LongSupplier nanos;
+  private final Sleep sleep;
+  private final Consumer<String> progress;
+  private volatile @Nullable Long healedAt;
+  private volatile @Nullable Long hurriedAt;
+
+  FaultWaiter(LongSupplier nanos, Sleep sleep, Consumer<String> progress) {
+    this.nanos = nanos;
+    this.sleep = sleep;
+    this.progress = progress;
+  }
+
+  /// All faults have ended but those that wait.
+  void healed() {
+    healedAt = nanos.getAsLong();
+  }
+
+  boolean isHealed() {
+    return healedAt != null;
+  }
+
+  /// Somebody wants the run to end: all waits together have [#IN_A_HURRY] left.
+  void hurry() {
+    hurriedAt = nanos.getAsLong();
+  }
+
+  /// @throws GaveUp when it has taken too long
+  <T> T until(String what, On on, Duration poll, Supplier<Look<T>> look)
+      throws InterruptedException {
+    long began = nanos.getAsLong();
+    long told = began;
+    while (true) {
+      switch (look.get()) {
+        case Found<T>(T value) -> {
+          return value;
+        }
+        case NotYet<T>(String why) -> {
+          giveUpIfDue(what, on, why, began);
+          if (hasPassed(isHealed() ? TELL_WHEN_HEALED : TELL_AMID_FAULTS, told)) {
+            told = nanos.getAsLong();
+            progress.accept("waiting for %s since %d s: %s".formatted(what, seconds(began), why));
+          }
+        }
+      }
+      sleep.of(poll);
+    }
+  }
+
+  private void giveUpIfDue(String what, On on, String why, long began) {
+    Long healed = healedAt;
+    Long hurried = hurriedAt;
+    boolean calm =
+        healed != null && hasPassed(WHEN_HEALED, healed) && hasPassed(WHEN_HEALED, began);
+    String when;
+    if (calm) {
+      when = "the last %d s with all other faults healed".formatted(WHEN_HEALED.toSeconds());
+    } else if (hurried != null && hasPassed(IN_A_HURRY, hurried)) {
+      when = "until the run was ended";
+    } else if (healed == null && hasPassed(AMID_FAULTS, began)) {
+      when = "amid other faults";
+    } else {
+      return;
+    }
+    throw new GaveUp(
+        "waited %d s in vain for %s, %s: %s".formatted(seconds(began), what, when, why),
+        calm && on == On.CLUSTER);
+  }
+
+  private boolean hasPassed(Duration time, long sinceNanos) {
+    return nanos.getAsLong() - sinceNanos >= time.toNanos();
+  }
+
+  private long seconds(long sinceNanos) {
+    return Duration.ofNanos(nanos.getAsLong() - sinceNanos).toSeconds();
+  }
+}

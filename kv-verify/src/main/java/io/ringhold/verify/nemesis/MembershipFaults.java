@@ -1,0 +1,318 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.client.ClusterState;
+import io.ringhold.client.Move;
+import io.ringhold.client.NodeStatus;
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.ServerProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
+
+/// Faults that reconfigure the cluster as an administrator would: nodes join, leave and are
+/// drained, shards split, replicas move, and moves are paused.
+///
+/// Each waits until the cluster has settled, so that it is never a second disk that is lost.
+final class MembershipFaults {
+  private static final int HOLD_MILLIS_MAX = 4_000;
+  private static final int NODES_MORE_MAX = 2;
+
+  /// Each has a Raft group on three nodes, and all of them share this machine.
+  private static final int SHARDS_MAX = 12;
+
+  /// The order to change the voters goes out within this time after it was written down.
+  private static final int SWAP_MILLIS_MAX = 500;
+
+  private static final int BAD_WRITES_MILLIS = 20;
+  private static final int VICTIMS_MAX = 8;
+  private static final int ELECTION_MILLIS = 1_000;
+
+  private final ProcessCluster cluster;
+  private final RetryingAdmin operator;
+  private final VictimPicker victims;
+  private final FaultLog log;
+  private final Lock newFaults;
+  private final int nodesAtFirst;
+  private final Fault join = new Fault(FaultKind.MEMBERSHIP, "join", 1, (fault, _) -> join(fault));
+
+  /// @param newFaults no fault begins while this is held
+  MembershipFaults(
+      ProcessCluster cluster,
+      RetryingAdmin operator,
+      VictimPicker victims,
+      FaultLog log,
+      Lock newFaults) {
+    this.newFaults = newFaults;
+    this.cluster = cluster;
+    this.operator = operator;
+    this.victims = victims;
+    this.log = log;
+    this.nodesAtFirst = cluster.nodes().size();
+  }
+
+  List<Fault> faults() {
+    return List.of(
+        join,
+        new Fault(FaultKind.MEMBERSHIP, "leave", 1, orJoin(this::leave)),
+        new Fault(FaultKind.MEMBERSHIP, "drain and undrain", 3, orJoin(this::drain)),
+        new Fault(FaultKind.MEMBERSHIP, "move", 3, orJoin(this::move)),
+        new Fault(FaultKind.MEMBERSHIP, "pause and resume", 3, orJoin(this::pause)),
+        new Fault(FaultKind.SPLIT, "split", 4, this::split),
+        new Fault(FaultKind.GROW, "twice the nodes", 1, this::grow),
+        new Fault(FaultKind.DISK, "leader's log fails while voters change", 3, this::failLog));
+  }
+
+  private void join(Fault fault) throws IOException, InterruptedException {
+    if (cluster.nodes().size() < nodesAtFirst + NODES_MORE_MAX) {
+      ServerProcess node = cluster.addNode();
+      String name = node.name();
+      try (var _ = log.begin(fault, name + ", and a rebalance", Outage.NONE, Set.of(name))) {
+        start(node);
+        operator.change("a rebalance", operator.admin()::rebalance);
+        operator.awaitSettled();
+      }
+    }
+  }
+
+  /// Once. The shards split and move under all other faults. Then every node has to hold a replica;
+  /// new faults wait for that, because a node that was just killed cannot say so.
+  private void grow(Fault fault, Random random) throws IOException, InterruptedException {
+    if (cluster.nodes().size() >= 2 * nodesAtFirst) {
+      return;
+    }
+    List<ServerProcess> more = new ArrayList<>();
+    while (cluster.nodes().size() < 2 * nodesAtFirst) {
+      more.add(cluster.addNode());
+    }
+    Set<String> names = more.stream().map(ServerProcess::name).collect(Collectors.toSet());
+    try (var _ = log.begin(fault, String.join(", ", names), Outage.NONE, names)) {
+      for (ServerProcess node : more) {
+        start(node);
+      }
+      operator.change("a rebalance", operator.admin()::rebalance);
+      operator.awaitSettled();
+      newFaults.lock();
+      try {
+        operator.untilAll("every node to hold a replica", cluster.nodes(), this::holdsData);
+      } finally {
+        newFaults.unlock();
+      }
+    }
+  }
+
+  private boolean holdsData(ServerProcess node) {
+    return operator.status(node).replicas().stream().anyMatch(replica -> !replica.isMeta());
+  }
+
+  private void start(ServerProcess node) throws InterruptedException {
+    try (var _ = operator.claim(victims, node)) {
+      // The end of the faults starts whatever does not run.
+      if (!node.isRunning()) {
+        node.start();
+      }
+      node.awaitReady();
+    }
+  }
+
+  private void leave(Fault fault, Random random) throws IOException, InterruptedException {
+    if (cluster.nodes().size() <= nodesAtFirst) {
+      join(join);
+    }
+    ServerProcess node = shuffled(random).getFirst();
+    String name = node.name();
+    try (var _ = log.begin(fault, name, Outage.NONE, Set.of(name))) {
+      operator.change("the drain of " + name, epoch -> operator.admin().drainNode(name, epoch));
+      operator.until(
+          name + " to be drained",
+          state -> state.isDrained(name),
+          state -> WaitReasons.node(state, name));
+      try (var _ = operator.claim(victims, node)) {
+        operator.change(
+            "the removal of " + name, epoch -> operator.admin().removeNode(name, epoch));
+        cluster.removeNode(node);
+      }
+      operator.awaitSettled();
+    }
+  }
+
+  private void drain(Fault fault, Random random) throws IOException, InterruptedException {
+    String name = shuffled(random).getFirst().name();
+    try (var _ = log.begin(fault, name, Outage.NONE, Set.of(name))) {
+      operator.change("the drain of " + name, epoch -> operator.admin().drainNode(name, epoch));
+      Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
+      operator.change("the undrain of " + name, epoch -> operator.admin().undrainNode(name, epoch));
+      operator.awaitSettled();
+    }
+  }
+
+  /// Where every node has a replica of every shard, none can go anywhere.
+  ///
+  /// @return whether a node had to join
+  private boolean makeRoom() throws IOException, InterruptedException {
+    operator.awaitSettled();
+    boolean full = cluster.nodes().size() <= operator.awaitState().replication();
+    if (full) {
+      join(join);
+    }
+    return full;
+  }
+
+  /// A join is of the same kind and can take minutes, so after one the other kinds have their turn.
+  private Fault.Course orJoin(Fault.Course course) {
+    return (fault, random) -> {
+      if (!makeRoom()) {
+        course.run(fault, random);
+      }
+    };
+  }
+
+  private void move(Fault fault, Random random) throws IOException, InterruptedException {
+    Shift shift = anyShift(random);
+    try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
+      order(shift);
+      operator.awaitSettled();
+    }
+  }
+
+  /// Pauses the moves and orders one, which has to wait. It orders none when the shard has an open
+  /// move: the cluster refuses a second one until that has ended, and it may be waiting, too.
+  private void pause(Fault fault, Random random) throws IOException, InterruptedException {
+    Shift shift = anyShift(random);
+    try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
+      operator.change("a pause of the moves", operator.admin()::pauseMoves);
+      try {
+        operator.change(
+            "the order to move " + shift,
+            epoch -> isMoving(shift.shard) ? epoch : plan(shift, epoch));
+        Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
+      } finally {
+        // Else all later faults would wait for moves that nobody resumes.
+        operator.change("the moves to be resumed", operator.admin()::resumeMoves);
+      }
+      operator.awaitSettled();
+    }
+  }
+
+  private void split(Fault fault, Random random) throws IOException, InterruptedException {
+    int shards = operator.awaitState().shards().size();
+    if (shards < SHARDS_MAX) {
+      int shard = random.nextInt(shards);
+      try (var _ = log.begin(fault, "shard " + shard, Outage.NONE)) {
+        operator.change(
+            "the order to split shard " + shard,
+            epoch -> operator.admin().splitShard(shard, epoch));
+        operator.until(
+            "shard " + shard + " to be split",
+            state -> state.shards().size() > shards,
+            WaitReasons::moves);
+        operator.awaitSettled();
+      }
+    }
+  }
+
+  private void order(Shift shift) throws InterruptedException {
+    operator.change("the order to move " + shift, epoch -> plan(shift, epoch));
+  }
+
+  private Object plan(Shift shift, long epoch) {
+    return operator.admin().moveShard(shift.shard, shift.from, shift.to, epoch);
+  }
+
+  private boolean isMoving(int shard) {
+    return operator.state().unfinishedMoves().stream().anyMatch(move -> move.shard() == shard);
+  }
+
+  /// A replica of a shard moves, and the node that leads the shard loses its log meanwhile.
+  private void failLog(Fault fault, Random random) throws IOException, InterruptedException {
+    makeRoom();
+    // The victim may just have lost its shard to another fault. The next turn of this fault would
+    // come after all others of its lane, too late for a short run.
+    for (int tries = 0; tries < VICTIMS_MAX; tries++) {
+      if (failLogOfSomeLeader(fault, random)) {
+        return;
+      }
+      Thread.sleep(ELECTION_MILLIS);
+    }
+  }
+
+  private boolean failLogOfSomeLeader(Fault fault, Random random)
+      throws IOException, InterruptedException {
+    try (var victim = operator.pick(() -> victims.leader(random))) {
+      ServerProcess leader = victim.node();
+      Optional<Shift> found = shiftOfShardLedBy(leader, random);
+      if (found.isPresent()) {
+        Shift shift = found.get();
+        try (var open = log.begin(fault, "%s, %s".formatted(leader.name(), shift), Outage.NONE)) {
+          order(shift);
+          awaitSwap(shift.shard);
+          Thread.sleep(random.nextInt(SWAP_MILLIS_MAX));
+          open.now(Outage.of(leader));
+          DiskWriteErrors.on(leader, BAD_WRITES_MILLIS);
+          operator.awaitWhole(leader);
+          operator.awaitSettled();
+        }
+      }
+      return found.isPresent();
+    }
+  }
+
+  private record Shift(int shard, String from, String to) {
+    @Override
+    public String toString() {
+      return "shard %d from %s to %s".formatted(shard, from, to);
+    }
+  }
+
+  private Shift anyShift(Random random) throws InterruptedException {
+    List<ClusterState.Placed> shards = operator.awaitState().shards();
+    ClusterState.Placed shard = shards.get(random.nextInt(shards.size()));
+    List<ServerProcess> nodes = shuffled(random);
+    nodes.removeIf(node -> shard.nodes().contains(node.name()));
+    String from = shard.nodes().get(random.nextInt(shard.nodes().size()));
+    return new Shift(shard.shard(), from, nodes.getFirst().name());
+  }
+
+  private Optional<Shift> shiftOfShardLedBy(ServerProcess leader, Random random)
+      throws InterruptedException {
+    ClusterState state = operator.awaitState();
+    List<Shift> shifts = new ArrayList<>();
+    for (NodeStatus.Replica replica : operator.awaitStatus(leader).replicas()) {
+      if (replica.role() == NodeStatus.Role.LEADER && !replica.isMeta()) {
+        List<String> at = state.shards().get(replica.shard()).nodes();
+        for (ServerProcess node : cluster.nodes()) {
+          if (!at.contains(node.name())) {
+            at.stream()
+                .filter(from -> !from.equals(leader.name()))
+                .forEach(from -> shifts.add(new Shift(replica.shard(), from, node.name())));
+          }
+        }
+      }
+    }
+    Collections.shuffle(shifts, random);
+    return shifts.stream().findFirst();
+  }
+
+  /// The new replica is there, and now the voters change; or it is all over already.
+  private void awaitSwap(int shard) throws InterruptedException {
+    operator.soon(
+        "the voters of shard " + shard + " to change",
+        state ->
+            state.unfinishedMoves().stream()
+                .noneMatch(move ->
+                    move.shard() == shard
+                        && (move.phase() == Move.Phase.PLANNED
+                            || move.phase() == Move.Phase.COPYING)));
+  }
+
+  private List<ServerProcess> shuffled(Random random) {
+    List<ServerProcess> nodes = new ArrayList<>(cluster.nodes());
+    Collections.shuffle(nodes, random);
+    return nodes;
+  }
+}

@@ -1,0 +1,118 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.client.ClusterState;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Move;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Polls the cluster during a run, and records its members and each shard's voters over time.
+public final class PlacementRecorder implements AutoCloseable {
+  private static final Duration PERIOD = Duration.ofMillis(500);
+
+  /// The state of the cluster for a while.
+  ///
+  /// @param firstNanos when it was heard first
+  /// @param lastNanos when it was still so: the cluster was asked then, and this was its answer
+  public record Sight(ClusterState state, long firstNanos, long lastNanos) {}
+
+  /// What may have been true in a time. Where one placement follows another, both are there from
+  /// the last sight of the one to the first sight of the other.
+  ///
+  /// @param voters by shard; more than one set while a replica moves, of which nobody knows from
+  ///   outside in which moment the vote goes over
+  public record Placement(Map<Integer, Set<Set<String>>> voters, long beginNanos, long endNanos) {}
+
+  private final RetryingAdmin operator;
+  private final List<Sight> sights = new ArrayList<>();
+  private final Thread watcher = Thread.ofVirtual().name("placements").unstarted(this::watch);
+
+  private PlacementRecorder(RetryingAdmin operator) {
+    this.operator = operator;
+  }
+
+  static PlacementRecorder watching(RetryingAdmin operator) {
+    var placements = new PlacementRecorder(operator);
+    placements.watcher.start();
+    return placements;
+  }
+
+  private void watch() {
+    try {
+      while (true) {
+        long asked = System.nanoTime();
+        try {
+          note(operator.state(), asked);
+        } catch (KvException _) {
+          // Nobody answers; the next sight tells what has changed meanwhile.
+        }
+        Thread.sleep(PERIOD);
+      }
+    } catch (InterruptedException _) {
+      // Closed.
+    }
+  }
+
+  private synchronized void note(ClusterState state, long asked) {
+    if (!sights.isEmpty() && sights.getLast().state.epoch() == state.epoch()) {
+      Sight same = sights.removeLast();
+      sights.add(new Sight(same.state, same.firstNanos, asked));
+    } else {
+      sights.add(new Sight(state, System.nanoTime(), asked));
+    }
+  }
+
+  synchronized List<Sight> sights() {
+    return List.copyOf(sights);
+  }
+
+  private static Map<Integer, Set<Set<String>>> voters(ClusterState state) {
+    Map<Integer, Set<Set<String>>> voters = new HashMap<>();
+    for (ClusterState.Placed shard : state.shards()) {
+      Set<Set<String>> possible = new HashSet<>(Set.of(Set.copyOf(shard.nodes())));
+      for (Move move : state.unfinishedMoves()) {
+        if (move.shard() == shard.shard()) {
+          var after = new HashSet<>(shard.nodes());
+          if (move.from() != null) {
+            after.remove(move.from());
+          }
+          if (move.to() != null) {
+            after.add(move.to());
+          }
+          possible.add(after);
+          if (move.phase() == Move.Phase.SWAPPING) {
+            // The new replica gets its vote before the old one loses it.
+            var both = new HashSet<>(after);
+            both.addAll(shard.nodes());
+            possible.add(both);
+          }
+        }
+      }
+      voters.put(shard.shard(), possible);
+    }
+    return voters;
+  }
+
+  /// Which nodes voted when.
+  public static List<Placement> of(List<Sight> sights) {
+    List<Placement> placements = new ArrayList<>();
+    for (int i = 0; i < sights.size(); i++) {
+      placements.add(
+          new Placement(
+              voters(sights.get(i).state),
+              i == 0 ? Long.MIN_VALUE : sights.get(i - 1).lastNanos,
+              i == sights.size() - 1 ? Long.MAX_VALUE : sights.get(i + 1).firstNanos));
+    }
+    return placements;
+  }
+
+  @Override
+  public void close() {
+    watcher.interrupt();
+  }
+}

@@ -1,0 +1,110 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.verify.NodeEnvironment;
+import io.ringhold.verify.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Gives each node a disk that loses unsynced writes in a simulated power cut. Killing the process
+/// would not lose them, because the kernel writes them later.
+///
+/// A disk is an ext4 file system in the file `disk` of the node's data directory, and covers that
+/// directory in the sight of the server alone. So nothing has to be removed: the mount and its loop
+/// device go with the server, however that ends. Linux only, and only for root.
+public final class PowerCutDisks implements NodeEnvironment {
+  /// The file system writes as little as it can of what is not synced: not its journal every 5 s,
+  /// and no file because it is renamed. A new disk begins with the files that are in the directory.
+  private static final String START =
+      """
+      set -e
+      disk="$RINGHOLD_DATA_DIR/disk"
+      mkdir -p "$RINGHOLD_DATA_DIR"
+      if [ ! -e "$disk" ]; then
+        truncate -s 4G "$RINGHOLD_DATA_DIR.disk"
+        mkfs.ext4 -q -d "$RINGHOLD_DATA_DIR" "$RINGHOLD_DATA_DIR.disk" || { rm "$RINGHOLD_DATA_DIR.disk"; exit 1; }
+        mv "$RINGHOLD_DATA_DIR.disk" "$disk"
+      fi
+      mount -t ext4 -o loop,commit=3600,noauto_da_alloc "$disk" "$RINGHOLD_DATA_DIR"
+      exec "$@"
+      """;
+
+  private static final List<String> LAUNCHER =
+      List.of("unshare", "--mount", "sh", "-c", START, "start");
+
+  /// Stops the processes and, before a sync that is under way gets any further, their disks:
+  /// EXT4_IOC_SHUTDOWN without a last flush.
+  private static final String CUT =
+      """
+      my @disks = map { open my $disk, '<', $_ or die "$_: $!"; $disk } @ARGV;
+      kill STOP => map m{^/proc/(\\d+)/}, @ARGV;
+      for (@disks) { ioctl $_, 0x8004587d, my $how = pack('L', 2) or die "shutdown: $!" }
+      """;
+
+  private final NodeEnvironment network;
+
+  private PowerCutDisks(NodeEnvironment network) {
+    this.network = network;
+  }
+
+  /// Whether this process may make such disks.
+  public static boolean arePossible() {
+    try {
+      Path directory = Files.createTempDirectory("ringhold-disk-");
+      try {
+        var command = new ArrayList<>(List.of("env", "RINGHOLD_DATA_DIR=" + directory));
+        command.addAll(LAUNCHER);
+        command.addAll(cutting(List.of(directory)));
+        Shell.run(command);
+        return true;
+      } finally {
+        Files.deleteIfExists(directory.resolve("disk"));
+        Files.delete(directory);
+      }
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// What to do where it may not.
+  public static String howToGetThem() {
+    return "it needs root, perl, and ext4 on a loop device";
+  }
+
+  /// @param network where the nodes live
+  public static PowerCutDisks over(NodeEnvironment network) {
+    return new PowerCutDisks(network);
+  }
+
+  @Override
+  public Place next() throws IOException {
+    Place place = network.next();
+    var launcher = new ArrayList<>(place.launcher());
+    launcher.addAll(LAUNCHER);
+    return new Place(place.host(), place.ports(), launcher);
+  }
+
+  /// Cuts the power of all these nodes at the same moment. They end also when this fails.
+  public void cut(List<ServerProcess> nodes) throws IOException {
+    try {
+      Shell.run(
+          cutting(nodes.stream().map(node -> seenBy(node.pid(), node.dataDirectory())).toList()));
+    } finally {
+      nodes.forEach(ServerProcess::killAtOnce);
+    }
+  }
+
+  static Path seenBy(long pid, Path directory) {
+    return Path.of("/proc/" + pid + "/root" + directory);
+  }
+
+  /// Names a directory that each new ext4 has and no server makes. If the node's disk is not
+  /// mounted, it is missing and nothing is cut: the path would lead to the disk of this machine.
+  static List<String> cutting(List<Path> disks) {
+    var command = new ArrayList<>(List.of("perl", "-e", CUT));
+    disks.forEach(disk -> command.add(disk.resolve("lost+found").toString()));
+    return command;
+  }
+}

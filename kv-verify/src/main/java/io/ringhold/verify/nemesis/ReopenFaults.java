@@ -1,0 +1,98 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.ServerProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/// A fault in which a deposed leader, unaware of its successor, reaches only one follower, just
+/// while that follower closes and reopens its replicas.
+///
+/// Such a follower has forgotten what it knew until it has read its log. Whoever takes its silence
+/// for consent lets the old leader answer what is no longer true.
+final class ReopenFaults {
+  /// Longer than the others need to elect a leader.
+  private static final int FROZEN_MILLIS_MIN = 2_200;
+
+  private static final int FROZEN_MILLIS_MAX = 4_000;
+
+  /// Enough for each busy shard to have a write that fails; what comes later must succeed, since a
+  /// replica writes when it opens.
+  private static final int BAD_WRITES_MILLIS = 20;
+
+  private static final int HALF_CUT_MILLIS_MAX = 3_000;
+
+  private final ProcessCluster cluster;
+  private final NetworkNamespaces network;
+  private final RetryingAdmin operator;
+  private final VictimPicker victims;
+  private final FaultLog log;
+
+  ReopenFaults(
+      ProcessCluster cluster,
+      NetworkNamespaces network,
+      RetryingAdmin operator,
+      VictimPicker victims,
+      FaultLog log) {
+    this.cluster = cluster;
+    this.network = network;
+    this.operator = operator;
+    this.victims = victims;
+    this.log = log;
+  }
+
+  List<Fault> faults() {
+    return List.of(new Fault(FaultKind.REOPEN, "follower of a deposed leader", 1, this::reopen));
+  }
+
+  private void reopen(Fault fault, Random random) throws IOException, InterruptedException {
+    VictimPicker.Claim deposed = operator.pick(() -> victims.leader(random));
+    ServerProcess leader = deposed.node();
+    try (var reopened = operator.pick(() -> another(leader, random))) {
+      ServerProcess follower = reopened.node();
+      String what = "%s, as soon as %s is back".formatted(follower.name(), leader.name());
+      List<ServerProcess> rest = new ArrayList<>(cluster.nodes());
+      rest.removeAll(List.of(leader, follower));
+      try (var open = log.begin(fault, what, outage(leader, follower, rest))) {
+        try {
+          for (ServerProcess other : rest) {
+            network.part(leader, other);
+          }
+          leader.freeze();
+          Thread.sleep(random.nextInt(FROZEN_MILLIS_MIN, FROZEN_MILLIS_MAX));
+          DiskWriteErrors.on(follower, BAD_WRITES_MILLIS);
+          leader.thaw();
+          Thread.sleep(random.nextInt(HALF_CUT_MILLIS_MAX));
+        } finally {
+          leader.thaw();
+          network.unite();
+          deposed.close();
+        }
+        open.now(Outage.of(follower));
+        operator.awaitWhole(follower);
+      }
+    } finally {
+      deposed.close();
+    }
+  }
+
+  private static Outage outage(
+      ServerProcess leader, ServerProcess follower, List<ServerProcess> rest) {
+    Set<Set<String>> apart = new HashSet<>();
+    rest.forEach(other -> apart.add(Set.of(leader.name(), other.name())));
+    return new Outage(Set.of(leader.name(), follower.name()), apart);
+  }
+
+  private Optional<VictimPicker.Claim> another(ServerProcess leader, Random random) {
+    List<ServerProcess> others = new ArrayList<>(cluster.nodes());
+    others.removeIf(node -> node == leader || !node.isRunning());
+    Collections.shuffle(others, random);
+    return others.stream().flatMap(node -> victims.of(node).stream()).findFirst();
+  }
+}

@@ -1,0 +1,206 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.client.ClusterState;
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvException;
+import io.ringhold.client.NodeStatus;
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.ServerProcess;
+import io.ringhold.verify.nemesis.FaultWaiter.Found;
+import io.ringhold.verify.nemesis.FaultWaiter.Look;
+import io.ringhold.verify.nemesis.FaultWaiter.NotYet;
+import io.ringhold.verify.nemesis.FaultWaiter.On;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// The admin client of the faults: it reads and changes the cluster's configuration, waits until
+/// the cluster has settled, and retries transient failures.
+final class RetryingAdmin {
+  private static final Duration POLL = Duration.ofMillis(300);
+  private static final Duration PROMPT_POLL = Duration.ofMillis(20);
+
+  /// Why a change is refused only for now. A node is removed when it has no place any more; then it
+  /// is not drained until it has deleted its last replicas.
+  private static final Set<String> PASSING =
+      Set.of(
+          "EPOCH_OLD",
+          "QUORUM_LOST",
+          "NODE_ALIVE",
+          "NOT_PROVEN",
+          "NOT_DRAINED",
+          "MOVE_RUNNING",
+          "SPLIT_RUNNING");
+
+  private final KvAdmin admin;
+  private final KvAdmin forChanges;
+  private final FaultWaiter patience;
+
+  /// @param admin gives up soon, so that a look meets the next node
+  /// @param forChanges waits as long as the command line: a change takes several rounds
+  RetryingAdmin(KvAdmin admin, KvAdmin forChanges, FaultWaiter patience) {
+    this.forChanges = forChanges;
+    this.admin = admin;
+    this.patience = patience;
+  }
+
+  KvAdmin admin() {
+    return forChanges;
+  }
+
+  /// For a fault that has not begun. Waits its turn: the other lanes leave a node free for moments
+  /// only.
+  ///
+  /// @throws InterruptedException also when the time for faults is over
+  VictimPicker.Claim pick(Supplier<Optional<VictimPicker.Claim>> ask) throws InterruptedException {
+    Optional<VictimPicker.Claim> claim =
+        patience.until(
+            "a node to harm",
+            On.ANOTHER_FAULT,
+            POLL,
+            () -> {
+              if (patience.isHealed()) {
+                return new Found<>(Optional.empty());
+              }
+              Optional<VictimPicker.Claim> free = ask.get();
+              return free.isPresent() ? new Found<>(free) : new NotYet<>("none can be spared");
+            });
+    return claim.orElseThrow(InterruptedException::new);
+  }
+
+  /// For a fault that cannot end without this node.
+  VictimPicker.Claim claim(VictimPicker victims, ServerProcess node) throws InterruptedException {
+    return patience.until(
+        node.name() + " to be free",
+        On.ANOTHER_FAULT,
+        POLL,
+        () ->
+            victims
+                .of(node)
+                .<Look<VictimPicker.Claim>>map(Found::new)
+                .orElseGet(() -> new NotYet<>("another fault has it")));
+  }
+
+  ClusterState state() {
+    return admin.cluster().known();
+  }
+
+  ClusterState awaitState() throws InterruptedException {
+    return ask("the state of the cluster", POLL, () -> new Found<>(state()));
+  }
+
+  /// What a node says of itself.
+  NodeStatus status(ServerProcess node) {
+    return admin.status(ProcessCluster.endpoint(node));
+  }
+
+  NodeStatus awaitStatus(ServerProcess node) throws InterruptedException {
+    return ask("the status of " + node.name(), POLL, () -> new Found<>(status(node)));
+  }
+
+  /// No move or split goes on any more: every shard has all the replicas that it should have,
+  /// caught up.
+  void awaitSettled() throws InterruptedException {
+    until("the moves to end", _ -> admin.isSettled().known(), WaitReasons::moves);
+  }
+
+  /// @param why says what stands in the way while it does not hold
+  void until(String what, Predicate<ClusterState> holds, Function<ClusterState, String> why)
+      throws InterruptedException {
+    ask(what, POLL, () -> look(holds, why));
+  }
+
+  /// For a phase of a move, which does not last.
+  void soon(String what, Predicate<ClusterState> holds) throws InterruptedException {
+    ask(what, PROMPT_POLL, () -> look(holds, WaitReasons::moves));
+  }
+
+  private Look<ClusterState> look(
+      Predicate<ClusterState> holds, Function<ClusterState, String> why) {
+    ClusterState state = state();
+    return holds.test(state) ? new Found<>(state) : new NotYet<>(why.apply(state));
+  }
+
+  void untilAll(String what, List<ServerProcess> nodes, Predicate<ServerProcess> holds)
+      throws InterruptedException {
+    ask(
+        what,
+        POLL,
+        () -> {
+          var late = nodes.stream().filter(holds.negate()).map(ServerProcess::name).toList();
+          return late.isEmpty() ? new Found<>(nodes) : new NotYet<>("not yet " + late);
+        });
+  }
+
+  private <T> T ask(String what, Duration poll, Supplier<Look<T>> look)
+      throws InterruptedException {
+    return patience.until(
+        what,
+        On.CLUSTER,
+        poll,
+        () -> {
+          try {
+            return look.get();
+          } catch (KvException e) {
+            return new NotYet<>(WaitReasons.refusal(e));
+          }
+        });
+  }
+
+  interface Change {
+    Object from(long epoch);
+  }
+
+  /// Decides again whenever the cluster has changed meanwhile or cannot be asked. A refusal after a
+  /// try of unknown outcome means that the change was made by that one.
+  ///
+  /// @param what such as "the removal of node-1"
+  void change(String what, Change change) throws InterruptedException {
+    var doubt = new AtomicBoolean();
+    patience.until(
+        what,
+        On.CLUSTER,
+        POLL,
+        () -> {
+          try {
+            change.from(state().epoch());
+          } catch (KvException e) {
+            if (e.kind() == KvException.Kind.INDETERMINATE) {
+              doubt.set(true);
+            }
+            if (e.kind() != KvException.Kind.REFUSED || PASSING.contains(e.reason())) {
+              return new NotYet<>(WaitReasons.refusal(e));
+            }
+            if (!doubt.get()) {
+              throw e;
+            }
+          }
+          return new Found<>(what);
+        });
+  }
+
+  /// Every replica of a node is open again, or was made anew.
+  void awaitWhole(ServerProcess node) throws InterruptedException {
+    ask(
+        "all replicas of " + node.name(),
+        POLL,
+        () -> {
+          List<String> problems =
+              status(node).replicas().stream()
+                  .filter(replica -> replica.role() == NodeStatus.Role.QUARANTINED)
+                  .map(replica -> "shard %d: %s".formatted(replica.shard(), replica.problem()))
+                  .toList();
+          return look(
+              state ->
+                  problems.isEmpty()
+                      && state.unfinishedMoves().stream()
+                          .noneMatch(move -> move.concerns(node.name())),
+              state -> "problems %s; %s".formatted(problems, WaitReasons.moves(state)));
+        });
+  }
+}

@@ -1,0 +1,124 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.client.Move;
+import io.ringhold.client.NodeStatus;
+import io.ringhold.verify.check.Violation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Finds moves and followers that make no progress while nothing hinders them. Clients do not
+/// notice these, and the next fault often ends them, but the shard is a replica short meanwhile.
+///
+/// It counts samples, not seconds. A sample needs answers from the same nodes that have to do the
+/// work, so a slow machine gives fewer samples and gets more time.
+final class StallChecker {
+  /// So many samples do not count after a fault or an election, while the nodes connect again.
+  static final int GRACE = 10;
+
+  /// A stall is a violation when so many samples have counted since the last progress.
+  static final int LIMIT = 20;
+
+  /// @param position changes with any progress
+  /// @param term of the shard's leader; 0 without one
+  /// @param sample the number of the last sample in which nothing hindered it
+  /// @param unhindered how many samples in a row have been like that
+  private record Wait(List<?> position, long term, long sample, int unhindered, int counted) {}
+
+  private final Map<String, Wait> waits = new HashMap<>();
+  private final Map<String, Violation> violations = new TreeMap<>();
+  private @Nullable StatusSample previous;
+  private long samples;
+
+  void add(StatusSample sample) {
+    samples++;
+    if (previous instanceof StatusSample before) {
+      sample.state().unfinishedMoves().forEach(move -> checkMove(before, sample, move));
+      for (NodeStatus node : sample.nodes().values()) {
+        node.replicas().forEach(replica -> checkFollower(before, sample, node, replica));
+      }
+    }
+    previous = sample;
+  }
+
+  /// Notes a round in which the whole cluster was hindered, or did not answer.
+  void skip() {
+    previous = null;
+  }
+
+  List<Violation> violations() {
+    return List.copyOf(violations.values());
+  }
+
+  private void checkMove(StatusSample before, StatusSample now, Move move) {
+    // A planned move may wait for a split, which the state of the cluster does not show.
+    if (move.phase() == Move.Phase.PLANNED
+        || !now.allows(move)
+        || !now.state().metaLeader().equals(before.state().metaLeader())
+        || isCatchingUp(before, now, move.shard())) {
+      return;
+    }
+    var leader = now.leader(move.shard());
+
+    count(
+        "move " + move.id(),
+        List.of(move.phase(), now.bytesCopiedTo(move.to()), leader.map(NodeStatus.Replica::voters)),
+        leader.map(NodeStatus.Replica::term).orElse(0L),
+        WaitReasons.move(move));
+  }
+
+  /// Whether a replica is behind and advances. One that merely keeps up is no reason to wait.
+  private static boolean isCatchingUp(StatusSample before, StatusSample now, int shard) {
+    Map<String, NodeStatus.Replica> earlier = before.replicas(shard);
+    return now.replicas(shard).entrySet().stream()
+        .anyMatch(replica ->
+            isBehind(before, replica.getValue())
+                && earlier.get(replica.getKey()) instanceof NodeStatus.Replica was
+                && was.appliedIndex() < replica.getValue().appliedIndex());
+  }
+
+  /// Compares with the sample before, because the nodes of one sample answer at different moments.
+  private static boolean isBehind(StatusSample before, NodeStatus.Replica replica) {
+    return before
+        .leader(replica.shard())
+        .filter(leader -> replica.appliedIndex() < leader.committedIndex())
+        .isPresent();
+  }
+
+  private void checkFollower(
+      StatusSample before, StatusSample now, NodeStatus node, NodeStatus.Replica replica) {
+    if (!StatusSample.isOpen(replica) || !isBehind(before, replica)) {
+      return;
+    }
+    now.leader(replica.shard())
+        .filter(leader -> leader.voters().contains(node.node() + "@" + node.storeId()))
+        .ifPresent(leader ->
+            count(
+                "%s on %s"
+                    .formatted(
+                        replica.isMeta() ? "the meta group" : "shard " + replica.shard(),
+                        node.node()),
+                List.of(node.storeId(), replica.appliedIndex(), now.bytesCopiedTo(node.node())),
+                leader.term(),
+                "the replica stays at log index %d, and its leader has committed %d"
+                    .formatted(replica.appliedIndex(), leader.committedIndex())));
+  }
+
+  private void count(String subject, List<?> position, long term, String description) {
+    int unhindered = 1;
+    int counted = 0;
+    if (waits.get(subject) instanceof Wait wait && wait.position().equals(position)) {
+      unhindered += wait.sample() == samples - 1 && wait.term() == term ? wait.unhindered() : 0;
+      counted = wait.counted() + (unhindered > GRACE ? 1 : 0);
+    }
+    waits.put(subject, new Wait(position, term, samples, unhindered, counted));
+    if (counted == LIMIT) {
+      String message =
+          "no progress for at least %d s in which its nodes answered and no fault touched them: %s"
+              .formatted(GRACE + LIMIT, description);
+      violations.putIfAbsent(subject, new Violation("progress", subject, message, List.of()));
+    }
+  }
+}

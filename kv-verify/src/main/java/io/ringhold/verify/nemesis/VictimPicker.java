@@ -1,0 +1,147 @@
+package io.ringhold.verify.nemesis;
+
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.ServerProcess;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/// Picks and reserves the nodes that faults hit, each for one fault at a time. It spares a
+/// majority, or the run would show little but waiting. Killing all at once is the exception.
+final class VictimPicker {
+  /// A node that is somebody's until this is closed.
+  final class Claim implements AutoCloseable {
+    private final ServerProcess node;
+    private boolean closed;
+
+    private Claim(ServerProcess node) {
+      this.node = node;
+    }
+
+    ServerProcess node() {
+      return node;
+    }
+
+    /// The node counts as down for the rest of the run, but those who need this very one get it.
+    void lose() {
+      keepAsLost(node);
+    }
+
+    /// Once is enough; later it may be somebody else's.
+    @Override
+    public void close() {
+      if (!closed) {
+        closed = true;
+        release(node);
+      }
+    }
+  }
+
+  private final ProcessCluster cluster;
+  private final KvClient client;
+  private final Set<ServerProcess> claimed = new HashSet<>();
+  private final Set<ServerProcess> lost = new HashSet<>();
+
+  VictimPicker(ProcessCluster cluster, KvClient client) {
+    this.cluster = cluster;
+    this.client = client;
+  }
+
+  /// Whether a majority is left when one node is down.
+  boolean canSpareOne() {
+    return sparable() > 0;
+  }
+
+  private int sparable() {
+    return (cluster.nodes().size() - 1) / 2;
+  }
+
+  /// A running node of nobody's.
+  synchronized Optional<Claim> any(Random random) {
+    return firstFree(shuffled(random));
+  }
+
+  /// This one, which the others can do without.
+  synchronized Optional<Claim> of(ServerProcess node) {
+    return claim(node);
+  }
+
+  /// The free node that leads most shards, if any leads one.
+  Optional<Claim> leader(Random random) {
+    Map<String, Integer> led = led();
+    List<ServerProcess> leaders = shuffled(random);
+    leaders.removeIf(node -> !led.containsKey(node.name()));
+    leaders.sort(
+        Comparator.comparingInt((ServerProcess node) -> led.getOrDefault(node.name(), 0))
+            .reversed());
+    return firstFree(leaders);
+  }
+
+  /// All running nodes, if nobody else has one.
+  synchronized List<Claim> all() {
+    List<ServerProcess> running =
+        cluster.nodes().stream().filter(ServerProcess::isRunning).toList();
+    return !lost.isEmpty() || running.stream().anyMatch(claimed::contains)
+        ? List.of()
+        : running.stream().flatMap(node -> claim(node).stream()).toList();
+  }
+
+  /// How many shards each node leads that leads one, as far as anybody answers.
+  Map<String, Integer> led() {
+    Map<String, Integer> led = new HashMap<>();
+    try {
+      for (ClusterMap.Shard shard : client.clusterMap().shards()) {
+        if (shard.leader() != null) {
+          led.merge(shard.leader(), 1, Integer::sum);
+        }
+      }
+    } catch (KvException _) {
+      // Nobody answers; then there is nobody to pick.
+    }
+    return led;
+  }
+
+  private List<ServerProcess> shuffled(Random random) {
+    List<ServerProcess> nodes = new ArrayList<>(cluster.nodes());
+    Collections.shuffle(nodes, random);
+    return nodes;
+  }
+
+  private synchronized Optional<Claim> firstFree(List<ServerProcess> nodes) {
+    var out = new HashSet<>(lost);
+    out.retainAll(cluster.nodes());
+    out.addAll(claimed);
+    if (out.size() >= sparable()) {
+      return Optional.empty();
+    }
+    return nodes.stream()
+        .filter(node -> node.isRunning() && !out.contains(node))
+        .flatMap(node -> claim(node).stream())
+        .findFirst();
+  }
+
+  private Optional<Claim> claim(ServerProcess node) {
+    // A node may have left since the caller chose it, and would never answer again.
+    return cluster.nodes().contains(node) && claimed.add(node)
+        ? Optional.of(new Claim(node))
+        : Optional.empty();
+  }
+
+  private synchronized void keepAsLost(ServerProcess node) {
+    lost.add(node);
+  }
+
+  private synchronized void release(ServerProcess node) {
+    claimed.remove(node);
+  }
+}

@@ -1,0 +1,262 @@
+package io.ringhold.verify.report;
+
+import io.ringhold.client.ReadLevel;
+import io.ringhold.client.Receipt;
+import io.ringhold.verify.check.Violation;
+import io.ringhold.verify.history.Action;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
+import io.ringhold.verify.nemesis.FaultLog;
+import io.ringhold.verify.nemesis.PlacementRecorder.Placement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds standstills: times when a shard answered nobody although a quorum was up and connected.
+///
+/// A shard stands still while clients ask it for something and none gets an answer; a condition
+/// that does not hold is an answer. Reads and writes are looked at each on their own, so that a
+/// shard that only reads stands still too. What nobody asks for does not count, nor does an
+/// operation on a key that never had an answer, since nobody can say which shard that belongs to,
+/// nor a read that any replica may answer. A cluster that has just been founded has [#START] to
+/// give its first answers.
+final class AvailabilityChecker {
+  /// No longer than this, users are told.
+  static final Duration MAX = Duration.ofSeconds(10);
+
+  /// All its processes are cold, and all clients come at once.
+  static final Duration START = Duration.ofSeconds(30);
+
+  /// A client that was refused waits a moment before it asks again.
+  private static final long REST_NANOS_MAX = 1_000_000_000;
+
+  /// Shorter ones are the usual gaps between answers.
+  private static final Duration NOTABLE = Duration.ofMillis(100);
+
+  /// For so long after its end a fault is suspected: a node that is back is cold, and takes over
+  /// shards.
+  private static final long AFTERMATH_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private static final Comparator<Standstill> BY_LENGTH = Comparator.comparing(Standstill::length);
+
+  /// A time in which a shard stood still.
+  ///
+  /// @param writes whether it answered no write, rather than no read
+  record Standstill(int shard, boolean writes, long beginNanos, long endNanos) {
+    Duration length() {
+      return Duration.ofNanos(endNanos - beginNanos);
+    }
+
+    private boolean isNotable() {
+      return length().compareTo(NOTABLE) >= 0;
+    }
+
+    /// The faults that were active meanwhile, or had just ended.
+    private List<FaultLog.Event> suspects(List<FaultLog.Event> faults) {
+      return faults.stream()
+          .filter(fault ->
+              fault.beginNanos() < endNanos && fault.endNanos() >= beginNanos - AFTERMATH_NANOS)
+          .toList();
+    }
+  }
+
+  private record Traffic(int shard, boolean writes) {}
+
+  private AvailabilityChecker() {}
+
+  /// Those that are worth a look: the longest of each shard that was asked for anything while it
+  /// had a majority, and all from [#NOTABLE] on.
+  static List<Standstill> of(
+      List<Operation> history, List<Placement> placements, List<FaultLog.Spell> spells) {
+    List<Standstill> all = new ArrayList<>();
+    Map<Integer, List<QuorumIntervals.Span>> reach = new HashMap<>();
+    long begin = history.stream().mapToLong(Operation::startNanos).min().orElse(0);
+    long end = history.stream().mapToLong(Operation::endNanos).max().orElse(0);
+    byTraffic(history)
+        .forEach((traffic, operations) -> {
+          List<QuorumIntervals.Span> spans =
+              reach.computeIfAbsent(
+                  traffic.shard,
+                  shard -> QuorumIntervals.of(shard, placements, spells, begin, end));
+          List<Standstill> found =
+              silencesInReach(operations, spans, begin + START.toNanos())
+                  .map(silence ->
+                      new Standstill(
+                          traffic.shard, traffic.writes, silence.beginNanos(), silence.endNanos()))
+                  .toList();
+          found.stream().filter(Standstill::isNotable).forEach(all::add);
+          found.stream().max(BY_LENGTH).filter(longest -> !longest.isNotable()).ifPresent(all::add);
+        });
+    return all;
+  }
+
+  static Map<Integer, Standstill> longestByShard(List<Standstill> standstills) {
+    return standstills.stream()
+        .collect(
+            Collectors.toMap(
+                Standstill::shard,
+                standstill -> standstill,
+                BinaryOperator.maxBy(BY_LENGTH),
+                TreeMap::new));
+  }
+
+  /// For each kind of fault that took place, the longest notable one that it may have caused. One
+  /// that no fault explains is listed as `none`.
+  static Map<String, Duration> longestByFault(
+      List<Standstill> standstills, List<FaultLog.Event> faults) {
+    Map<String, Duration> longest = new TreeMap<>();
+    faults.forEach(fault -> longest.put(fault.kind(), Duration.ZERO));
+    for (Standstill standstill : standstills) {
+      if (standstill.isNotable()) {
+        List<String> kinds =
+            standstill.suspects(faults).stream().map(FaultLog.Event::kind).toList();
+        for (String kind : kinds.isEmpty() ? List.of("none") : kinds) {
+          longest.merge(kind, standstill.length(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+      }
+    }
+    return longest;
+  }
+
+  /// Those that are longer than they may be.
+  static List<Violation> violations(Collection<Standstill> standstills, RunEvidence evidence) {
+    return standstills.stream()
+        .filter(standstill -> standstill.length().compareTo(MAX) > 0)
+        .map(standstill ->
+            new Violation(
+                "standstill",
+                "shard " + standstill.shard,
+                "no %s was answered for %.1f s, from %.1f s after the beginning, though a majority of its voters was in reach; %s"
+                    .formatted(
+                        standstill.writes ? "write" : "read",
+                        standstill.length().toNanos() / 1e9,
+                        (standstill.beginNanos - evidence.beginNanos()) / 1e9,
+                        inWords(standstill.suspects(evidence.faults()), evidence.beginNanos())),
+                List.of()))
+        .toList();
+  }
+
+  private static String inWords(List<FaultLog.Event> faults, long beginNanos) {
+    if (faults.isEmpty()) {
+      return "no fault was active or had just ended";
+    }
+    return faults.stream()
+        .map(fault ->
+            String.format(
+                Locale.ROOT,
+                "%s %s (%s) from %.1f to %.1f s",
+                fault.kind(),
+                fault.fault(),
+                fault.what(),
+                (fault.beginNanos() - beginNanos) / 1e9,
+                (fault.endNanos() - beginNanos) / 1e9))
+        .collect(Collectors.joining(", ", "faults: ", ""));
+  }
+
+  private static Map<Traffic, List<Operation>> byTraffic(List<Operation> history) {
+    Map<String, Integer> shards = new HashMap<>();
+    for (Operation operation : history) {
+      if (operation.outcome() instanceof Outcome.Ok(Receipt receipt, var _, var _, var _)) {
+        key(operation).ifPresent(key -> shards.put(key, receipt.shard()));
+      }
+    }
+    return history.stream()
+        .filter(operation -> key(operation).filter(shards::containsKey).isPresent())
+        .collect(
+            Collectors.groupingBy(operation ->
+                new Traffic(
+                    shards.getOrDefault(key(operation).orElseThrow(), -1),
+                    operation.action().isWrite())));
+  }
+
+  private static Optional<String> key(Operation operation) {
+    return switch (operation.action()) {
+      case Action.Write write -> Optional.of(write.key());
+      case Action.Get(var key, var level) ->
+          level instanceof ReadLevel.Linearizable ? Optional.of(key) : Optional.empty();
+      // Without an answer it may have waited for another shard, of which it wrote keys too.
+      case Action.Batch(var puts) ->
+          isAnswered(operation) ? Optional.of(puts.getFirst().key()) : Optional.empty();
+      case Action.Scan _, Action.Filler _, Verb _ -> Optional.empty();
+    };
+  }
+
+  private static boolean isAnswered(Operation operation) {
+    return switch (operation.outcome()) {
+      case Outcome.Ok _ -> true;
+      case Outcome.Failed(var _, int _, long current) -> current != Outcome.Failed.SAYS_NOTHING;
+      case Outcome.Unknown _ -> false;
+    };
+  }
+
+  /// @param started when the first answer must have been given
+  private static Stream<QuorumIntervals.Span> silencesInReach(
+      List<Operation> operations, List<QuorumIntervals.Span> reach, long started) {
+    long first =
+        operations.stream()
+            .filter(AvailabilityChecker::isAnswered)
+            .mapToLong(Operation::endNanos)
+            .min()
+            .orElse(started);
+    long from = Math.min(first, started);
+    return silences(operations).stream()
+        .flatMap(silence ->
+            reach.stream()
+                .map(span ->
+                    new QuorumIntervals.Span(
+                        Math.max(from, Math.max(silence.beginNanos(), span.beginNanos())),
+                        Math.min(silence.endNanos(), span.endNanos()))))
+        .filter(span -> span.endNanos() > span.beginNanos());
+  }
+
+  /// Times in which somebody waited and nobody got an answer.
+  private static List<QuorumIntervals.Span> silences(List<Operation> operations) {
+    long[] answers =
+        operations.stream()
+            .filter(AvailabilityChecker::isAnswered)
+            .mapToLong(Operation::endNanos)
+            .sorted()
+            .toArray();
+    List<QuorumIntervals.Span> silences = new ArrayList<>();
+    int next = 0;
+    for (QuorumIntervals.Span asked : asked(operations)) {
+      long since = asked.beginNanos();
+      for (; next < answers.length && answers[next] <= asked.endNanos(); next++) {
+        silences.add(new QuorumIntervals.Span(since, answers[next]));
+        since = answers[next];
+      }
+      silences.add(new QuorumIntervals.Span(since, asked.endNanos()));
+    }
+    return silences;
+  }
+
+  /// Times in which somebody wanted something.
+  private static List<QuorumIntervals.Span> asked(List<Operation> operations) {
+    List<Operation> sorted = new ArrayList<>(operations);
+    Collections.sort(sorted, Comparator.comparingLong(Operation::startNanos));
+    List<QuorumIntervals.Span> asked = new ArrayList<>();
+    for (Operation operation : sorted) {
+      long begin = operation.startNanos();
+      long end = operation.endNanos();
+      if (!asked.isEmpty() && begin <= asked.getLast().endNanos() + REST_NANOS_MAX) {
+        QuorumIntervals.Span last = asked.removeLast();
+        begin = last.beginNanos();
+        end = Math.max(last.endNanos(), end);
+      }
+      asked.add(new QuorumIntervals.Span(begin, end));
+    }
+    return asked;
+  }
+}

@@ -1,0 +1,86 @@
+package io.ringhold.verify.report;
+
+import io.ringhold.verify.nemesis.FaultLog;
+import io.ringhold.verify.nemesis.Outage;
+import io.ringhold.verify.nemesis.PlacementRecorder.Placement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Computes the intervals in which a majority of a shard's voters was running, not frozen, and
+/// connected. It need not be the same majority throughout.
+final class QuorumIntervals {
+  /// A time without a break.
+  record Span(long beginNanos, long endNanos) {}
+
+  private QuorumIntervals() {}
+
+  static List<Span> of(
+      int shard, List<Placement> placements, List<FaultLog.Spell> spells, long begin, long end) {
+    var moments = new TreeSet<>(List.of(begin, end));
+    Stream.concat(
+            placements.stream().flatMap(p -> Stream.of(p.beginNanos(), p.endNanos())),
+            spells.stream().flatMap(s -> Stream.of(s.beginNanos(), s.endNanos())))
+        .filter(moment -> moment > begin && moment < end)
+        .forEach(moments::add);
+    List<Span> spans = new ArrayList<>();
+    long from = begin;
+    for (long to : moments.tailSet(begin, false)) {
+      if (hasMajority(shard, placements, spells, from, to)) {
+        boolean goesOn = !spans.isEmpty() && spans.getLast().endNanos == from;
+        spans.add(new Span(goesOn ? spans.removeLast().beginNanos : from, to));
+      }
+      from = to;
+    }
+    return spans;
+  }
+
+  /// Whether it had one from the first moment to the second, between which nothing changes.
+  private static boolean hasMajority(
+      int shard, List<Placement> placements, List<FaultLog.Spell> spells, long from, long to) {
+    Set<String> down = new HashSet<>();
+    Set<Set<String>> apart = new HashSet<>();
+    for (FaultLog.Spell spell : spells) {
+      if (spell.beginNanos() < to && spell.endNanos() > from) {
+        down.addAll(spell.outage().down());
+        apart.addAll(spell.outage().apart());
+      }
+    }
+    var outage = new Outage(down, apart);
+    List<Set<String>> voters =
+        placements.stream()
+            .filter(placement -> placement.beginNanos() < to && placement.endNanos() > from)
+            .flatMap(placement -> placement.voters().getOrDefault(shard, Set.of()).stream())
+            .distinct()
+            .toList();
+    return !voters.isEmpty() && voters.stream().allMatch(all -> hasMajority(all, outage));
+  }
+
+  static boolean hasMajority(Set<String> voters, Outage outage) {
+    List<String> up = voters.stream().filter(node -> !outage.down().contains(node)).toList();
+    return hasGroup(up, Set.of(), voters.size() / 2 + 1, outage);
+  }
+
+  /// Whether so many of the nodes, with those chosen already, all hear each other.
+  private static boolean hasGroup(List<String> nodes, Set<String> chosen, int size, Outage outage) {
+    if (chosen.size() >= size) {
+      return true;
+    }
+    if (nodes.isEmpty()) {
+      return false;
+    }
+    String node = nodes.getFirst();
+    List<String> others = nodes.subList(1, nodes.size());
+    if (chosen.stream().noneMatch(other -> outage.apart().contains(Set.of(node, other)))) {
+      var more = new HashSet<>(chosen);
+      more.add(node);
+      if (hasGroup(others, more, size, outage)) {
+        return true;
+      }
+    }
+    return hasGroup(others, chosen, size, outage);
+  }
+}

@@ -1,0 +1,65 @@
+package io.ringhold.verify.report;
+
+import io.ringhold.verify.ReplicaComparison;
+import io.ringhold.verify.check.HistoryCheck;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.nemesis.FaultLog;
+import io.ringhold.verify.nemesis.Nemesis;
+import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The raw results of a `kv verify` run: its history, faults, replica comparison and violations.
+///
+/// @param commit of the checkout that the servers were built from
+/// @param foreign whether the cluster was there already, and others may do things to it
+/// @param split whether shards were split meanwhile
+/// @param faultsAsked words of the kinds of faults that were asked for
+/// @param faultsLeftOut kinds that would have been asked for if they were possible, and why not
+/// @param faultsIntended those of the asked kinds that this run can make
+/// @param spells what was out of order when
+/// @param sights what the cluster said of itself; empty when nobody looked
+/// @param mishaps why the run may not show what it was meant to show: faults that failed, clients
+///   that ended early
+/// @param replicas null when they could not be compared
+public record RunEvidence(
+    String commit,
+    long seed,
+    int nodes,
+    int clients,
+    boolean foreign,
+    boolean split,
+    List<Operation> history,
+    List<String> faultsAsked,
+    List<String> faultsLeftOut,
+    List<Nemesis.Intended> faultsIntended,
+    List<FaultLog.Event> faults,
+    List<FaultLog.Spell> spells,
+    List<Sight> sights,
+    List<String> mishaps,
+    @Nullable ReplicaComparison replicas,
+    HistoryCheck judgement) {
+  public RunEvidence {
+    history = List.copyOf(history);
+    faultsAsked = List.copyOf(faultsAsked);
+    faultsLeftOut = List.copyOf(faultsLeftOut);
+    faultsIntended = List.copyOf(faultsIntended);
+    faults = List.copyOf(faults);
+    spells = List.copyOf(spells);
+    sights = List.copyOf(sights);
+    mishaps = List.copyOf(mishaps);
+  }
+
+  long beginNanos() {
+    return history.stream().mapToLong(Operation::startNanos).min().orElse(0);
+  }
+
+  long endNanos() {
+    return history.stream().mapToLong(Operation::endNanos).max().orElse(0);
+  }
+
+  /// Between replicas, one line each.
+  public List<String> differences() {
+    return replicas == null ? List.of() : replicas.differences();
+  }
+}

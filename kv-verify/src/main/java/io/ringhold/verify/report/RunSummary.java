@@ -1,0 +1,153 @@
+package io.ringhold.verify.report;
+
+import io.ringhold.client.Receipt;
+import io.ringhold.verify.check.HistoryCheck;
+import io.ringhold.verify.check.Violation;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.nemesis.PlacementRecorder;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The statistics and the verdict of a `kv verify` run, computed from its [RunEvidence].
+///
+/// @param operations how many ended how (ok, fail, unknown), for each kind (get, put, ...)
+/// @param faults how many, for each kind, such as `kill`, and each of a kind, such as `kill leader`
+/// @param writePauses the longest time in which no write to a shard was acknowledged
+/// @param standstills the longest time in which a shard answered nobody though it had a majority
+/// @param standstillsByFault the longest of them during or just after each kind of fault
+/// @param judgement of the checkers, and what else must not be: shards that stood still, changes of
+///   the cluster that nobody had asked for, entries that are lost
+/// @param reasons why the run would be VOID; empty if nothing is missing
+/// @param notLookedAt what the verdict says nothing about
+public record RunSummary(
+    RunEvidence evidence,
+    Duration length,
+    Map<String, Map<String, Long>> operations,
+    Map<String, Long> faults,
+    Map<Integer, Duration> writePauses,
+    Map<Integer, Duration> standstills,
+    Map<String, Duration> standstillsByFault,
+    HistoryCheck judgement,
+    List<String> reasons,
+    List<String> notLookedAt,
+    Verdict verdict) {
+  public static RunSummary of(RunEvidence evidence) {
+    Duration length = Duration.ofNanos(evidence.endNanos() - evidence.beginNanos());
+    List<String> reasons = VoidReasons.in(evidence, length);
+    List<AvailabilityChecker.Standstill> all =
+        AvailabilityChecker.of(
+            evidence.history(), PlacementRecorder.of(evidence.sights()), evidence.spells());
+    Map<Integer, AvailabilityChecker.Standstill> standstills =
+        AvailabilityChecker.longestByShard(all);
+    HistoryCheck judgement =
+        evidence
+            .judgement()
+            .and(AvailabilityChecker.violations(standstills.values(), evidence))
+            .and(MembershipChecker.in(evidence.sights(), evidence.faults()))
+            .and(DataLossChecker.in(evidence.history(), evidence.replicas()));
+    boolean violated = !judgement.violations().isEmpty() || !evidence.differences().isEmpty();
+    return new RunSummary(
+        evidence,
+        length,
+        evidence.history().stream()
+            .collect(
+                Collectors.groupingBy(
+                    operation -> operation.action().kind(),
+                    TreeMap::new,
+                    Collectors.groupingBy(
+                        operation -> operation.outcome().kind(),
+                        TreeMap::new,
+                        Collectors.counting()))),
+        evidence.faults().stream()
+            .flatMap(fault -> Stream.of(fault.kind(), fault.kind() + " " + fault.fault()))
+            .collect(
+                Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting())),
+        writePauses(evidence),
+        standstills.values().stream()
+            .collect(
+                Collectors.toMap(
+                    AvailabilityChecker.Standstill::shard,
+                    AvailabilityChecker.Standstill::length,
+                    (one, _) -> one,
+                    TreeMap::new)),
+        AvailabilityChecker.longestByFault(all, evidence.faults()),
+        judgement,
+        reasons,
+        CoverageGaps.of(evidence),
+        violated ? Verdict.VIOLATED : reasons.isEmpty() ? Verdict.OK : Verdict.VOID);
+  }
+
+  /// This, with more that the verdict says nothing about.
+  public RunSummary notLookingAt(List<String> more) {
+    return new RunSummary(
+        evidence,
+        length,
+        operations,
+        faults,
+        writePauses,
+        standstills,
+        standstillsByFault,
+        judgement,
+        reasons,
+        Stream.concat(notLookedAt.stream(), more.stream()).toList(),
+        verdict);
+  }
+
+  private static Map<Integer, Duration> writePauses(RunEvidence evidence) {
+    List<Operation> writes =
+        evidence.history().stream()
+            .filter(operation -> operation.action().isWrite() && operation.isOk())
+            .sorted(Comparator.comparingLong(Operation::endNanos))
+            .toList();
+    Map<Integer, Long> last = new HashMap<>();
+    Map<Integer, Duration> pauses = new TreeMap<>();
+    for (Operation write : writes) {
+      if (write.outcome() instanceof Outcome.Ok ok && ok.receipt() instanceof Receipt receipt) {
+        Long before = last.put(receipt.shard(), write.endNanos());
+        var pause =
+            Duration.ofNanos(write.endNanos() - (before == null ? write.endNanos() : before));
+        pauses.merge(
+            receipt.shard(), pause, (one, other) -> one.compareTo(other) > 0 ? one : other);
+      }
+    }
+    return pauses;
+  }
+
+  public long count(String outcome) {
+    return operations.values().stream()
+        .mapToLong(byOutcome -> byOutcome.getOrDefault(outcome, 0L))
+        .sum();
+  }
+
+  public long count() {
+    return evidence.history().size();
+  }
+
+  public double unknownShare() {
+    return count() == 0 ? 0 : (double) count("unknown") / count();
+  }
+
+  public Duration longestWritePause() {
+    return longest(writePauses);
+  }
+
+  public Duration longestStandstill() {
+    return longest(standstills);
+  }
+
+  private static Duration longest(Map<Integer, Duration> times) {
+    return times.values().stream().max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+  }
+
+  public List<Violation> violations() {
+    return judgement.violations();
+  }
+}

@@ -1,0 +1,89 @@
+package io.ringhold.verify.report;
+
+import io.ringhold.verify.ReplicaComparison;
+import io.ringhold.verify.nemesis.FaultLog;
+import io.ringhold.verify.nemesis.Nemesis;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/// Lists why a run is inconclusive (VOID), such as too few operations or a fault that never ran.
+final class VoidReasons {
+  /// Of each client. Slow is not wrong: a cluster that shares two processors with a Kubernetes does
+  /// three, one on a machine of its own some hundred. Below this the clients met hardly anything.
+  private static final int OPERATIONS_PER_SECOND_MIN = 1;
+
+  private VoidReasons() {}
+
+  static List<String> in(RunEvidence evidence, Duration length) {
+    List<String> missing = new ArrayList<>(evidence.mishaps());
+    double perSecond =
+        evidence.history().size() / Math.max(1e-3, length.toNanos() / 1e9) / evidence.clients();
+    if (perSecond < OPERATIONS_PER_SECOND_MIN) {
+      missing.add(
+          "%.2f operations per second and client, and fewer than %d show little"
+              .formatted(perSecond, OPERATIONS_PER_SECOND_MIN));
+    }
+    ReplicaComparison replicas = evidence.replicas();
+    int shards = replicas == null ? 0 : replicas.replicas().size();
+    missing.addAll(WorkloadCoverage.missing(evidence.history(), shards));
+    missing.addAll(faults(evidence));
+    if (replicas != null) {
+      missing.addAll(replicas(replicas));
+    }
+    for (String key : evidence.judgement().undecided()) {
+      missing.add("not decided: whether the operations on " + key + " are linearizable");
+    }
+    return missing;
+  }
+
+  private static List<String> faults(RunEvidence evidence) {
+    List<String> missing = new ArrayList<>();
+    for (String kind : evidence.faultsAsked()) {
+      if (!took(evidence, fault -> fault.kind().equals(kind))) {
+        missing.add("no fault of the kind " + kind + " took place");
+      }
+    }
+    for (Nemesis.Intended fault : evidence.faultsIntended()) {
+      if (fault.due() && !took(evidence, fault)) {
+        missing.add(
+            "the fault '%s %s' did not take place, and the run was long enough for it"
+                .formatted(fault.kind(), fault.fault()));
+      }
+    }
+    var load = new InFlightIndex(evidence.history());
+    for (FaultLog.Event fault : evidence.faults()) {
+      if (!load.isUnderWay(fault.beginNanos(), fault.endNanos())) {
+        missing.add(
+            "nothing was under way during: %s %s (%s)"
+                .formatted(fault.kind(), fault.fault(), fault.what()));
+      }
+    }
+    return missing;
+  }
+
+  static boolean took(RunEvidence evidence, Nemesis.Intended intended) {
+    return took(
+        evidence,
+        fault -> fault.kind().equals(intended.kind()) && fault.fault().equals(intended.fault()));
+  }
+
+  /// One that began and failed is none.
+  private static boolean took(RunEvidence evidence, Predicate<FaultLog.Event> which) {
+    return evidence.faults().stream().anyMatch(fault -> !fault.failed() && which.test(fault));
+  }
+
+  private static List<String> replicas(ReplicaComparison compared) {
+    if (compared.replicas().isEmpty()) {
+      return List.of("no replicas were compared, since the cluster named no shard");
+    }
+    return IntStream.range(0, compared.replicas().size())
+        .filter(shard -> compared.replicas().get(shard) < compared.wanted())
+        .mapToObj(shard ->
+            "only %d of the %d replicas of shard %d could be compared"
+                .formatted(compared.replicas().get(shard), compared.wanted(), shard))
+        .toList();
+  }
+}

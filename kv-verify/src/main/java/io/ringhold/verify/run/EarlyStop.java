@@ -1,0 +1,66 @@
+package io.ringhold.verify.run;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// Signals that the user wants a run to end now and be checked as far as it has come. Thread-safe.
+final class EarlyStop {
+  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+
+  private final CompletableFuture<Long> askedAtNanos = new CompletableFuture<>();
+
+  /// Returns how long ago it was asked for first.
+  Duration ask(long nowNanos) {
+    askedAtNanos.complete(nowNanos);
+    return Duration.ofNanos(nowNanos - askedAtNanos.join());
+  }
+
+  boolean isAsked() {
+    return askedAtNanos.isDone();
+  }
+
+  /// At once if it was asked for already.
+  void whenAsked(Runnable action) {
+    var _ = askedAtNanos.thenRun(action);
+  }
+
+  /// Returns whether all the time has passed without a halt.
+  boolean sleep(Duration time) throws InterruptedException {
+    try {
+      askedAtNanos.get(time.toNanos(), TimeUnit.NANOSECONDS);
+      return false;
+    } catch (TimeoutException _) {
+      return true;
+    } catch (ExecutionException e) {
+      throw new AssertionError("a halt never completes with an exception", e);
+    }
+  }
+
+  /// Waits for the planned time, or until the file exists. Returns why the run is not OK then.
+  Optional<String> awaitEnd(Duration planned, @Nullable Path until) throws InterruptedException {
+    for (Duration left = planned; left.isPositive(); left = left.minus(LOOK_EVERY)) {
+      if (!sleep(LOOK_EVERY)) {
+        return Optional.of(reason(planned));
+      }
+      if (until != null && Files.exists(until)) {
+        return Optional.empty();
+      }
+    }
+    return Optional.ofNullable(until)
+        .map(file ->
+            "the run reached its time limit of %d s, and the --until file %s does not exist; raise --minutes"
+                .formatted(planned.toSeconds(), file));
+  }
+
+  /// Why a run that was halted is not OK.
+  static String reason(Duration planned) {
+    return "a signal ended the run early; it was planned for %d s".formatted(planned.toSeconds());
+  }
+}

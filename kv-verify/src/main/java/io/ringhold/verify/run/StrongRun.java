@@ -1,0 +1,326 @@
+package io.ringhold.verify.run;
+
+import static java.time.temporal.ChronoUnit.SECONDS;
+
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.KvException;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.tooling.connection.EpochRetry;
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.ReplicaComparison;
+import io.ringhold.verify.check.HistoryCheck;
+import io.ringhold.verify.check.SplitHistory;
+import io.ringhold.verify.check.Violation;
+import io.ringhold.verify.history.HistoryWriter;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.nemesis.FaultKind;
+import io.ringhold.verify.nemesis.FaultLog;
+import io.ringhold.verify.nemesis.Nemesis;
+import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import io.ringhold.verify.nemesis.StallSampler;
+import io.ringhold.verify.report.RunEvidence;
+import io.ringhold.verify.report.RunSummary;
+import io.ringhold.verify.txn.TxnFindings;
+import io.ringhold.verify.txn.TxnWorkloadRunner;
+import io.ringhold.verify.workload.WorkloadRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `kv verify` on STRONG keyspaces: it applies load and faults, and then checks the history.
+final class StrongRun {
+  private static final Duration CALM = Duration.ofSeconds(3);
+
+  /// Of a run's length, the part at its end in which all is healed and the load goes on.
+  private static final int PARTS_HEALED = 12;
+
+  /// A run of this length must have committed across shards, and read a snapshot.
+  private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
+
+  /// In a run's directory.
+  static final String BACKUP = "backup";
+
+  /// @param foreign a cluster that is there already and to which somebody else does things; null =
+  ///   a new one of `nodes` nodes is started and harmed
+  /// @param length of load and faults together
+  /// @param until ends the load of a foreign cluster when it exists; it has to within `length`
+  /// @param level what the clients' reads ask for, though they are judged as linearizable
+  /// @param transactionClients 0 leaves the workloads of transactions out
+  /// @param restores how many moments are rebuilt from a backup and the log; needs transactions
+  /// @param out directory for history, fault log and the servers' data
+  record Plan(
+      String commit,
+      @Nullable KvClientOptions foreign,
+      int nodes,
+      int shards,
+      Duration length,
+      @Nullable Path until,
+      long seed,
+      FaultChoice faults,
+      int clients,
+      int operationsPerSecond,
+      ReadLevel level,
+      int transactionClients,
+      int restores,
+      Path out) {
+    /// Whether others may write to the cluster and do things to it.
+    boolean isForeign() {
+      return foreign != null;
+    }
+  }
+
+  /// What a run tells while it goes on; for many threads.
+  interface Watcher {
+    void phase(String what);
+
+    void ended(Operation operation);
+  }
+
+  private final Plan plan;
+  private final Watcher watcher;
+  private final EarlyStop halt;
+  private final Queue<Operation> history = new ConcurrentLinkedQueue<>();
+  private final List<String> mishaps = new ArrayList<>();
+  private List<Nemesis.Intended> intended = List.of();
+  private List<Violation> stuck = List.of();
+  private List<Sight> sights = List.of();
+  private TxnFindings findings = TxnFindings.NONE;
+
+  StrongRun(Plan plan, Watcher watcher, EarlyStop halt) {
+    this.halt = halt;
+    this.plan = plan;
+    this.watcher = watcher;
+  }
+
+  RunSummary carryOut() throws IOException, InterruptedException {
+    Files.deleteIfExists(plan.out.resolve(TxnFindings.FILE));
+    return plan.foreign == null ? Testbed.with(plan, this::on) : visit(plan.foreign);
+  }
+
+  /// Of the transactions, after [#carryOut]. The summary has their violations too.
+  TxnFindings findings() {
+    return findings;
+  }
+
+  private RunSummary on(Testbed stage) throws IOException, InterruptedException {
+    ProcessCluster cluster = stage.cluster();
+    try (var writer = HistoryWriter.create(plan.out.resolve("history.jsonl"));
+        var faults = FaultLog.create(plan.out.resolve("faults.jsonl"))) {
+      watcher.phase("starting %d servers".formatted(plan.nodes));
+      cluster.start();
+      try (var transactions = transactions(cluster.options(), "transactions")) {
+        if (transactions != null && plan.restores > 0) {
+          transactions.archiveIn(plan.out.resolve(BACKUP));
+        }
+        loadAndHarm(stage, faults, writer, transactions);
+        ReplicaComparison replicas = compare(() -> ReplicaComparison.of(cluster));
+        List<Violation> deaths = deaths(cluster);
+        if (transactions != null) {
+          transactions.restore(plan.restores, () -> !halt.isAsked());
+          judge(transactions);
+        }
+        return judge(plan.nodes, plan.shards, faults, replicas, deaths);
+      }
+    }
+  }
+
+  /// Started; null if the plan has none.
+  private @Nullable TxnWorkloadRunner transactions(KvClientOptions cluster, String keyspace)
+      throws IOException {
+    if (plan.transactionClients == 0) {
+      return null;
+    }
+    var transactions = new TxnWorkloadRunner(cluster, options(keyspace), plan.out, watcher::phase);
+    transactions.start(plan.transactionClients);
+    return transactions;
+  }
+
+  private void judge(TxnWorkloadRunner transactions) throws IOException {
+    findings = transactions.judge();
+    mishaps.addAll(transactions.mishaps());
+    if (!plan.isForeign() && plan.length.compareTo(TIME_FOR_TRANSACTIONS) >= 0) {
+      findings.lacking().forEach(what -> mishaps.add("no " + what + " succeeded"));
+    }
+  }
+
+  /// Servers end when somebody kills or stops them, whatever clients do.
+  private static List<Violation> deaths(ProcessCluster cluster) {
+    return cluster.nodes().stream()
+        .flatMap(node ->
+            node.deaths().stream()
+                .map(death -> new Violation("servers", node.name(), death, List.of())))
+        .toList();
+  }
+
+  /// Without it a run proves nothing; but what its clients saw is judged all the same.
+  private @Nullable ReplicaComparison compare(Supplier<ReplicaComparison> comparison) {
+    watcher.phase("comparing all replicas");
+    try {
+      return comparison.get();
+    } catch (ConditionTimeoutException | KvException e) {
+      mishaps.add("the replicas could not be compared: " + e.getMessage());
+      return null;
+    }
+  }
+
+  /// In a keyspace of its own, since a history must know every write to its keys.
+  private RunSummary visit(KvClientOptions cluster) throws IOException, InterruptedException {
+
+    String keyspace =
+        "verify-%d-%d".formatted(plan.seed, Instant.now().truncatedTo(SECONDS).getEpochSecond());
+    try (var writer = HistoryWriter.create(plan.out.resolve("history.jsonl"));
+        var faults = FaultLog.create(plan.out.resolve("faults.jsonl"));
+        var client = KvClient.connect(cluster.withDeadline(Duration.ofSeconds(60)))) {
+      KvAdmin admin = client.admin();
+      int shards = client.clusterMap().shards().size();
+      EpochRetry.change(
+          admin, epoch -> admin.createKeyspace(keyspace, Keyspace.Limits.UNCHANGED, epoch));
+      watcher.phase("loading keyspace %s of %s".formatted(keyspace, cluster.endpoints()));
+      try (var load = new WorkloadRunner(cluster, options(keyspace), recording(writer));
+          var transactions = transactions(cluster, keyspace + "-txn")) {
+        load.start();
+        halt.awaitEnd(plan.length, plan.until).ifPresent(mishaps::add);
+        end(load, transactions);
+        if (transactions != null) {
+          judge(transactions);
+          transactions.dropKeyspace();
+        }
+      }
+      ReplicaComparison replicas = compare(() -> ReplicaComparison.of(client));
+      EpochRetry.change(admin, epoch -> admin.dropKeyspace(keyspace, epoch));
+      return judge(client.clusterMap().nodes().size(), shards, faults, replicas, List.of());
+    }
+  }
+
+  private WorkloadRunner.Options options(String keyspace) {
+    return new WorkloadRunner.Options(
+        keyspace, plan.clients, plan.operationsPerSecond, plan.level, plan.seed);
+  }
+
+  private Consumer<Operation> recording(HistoryWriter writer) {
+    return operation -> {
+      history.add(operation);
+      writer.write(operation);
+      watcher.ended(operation);
+    };
+  }
+
+  private void end(WorkloadRunner load, @Nullable TxnWorkloadRunner transactions)
+      throws InterruptedException {
+    load.stop();
+    watcher.phase("reading everything");
+    if (transactions != null) {
+      transactions.stop();
+    }
+    if (!load.readEverything()) {
+      mishaps.add("the final scan of all keys did not succeed");
+    }
+  }
+
+  private void loadAndHarm(
+      Testbed stage,
+      FaultLog faults,
+      HistoryWriter writer,
+      @Nullable TxnWorkloadRunner transactions)
+      throws IOException, InterruptedException {
+    Consumer<Operation> recording = recording(writer);
+    try (var load = new WorkloadRunner(stage.cluster().options(), options(""), recording);
+        var nemesis = stage.nemesis(plan, faults, recording, watcher);
+        var stalls = new StallSampler(stage.cluster(), faults)) {
+      stalls.start();
+      halt.whenAsked(nemesis::hurry);
+      load.start();
+      Duration healed = plan.length.dividedBy(PARTS_HEALED);
+      if (halt.sleep(CALM)) {
+        watcher.phase("letting things go wrong");
+        nemesis.start();
+        halt.sleep(plan.length.minus(CALM).minus(healed));
+        awaitEachKind(nemesis);
+      }
+      watcher.phase("healing everything");
+      nemesis.stop();
+      if (!halt.sleep(healed)) {
+        mishaps.add(EarlyStop.reason(plan.length));
+      }
+      end(load, transactions);
+      mishaps.addAll(nemesis.failures());
+      stuck = Stream.concat(nemesis.violations().stream(), stalls.violations().stream()).toList();
+      intended = nemesis.intended();
+      sights = nemesis.sights();
+    }
+  }
+
+  /// The changes of the cluster come one after the other, and amid other faults one of them can
+  /// take minutes. So a run may take up to twice its length, rather than end without some of them.
+  private void awaitEachKind(Nemesis nemesis) throws InterruptedException {
+    if (nemesis.lacksAKind() && !halt.isAsked()) {
+      watcher.phase("overtime for the kinds of faults that have not taken place");
+      nemesis.beginOvertime();
+      long secondsLeft = plan.length.toSeconds();
+      while (secondsLeft > 0 && nemesis.lacksAKind() && halt.sleep(Duration.ofSeconds(1))) {
+        secondsLeft--;
+      }
+    }
+  }
+
+  /// @param shards how many there were at first
+  private RunSummary judge(
+      int nodes,
+      int shards,
+      FaultLog faults,
+      @Nullable ReplicaComparison replicas,
+      List<Violation> deaths) {
+    List<Operation> operations = List.copyOf(history);
+    boolean split = SplitHistory.is(operations, shards);
+    watcher.phase("judging %,d operations".formatted(operations.size()));
+    List<String> notLookedAt = new ArrayList<>(findings.lacking());
+    if (plan.transactionClients > 0 && !plan.isForeign() && !split) {
+      notLookedAt.add("missing versions of a shard, since transactions take some");
+    }
+    if (plan.restores == 0) {
+      notLookedAt.add("restores");
+    }
+    var evidence =
+        new RunEvidence(
+            plan.commit,
+            plan.seed,
+            nodes,
+            plan.clients,
+            plan.isForeign(),
+            split,
+            operations,
+            plan.faults.kinds().stream().map(FaultKind::word).sorted().toList(),
+            plan.faults.leftOut(),
+            intended,
+            faults.events(),
+            faults.spells(),
+            sights,
+            mishaps,
+            replicas,
+            judgement(operations, split).and(findings.violations()).and(deaths).and(stuck));
+    return RunSummary.of(evidence).notLookingAt(notLookedAt);
+  }
+
+  private HistoryCheck judgement(List<Operation> operations, boolean split) {
+    if (split) {
+      return HistoryCheck.acrossSplits(operations);
+    }
+    return plan.isForeign() || plan.transactionClients > 0
+        ? HistoryCheck.amongOthers(operations)
+        : HistoryCheck.of(operations);
+  }
+}

@@ -1,0 +1,74 @@
+package io.ringhold.verify.txn;
+
+import io.ringhold.verify.txn.TxnRecord.Kind;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/// A workload that reads a few lists and appends to some, for [ListAppendChecker]. Thread-safe.
+final class ListAppendWorkload {
+  static final String PREFIX = "list/";
+
+  /// Few, so that transactions meet.
+  private static final int LISTS_IN_USE = 12;
+
+  private static final int KEYS_MAX = 4;
+
+  /// Then a new key takes its place, so that a history grows only with the length of its run.
+  private static final int ELEMENTS_MAX = 24;
+
+  private static final int STEPS_PER_PLAIN = 4;
+
+  private final AtomicIntegerArray generations;
+  private final AtomicLong elements = new AtomicLong();
+
+  /// @param extraClients beyond the usual number. Each adds lists, so that many still commit
+  ListAppendWorkload(int extraClients) {
+    generations = new AtomicIntegerArray(LISTS_IN_USE + 2 * KEYS_MAX * extraClients);
+  }
+
+  TxnRecord step(TxnWorkloadClient caller) {
+    return caller.random.nextInt(STEPS_PER_PLAIN) == 0
+        ? caller.step(Kind.PLAIN, draft -> plain(caller, draft))
+        : caller.step(Kind.LISTS, draft -> transaction(caller, draft));
+  }
+
+  private void plain(TxnWorkloadClient caller, TxnRecordBuilder draft) {
+    Random random = caller.random;
+    get(caller, draft, random.nextInt(generations.length()), random.nextInt(2));
+    caller.put(draft);
+  }
+
+  private void transaction(TxnWorkloadClient caller, TxnRecordBuilder draft) {
+    Random random = caller.random;
+    int keys = random.nextInt(2, KEYS_MAX + 1);
+    for (int place : random.ints(0, generations.length()).distinct().limit(keys).toArray()) {
+      switch (random.nextInt(4)) {
+        case 0 -> draft.asks.add(key(place, generations.get(place)));
+        case 1 -> get(caller, draft, place, 0);
+        default -> get(caller, draft, place, random.nextInt(1, 3));
+      }
+    }
+    caller.commit(draft);
+  }
+
+  private void get(TxnWorkloadClient caller, TxnRecordBuilder draft, int place, int appends) {
+    int generation = generations.get(place);
+    String key = key(place, generation);
+    List<Long> list = caller.get(draft, key);
+    if (list.size() >= ELEMENTS_MAX) {
+      var _ = generations.compareAndSet(place, generation, generation + 1);
+    }
+    if (appends > 0) {
+      List<Long> more = Stream.generate(elements::incrementAndGet).limit(appends).toList();
+      draft.writes.put(key, more);
+      draft.puts.put(key, Stream.concat(list.stream(), more.stream()).toList());
+    }
+  }
+
+  private static String key(int place, int generation) {
+    return PREFIX + place + "." + generation;
+  }
+}

@@ -1,0 +1,260 @@
+package io.ringhold.verify.txn;
+
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.ClusterState;
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.KvException;
+import io.ringhold.tooling.connection.EpochRetry;
+import io.ringhold.verify.check.Violation;
+import io.ringhold.verify.txn.TxnRecord.Kind;
+import io.ringhold.verify.workload.RandomNodeClient;
+import io.ringhold.verify.workload.WorkloadRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Runs [TxnBankWorkload] and [ListAppendWorkload] beside a run's other clients, and checks their
+/// history. They begin when the cluster's feature level allows transactions.
+public final class TxnWorkloadRunner implements AutoCloseable {
+  private static final int FEATURE_LEVEL = 11;
+
+  /// More clients would only lose conflicts among the few accounts.
+  private static final int BANK_CLIENTS_MAX = 8;
+
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration PAUSE_AT_FULL_RATE = Duration.ofMillis(10);
+
+  /// An audit holds all accounts, and a snapshot pauses all writes.
+  private static final Duration AUDIT_PAUSE = Duration.ofMillis(500);
+
+  private static final Duration SNAPSHOT_PAUSE = Duration.ofSeconds(1);
+
+  private final KvClientOptions cluster;
+  private final WorkloadRunner.Options options;
+  private final Path out;
+  private final Consumer<String> progress;
+  private final KvClient patient;
+  private final KvClient kv;
+  private final ClusterMap map;
+  private final RandomNodeClient nodes;
+  private final Queue<TxnRecord> history = new ConcurrentLinkedQueue<>();
+  private final Queue<Future<?>> clients = new ConcurrentLinkedQueue<>();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final CountDownLatch opened = new CountDownLatch(1);
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final List<String> mishaps = new ArrayList<>();
+  private final List<Violation> unrestorable = new ArrayList<>();
+  private @Nullable RestoreWorkload archive;
+  private Instant end = Instant.EPOCH;
+
+  /// @param options with a keyspace that does not exist yet
+  /// @param out the run's directory
+  public TxnWorkloadRunner(
+      KvClientOptions cluster, WorkloadRunner.Options options, Path out, Consumer<String> progress)
+      throws IOException {
+    // Already now: it tells `--check` that the shards had other writers.
+    Files.writeString(out.resolve(TxnFindings.FILE), "");
+    this.cluster = cluster;
+    this.options = options;
+    this.out = out;
+    this.progress = progress;
+    patient = KvClient.connect(cluster.withDeadline(TIMEOUT));
+    map = patient.clusterMap();
+    kv = KvClient.connect(cluster.withDeadline(DEADLINE).withAttemptTimeout(ATTEMPT_TIMEOUT));
+    nodes = new RandomNodeClient(cluster, addresses(map), () -> addresses(kv.clusterMap()));
+  }
+
+  private static List<String> addresses(ClusterMap map) {
+    return map.nodes().stream().map(ClusterMap.Node::address).toList();
+  }
+
+  /// Returns how many clients run transactions by default, beside so many others.
+  public static int clientsBeside(int others) {
+    return 2 * Math.max(2, others / 32);
+  }
+
+  public void start(int count) {
+    clients.add(
+        threads.submit(() -> {
+          TxnWorkloadClient caller = caller(kv, 0);
+          while (!hasKeyspace() || !TxnBankWorkload.open(caller)) {
+            if (isStoppedWithin(PAUSE)) {
+              return false;
+            }
+          }
+          opened.countDown();
+          startClients(count);
+          return true;
+        }));
+  }
+
+  /// Makes a backup as soon as the bank is open, and ships the log from then on.
+  public void archiveIn(Path directory) throws IOException, InterruptedException {
+    progress.accept("making a backup");
+    if (opened.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      archive = new RestoreWorkload(cluster.withDeadline(DEADLINE), directory, progress);
+      archive.start();
+    } else {
+      mishaps.add("no backup was made, since the bank could not be opened");
+    }
+  }
+
+  private boolean hasKeyspace() {
+    try {
+      ClusterState state = kv.admin().cluster().known();
+      if (state.featureLevel() < FEATURE_LEVEL) {
+        return false;
+      }
+      if (!hasKeyspace(state)) {
+        var _ =
+            kv.admin().createKeyspace(options.keyspace(), Keyspace.Limits.UNCHANGED, state.epoch());
+      }
+      return true;
+    } catch (KvException _) {
+      return false;
+    }
+  }
+
+  private boolean hasKeyspace(ClusterState state) {
+    return state.keyspaces().stream().anyMatch(one -> one.name().equals(options.keyspace()));
+  }
+
+  private void startClients(int count) {
+    Duration pause = options.operationsPerSecond() == 0 ? PAUSE_AT_FULL_RATE : PAUSE;
+    int atBank = Math.min(count / 2, BANK_CLIENTS_MAX);
+    var lists = new ListAppendWorkload(count - 2 * atBank);
+    for (int i = 0; i < count; i++) {
+      startClient(i < atBank ? TxnBankWorkload::transfer : lists::step, pause);
+    }
+    startClient(TxnBankWorkload::audit, AUDIT_PAUSE);
+    startClient(TxnBankWorkload::snapshot, SNAPSHOT_PAUSE);
+  }
+
+  private void startClient(Function<TxnWorkloadClient, TxnRecord> workload, Duration pause) {
+    TxnWorkloadClient caller = caller(kv, clients.size() + 1);
+    clients.add(
+        threads.submit(() -> {
+          do {
+            history.add(workload.apply(caller));
+          } while (!isStoppedWithin(pause));
+          return true;
+        }));
+  }
+
+  /// The other clients of the run take the seeds above its own.
+  private TxnWorkloadClient caller(KvClient client, int number) {
+    return new TxnWorkloadClient(
+        client, nodes, map, options.keyspace(), options.seed() - 1 - number);
+  }
+
+  private boolean isStoppedWithin(Duration time) throws InterruptedException {
+    return stopping.await(time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// Lets every client end what it has under way, and reads the final state.
+  public void stop() throws InterruptedException {
+    stopping.countDown();
+    end = Instant.now();
+    // The first one may still add the others.
+    for (Future<?> client = clients.poll(); client != null; client = clients.poll()) {
+      try {
+        client.get();
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("a client has failed", e.getCause());
+      }
+    }
+    if (opened.getCount() == 0) {
+      readAll(Kind.FINAL_BANK, TxnBankWorkload.PREFIX);
+      readAll(Kind.FINAL_LISTS, ListAppendWorkload.PREFIX);
+    }
+    if (archive != null) {
+      archive.finish();
+    }
+  }
+
+  /// From a snapshot, since a transaction of unknown outcome may still commit meanwhile.
+  private void readAll(Kind kind, String prefix) throws InterruptedException {
+    TxnWorkloadClient caller = caller(kv, 0);
+    for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {
+      TxnRecord step = caller.step(kind, draft -> caller.snapshot(draft, prefix));
+      if (step.isAcknowledged()) {
+        history.add(step);
+        return;
+      }
+      if (System.nanoTime() - began > TIMEOUT.toNanos()) {
+        mishaps.add("the final snapshot of %s did not succeed: %s".formatted(prefix, step.note()));
+        return;
+      }
+    }
+  }
+
+  /// After [#stop]. It needs no cluster.
+  public void restore(int moments, BooleanSupplier goesOn)
+      throws IOException, InterruptedException {
+    if (archive != null) {
+      var restores =
+          archive.restore(options.keyspace(), moments, end, new Random(options.seed()), goesOn);
+      history.addAll(restores.steps());
+      unrestorable.addAll(restores.violations());
+      mishaps.addAll(restores.mishaps());
+    }
+  }
+
+  public void dropKeyspace() {
+    KvAdmin admin = patient.admin();
+    if (hasKeyspace(admin.cluster().known())) {
+      EpochRetry.change(admin, epoch -> admin.dropKeyspace(options.keyspace(), epoch));
+    }
+  }
+
+  /// Why the run may not show what it was meant to show.
+  public List<String> mishaps() {
+    return List.copyOf(mishaps);
+  }
+
+  /// Saves the history, and judges it.
+  public TxnFindings judge() throws IOException {
+    List<TxnRecord> steps = List.copyOf(history);
+    Files.write(
+        out.resolve(TxnFindings.FILE), steps.stream().map(s -> s.json().toString()).toList());
+    TxnFindings found = TxnFindings.of(steps, map.shards().size());
+    List<Violation> all = new ArrayList<>(found.violations());
+    all.addAll(unrestorable);
+    return new TxnFindings(all, found.figures(), found.lacking());
+  }
+
+  @Override
+  public void close() {
+    stopping.countDown();
+    threads.shutdownNow();
+    if (archive != null) {
+      archive.close();
+    }
+    nodes.close();
+    kv.close();
+    patient.close();
+  }
+}

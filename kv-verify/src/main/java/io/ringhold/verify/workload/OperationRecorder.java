@@ -1,0 +1,70 @@
+package io.ringhold.verify.workload;
+
+import io.ringhold.client.BatchResult;
+import io.ringhold.client.KvException;
+import io.ringhold.verify.history.Action;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Times each request of one client, classifies its outcome, and adds it to the history.
+public final class OperationRecorder {
+  private static final long SAYS_NOTHING = Outcome.Failed.SAYS_NOTHING;
+
+  private final int process;
+  private final Consumer<Operation> history;
+
+  /// @param process a number that no other client of the run has
+  public OperationRecorder(int process, Consumer<Operation> history) {
+    this.process = process;
+    this.history = history;
+  }
+
+  /// @param request see [Operation]
+  /// @param act throws [KvException] when it did not succeed
+  public Outcome record(@Nullable String request, Action action, Supplier<Outcome> act) {
+    long start = System.nanoTime();
+    Outcome outcome;
+    try {
+      outcome = act.get();
+    } catch (KvException e) {
+      // A read that brings nothing has certainly done nothing.
+      outcome = action.isWrite() ? failure(e) : new Outcome.Failed(e.reason(), SAYS_NOTHING);
+    }
+    history.accept(new Operation(process, request, action, start, System.nanoTime(), outcome));
+    return outcome;
+  }
+
+  void record(CrossShardBatch parts, Supplier<BatchResult> act) {
+    long start = System.nanoTime();
+    Map<Action.Batch, Outcome> outcomes;
+    try {
+      outcomes = parts.answered(act.get());
+    } catch (KvException e) {
+      outcomes = parts.failed(e);
+    }
+    long end = System.nanoTime();
+    outcomes.forEach(
+        (part, outcome) -> history.accept(new Operation(process, part, start, end, outcome)));
+  }
+
+  /// What is to be concluded for a write.
+  static Outcome failure(KvException e) {
+    return switch (e.kind()) {
+      case REFUSED, UNAVAILABLE ->
+          new Outcome.Failed(
+              e.reason(),
+              (int) number(e, "operation", 0),
+              number(e, "current_version", SAYS_NOTHING));
+      case INDETERMINATE -> new Outcome.Unknown(e.reason());
+    };
+  }
+
+  private static long number(KvException e, String name, long otherwise) {
+    String number = e.metadata().get(name);
+    return number == null ? otherwise : Long.parseLong(number);
+  }
+}

@@ -1,0 +1,82 @@
+package io.ringhold.verify.workload;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.RequestIdentity;
+import io.ringhold.client.Condition;
+import io.ringhold.verify.history.Action;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// A workload that tests exactly-once writes: it sends the same put several times under one request
+/// id, to random nodes, sometimes after later puts.
+final class RetryWorkload implements Workload {
+  /// A request is not repeated any more when so many later ones were sent.
+  private static final int REMEMBERED = 8;
+
+  private record Sent(Action.Put put, RequestIdentity identity) {}
+
+  /// The requests of one client.
+  private static final class Session {
+    final ByteString clientId = newClientId();
+    final Deque<Sent> sent = new ArrayDeque<>();
+    long requests;
+  }
+
+  private final String key;
+  private final Map<Integer, Session> sessions = new ConcurrentHashMap<>();
+
+  RetryWorkload(int number) {
+    key = "retry/" + number;
+  }
+
+  /// Of no seed: the cluster remembers the requests of an earlier run, whose seed may lead to the
+  /// same numbers, and answers them again.
+  static ByteString newClientId() {
+    UUID id = UUID.randomUUID();
+    return ByteString.copyFrom(
+        ByteBuffer.allocate(16)
+            .putLong(id.getMostSignificantBits())
+            .putLong(id.getLeastSignificantBits())
+            .flip());
+  }
+
+  @Override
+  public void step(WorkloadClient client) {
+    Random random = client.random();
+    var session = sessions.computeIfAbsent(client.process(), _ -> new Session());
+    int dice = random.nextInt(10);
+    if (dice < 3) {
+      client.get(key);
+    } else if (dice < 7 || session.sent.isEmpty()) {
+      session.sent.addLast(next(client, session));
+      if (session.sent.size() > REMEMBERED) {
+        session.sent.removeFirst();
+      }
+      send(client, session.sent.getLast());
+    } else {
+      send(client, List.copyOf(session.sent).get(random.nextInt(session.sent.size())));
+    }
+  }
+
+  private Sent next(WorkloadClient client, Session session) {
+    long id = ++session.requests;
+    return new Sent(
+        new Action.Put(key, client.unique(), Condition.NONE),
+        RequestIdentity.newBuilder()
+            .setClientId(session.clientId)
+            .setRequestId(id)
+            .setAcknowledgedBelow(Math.max(1, id - REMEMBERED))
+            .setIssuedAtMs(System.currentTimeMillis())
+            .build());
+  }
+
+  private static void send(WorkloadClient client, Sent sent) {
+    client.put(sent.put, sent.identity);
+  }
+}

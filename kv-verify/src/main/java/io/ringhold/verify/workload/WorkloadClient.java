@@ -1,0 +1,225 @@
+package io.ringhold.verify.workload;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.api.v1.BatchRequest;
+import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.RequestIdentity;
+import io.ringhold.client.BatchResult;
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.Condition;
+import io.ringhold.client.Entry;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.client.Receipt;
+import io.ringhold.client.ScanRange;
+import io.ringhold.client.Scope;
+import io.ringhold.verify.history.Action;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/// One client of `kv verify`. It sends requests one at a time, and records each in the history.
+final class WorkloadClient {
+  /// One in so many reads goes to any node: it may have been deposed without knowing it.
+  private static final int READS_PER_ANY_NODE = 4;
+
+  private final int process;
+  private final KvClient kv;
+  private final RandomNodeClient nodes;
+  private final ClusterMap map;
+  private final WorkloadRunner.Options options;
+  private final OperationRecorder recorder;
+  private final Random random;
+  private long written;
+
+  /// @param map says which keys are in one shard at first
+  WorkloadClient(
+      int process,
+      KvClient kv,
+      RandomNodeClient nodes,
+      ClusterMap map,
+      WorkloadRunner.Options options,
+      Consumer<Operation> history) {
+    this.process = process;
+    this.kv = kv;
+    this.nodes = nodes;
+    this.map = map;
+    this.options = options;
+    this.recorder = new OperationRecorder(process, history);
+    this.random = new Random(options.seed() + process);
+  }
+
+  int process() {
+    return process;
+  }
+
+  /// Decides what it does next.
+  Random random() {
+    return random;
+  }
+
+  /// A word that no other write of the run contains.
+  String unique() {
+    return process + "." + ++written;
+  }
+
+  Outcome get(String key) {
+    if (random.nextInt(READS_PER_ANY_NODE) == 0) {
+      return get(key, ReadLevel.LINEARIZABLE);
+    }
+    return recorder.record(
+        null,
+        new Action.Get(key),
+        () -> {
+          var read = kv.get(options.keyspace(), bytes(key), options.level());
+          return read(read.receipt(), read.entry().map(WorkloadClient::found).stream().toList());
+        });
+  }
+
+  /// Asks any node, which for the weaker levels need not lead.
+  Outcome get(String key, ReadLevel level) {
+    // A run may ask for less than it records, to see that it is found out.
+    ReadLevel asked = level instanceof ReadLevel.Linearizable ? options.level() : level;
+    var request =
+        GetRequest.newBuilder()
+            .setKeyspace(options.keyspace())
+            .setKey(WorkloadProtos.bytes(key))
+            .setLevel(WorkloadProtos.level(asked));
+    return recorder.record(
+        null,
+        new Action.Get(key, level),
+        () -> {
+          var answer = nodes.ask(KvGrpc.getGetMethod(), request.build(), random);
+          return read(
+              WorkloadProtos.receipt(answer.getReceipt()),
+              answer.hasEntry() ? List.of(WorkloadProtos.found(answer.getEntry())) : List.of());
+        });
+  }
+
+  Outcome put(String key, String value, Condition condition) {
+    return put(key, value, condition, Duration.ZERO);
+  }
+
+  Outcome put(String key, String value, Condition condition, Duration ttl) {
+    return recorder.record(
+        null,
+        new Action.Put(key, value, condition, ttl.toMillis()),
+        () -> {
+          var written = kv.put(options.keyspace(), bytes(key), bytes(value), condition, ttl);
+          return wrote(written.receipt(), List.of(written.version()));
+        });
+  }
+
+  /// Sends a put to any node, perhaps not for the first time.
+  ///
+  /// @param identity the same each time
+  Outcome put(Action.Put put, RequestIdentity identity) {
+    var request =
+        PutRequest.newBuilder()
+            .setKeyspace(options.keyspace())
+            .setKey(WorkloadProtos.bytes(put.key()))
+            .setValue(WorkloadProtos.bytes(put.value()))
+            .setIdentity(identity);
+    return recorder.record(
+        put.value(),
+        put,
+        () -> {
+          var answer = nodes.ask(KvGrpc.getPutMethod(), request.build(), random);
+          return wrote(WorkloadProtos.receipt(answer.getReceipt()), List.of(answer.getVersion()));
+        });
+  }
+
+  Outcome delete(String key, Condition condition) {
+    return recorder.record(
+        null,
+        new Action.Delete(key, condition),
+        () -> {
+          var deleted = kv.delete(options.keyspace(), bytes(key), condition);
+          return wrote(deleted.receipt(), List.of(deleted.version()));
+        });
+  }
+
+  /// Puts of one shard.
+  Outcome batch(List<Action.Put> puts) {
+    return recorder.record(
+        null,
+        new Action.Batch(puts),
+        () -> {
+          var result = batch(puts, Scope.ATOMIC);
+          return wrote(result.receipts().getFirst(), result.versions());
+        });
+  }
+
+  /// Puts of any shards. The client library splits them, or the node that is asked.
+  void split(List<Action.Put> puts) {
+    boolean byNode = random.nextBoolean();
+    recorder.record(
+        CrossShardBatch.of(puts, key -> map.shardOf(bytes(key))),
+        () -> byNode ? splitByNode(puts) : batch(puts, Scope.PER_SHARD));
+  }
+
+  private BatchResult batch(List<Action.Put> puts, Scope scope) {
+    return kv.batch(
+        options.keyspace(),
+        puts.stream()
+            .<io.ringhold.client.Operation>map(put ->
+                new io.ringhold.client.Operation.Put(
+                    bytes(put.key()), bytes(put.value()), put.condition()))
+            .toList(),
+        scope);
+  }
+
+  private BatchResult splitByNode(List<Action.Put> puts) {
+    var request =
+        BatchRequest.newBuilder()
+            .setKeyspace(options.keyspace())
+            .setScope(BatchRequest.Scope.PER_SHARD)
+            .addAllOperations(puts.stream().map(WorkloadProtos::operation).toList());
+    var answer = nodes.ask(KvGrpc.getBatchMethod(), request.build(), random);
+    return new BatchResult(
+        answer.getReceiptsList().stream().map(WorkloadProtos::receipt).toList(),
+        answer.getVersionsList());
+  }
+
+  Outcome scan(String prefix, boolean reverse) {
+    ScanRange range = ScanRange.prefix(bytes(prefix));
+    return recorder.record(
+        null, new Action.Scan(prefix, reverse), () -> scan(reverse ? range.reversed() : range));
+  }
+
+  private Outcome scan(ScanRange range) {
+    List<Outcome.Found> entries = new ArrayList<>();
+    List<Outcome.Page> pages = new ArrayList<>();
+    try (var scan = kv.scan(options.keyspace(), range, options.level())) {
+      for (var page = scan.nextPage(); page != null; page = scan.nextPage()) {
+        page.entries().forEach(entry -> entries.add(found(entry)));
+        pages.add(new Outcome.Page(page.entries().size(), page.receipts()));
+      }
+    }
+    return new Outcome.Ok(null, List.of(), entries, pages);
+  }
+
+  private static Outcome wrote(Receipt receipt, List<Long> versions) {
+    return new Outcome.Ok(receipt, versions, List.of());
+  }
+
+  private static Outcome read(Receipt receipt, List<Outcome.Found> entries) {
+    return new Outcome.Ok(receipt, List.of(), entries);
+  }
+
+  private static Outcome.Found found(Entry entry) {
+    return new Outcome.Found(
+        new String(entry.key(), UTF_8), new String(entry.value(), UTF_8), entry.version());
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

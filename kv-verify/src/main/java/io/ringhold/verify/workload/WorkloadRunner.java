@@ -1,0 +1,133 @@
+package io.ringhold.verify.workload;
+
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Runs the non-transactional clients of `kv verify`, each with one operation outstanding.
+public final class WorkloadRunner implements AutoCloseable {
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+
+  /// Of what a run cannot do without: the first look at a cluster that is cold, and the last scan.
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /// Each learns by itself who leads, so that now and then one of them asks a node that was
+  /// deposed.
+  private static final int MAPS = ClientGroup.CLIENTS_MIN;
+
+  /// Beside the others. Few and slow, since their deletions could explain versions that are
+  /// missing.
+  private static final int VERB_CLIENTS = 3;
+
+  private static final Duration VERB_INTERVAL = Duration.ofMillis(100);
+
+  /// @param keyspace that nothing else writes to; empty = the default one
+  /// @param clients how many there are
+  /// @param operationsPerSecond of all of them together at most; 0 = as many as they can
+  /// @param level what the reads ask for; anything but linearizable must be found out
+  public record Options(
+      String keyspace, int clients, int operationsPerSecond, ReadLevel level, long seed) {}
+
+  private final Options options;
+  private final Consumer<Operation> history;
+  private final KvClient retrying;
+  private final List<KvClient> kvs;
+  private final ClusterMap map;
+  private final RandomNodeClient nodes;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<Future<?>> clients = new ArrayList<>();
+  private volatile boolean running = true;
+
+  /// @param history takes each operation as it ends, from many threads
+  public WorkloadRunner(KvClientOptions cluster, Options options, Consumer<Operation> history) {
+    this.options = options;
+    this.history = history;
+    this.retrying = KvClient.connect(cluster.withDeadline(TIMEOUT));
+    this.map = retrying.clusterMap();
+    var hasty = cluster.withDeadline(DEADLINE).withAttemptTimeout(ATTEMPT_TIMEOUT);
+    this.kvs = Stream.generate(() -> KvClient.connect(hasty)).limit(MAPS).toList();
+    this.nodes =
+        new RandomNodeClient(cluster, addresses(map), () -> addresses(kvs.getFirst().clusterMap()));
+  }
+
+  private static List<String> addresses(ClusterMap map) {
+    return map.nodes().stream().map(ClusterMap.Node::address).toList();
+  }
+
+  public void start() {
+    List<ClientGroup> groups = ClientGroup.of(options.clients());
+    for (int process = 0; process < options.clients(); process++) {
+      // Those of one group use different maps.
+      WorkloadClient client = client(process, kvs.get(process / groups.size() % MAPS));
+      ClientGroup group = groups.get(process % groups.size());
+      clients.add(threads.submit(() -> run(() -> group.next().step(client), Duration.ZERO)));
+    }
+    var increments = new AtomicLong();
+    for (int i = 1; i <= VERB_CLIENTS; i++) {
+      var client =
+          new VerbClient(
+              options.clients() + i, kvs.get(i % MAPS), nodes, options, increments, history);
+      clients.add(threads.submit(() -> run(client::step, VERB_INTERVAL)));
+    }
+  }
+
+  private WorkloadClient client(int process, KvClient kv) {
+    return new WorkloadClient(process, kv, nodes, map, options, history);
+  }
+
+  private void run(Runnable step, Duration intervalMin) {
+    long interval =
+        options.operationsPerSecond() == 0
+            ? 0
+            : 1_000_000_000L * options.clients() / options.operationsPerSecond();
+    while (running) {
+      long next = System.nanoTime() + Math.max(interval, intervalMin.toNanos());
+      step.run();
+      for (long wait; running && (wait = next - System.nanoTime()) > 0; ) {
+        LockSupport.parkNanos(wait);
+      }
+    }
+  }
+
+  /// Lets every client end what it has under way.
+  public void stop() throws InterruptedException {
+    running = false;
+    for (Future<?> client : clients) {
+      try {
+        client.get();
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("a client has failed", e.getCause());
+      }
+    }
+  }
+
+  /// Records one scan of all keys, so that writes to keys of which nobody has heard since are
+  /// accounted for too. Returns whether it succeeded.
+  public boolean readEverything() {
+    return client(options.clients(), retrying).scan("", false) instanceof Outcome.Ok;
+  }
+
+  @Override
+  public void close() {
+    running = false;
+    threads.shutdownNow();
+    nodes.close();
+    kvs.forEach(KvClient::close);
+    retrying.close();
+  }
+}

@@ -1,0 +1,36 @@
+package io.ringhold.verify.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EarlyStopTest {
+  @Test
+  void itEndsEverySleepAndTellsEachListenerOnce() throws Exception {
+    var halt = new EarlyStop();
+    var told = new AtomicInteger();
+    halt.whenAsked(told::incrementAndGet);
+    assertThat(halt.sleep(Duration.ZERO)).isTrue();
+    assertThat(halt.ask(5)).isZero();
+    assertThat(halt.ask(12)).isEqualTo(Duration.ofNanos(7));
+    halt.whenAsked(told::incrementAndGet);
+    assertThat(halt.sleep(Duration.ofDays(1))).isFalse();
+    assertThat(told).hasValue(2);
+  }
+
+  @Test
+  void aLoadEndsWhenItsFileExistsAndShowsNothingIfItEndsBefore(@TempDir Path directory)
+      throws Exception {
+    Path done = directory.resolve("done");
+    assertThat(new EarlyStop().awaitEnd(Duration.ofMillis(1), null)).isEmpty();
+    assertThat(new EarlyStop().awaitEnd(Duration.ofMillis(1), done).orElseThrow())
+        .contains("the --until file " + done + " does not exist");
+    Files.createFile(done);
+    assertThat(new EarlyStop().awaitEnd(Duration.ofDays(1), done)).isEmpty();
+  }
+}
