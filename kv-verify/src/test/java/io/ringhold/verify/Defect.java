@@ -19,12 +19,12 @@ import javax.tools.ToolProvider;
 public enum Defect {
   CACHED_READS(
       "raft/replica/ReplicaReader.java",
-      "Answer answer = answerInTurn(query, deadline);",
+      "QueryResult answer = answerInTurn(query, deadline);",
       """
-      Answer answer =
+      QueryResult answer =
           replica.shard() < 0
               ? answer(query)
-              : (Answer)
+              : (QueryResult)
                   System.getProperties()
                       .computeIfAbsent(
                           java.util.List.of(replica.shard(), query, System.currentTimeMillis() / 500),

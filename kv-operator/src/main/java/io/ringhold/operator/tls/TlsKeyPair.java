@@ -87,6 +87,6 @@ public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
 
   @Override
   public String toString() {
-    return "Identity[" + certificate.getSubjectX500Principal() + "]";
+    return "TlsKeyPair[" + certificate.getSubjectX500Principal() + "]";
   }
 }

@@ -28,7 +28,7 @@ class RecentLogEvents {
 
   /// Held, because a logger that nobody holds may forget its handlers.
   private final List<Logger> sources =
-      Stream.of("NodeBoot", "RaftEvents", "available", "disk", "membership", "raft")
+      Stream.of("boot.NodeBoot", "boot.RaftEvents", "available", "disk", "membership", "raft")
           .map(name -> Logger.getLogger("io.ringhold.server." + name))
           .toList();
 

@@ -123,7 +123,8 @@ public final class Appender extends GrpcLogAppender {
         long committed = getRaftLog().getLastCommittedIndex();
         long stallNanos =
             Math.max(STALL_NANOS_MIN, Appenders.of(getServer()).commitIntervalNanos());
-        if (!bell.await(stallNanos, TimeUnit.NANOSECONDS)
+        long heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
+        if (!bell.await(Math.min(stallNanos, heartbeatNanos), TimeUnit.NANOSECONDS)
             && getRaftLog().getLastCommittedIndex() == committed) {
           return;
         }

@@ -5,7 +5,7 @@ import io.ringhold.server.time.Timing;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// What a server needs for [Calls] to run on it.
+/// What a server needs for [CallRunner] to run on it.
 public final class WithCallMemory {
   private WithCallMemory() {}
 
