@@ -62,6 +62,8 @@ final class CoordinatorDriver {
   /// one twice, so at 0 an unknown outcome is certainly not applied.
   private int inDoubt;
 
+  private int unansweredCommits;
+
   /// @param trouble the last failure of a command, if any
   /// @param awaited the keys that it was waiting for when its time ran out
   record Ended(
@@ -130,12 +132,17 @@ final class CoordinatorDriver {
         awaited = coordinator.awaitedKeys();
         act(coordinator.expire());
       }
-      if (outcome != null) {
+      if (outcome != null && !mayStillProveNotApplied()) {
         result.complete(ended(outcome));
       }
     } catch (RuntimeException | Error e) {
       result.completeExceptionally(e);
     }
+  }
+
+  /// A commit may be waiting for its next try when the call gives up. Its refusal ends the doubt.
+  private boolean mayStillProveNotApplied() {
+    return outcome instanceof TxnOutcome.Unknown && inDoubt > 0 && inDoubt == unansweredCommits;
   }
 
   private void receive(TxnCommandSender.Heard heard) {
@@ -173,6 +180,7 @@ final class CoordinatorDriver {
 
   private void hear(TxnCommandSender.Heard heard) {
     forgetIfRefused(heard);
+    unansweredCommits -= commits(heard.sent()) ? 1 : 0;
     if (heard.reply() instanceof TxnReply.Decided) {
       inDoubt++;
     } else if (commits(heard.sent()) && !(heard.reply() instanceof TxnReply.Silent)) {
@@ -259,7 +267,10 @@ final class CoordinatorDriver {
   }
 
   private TxnLogCommand counted(TxnLogCommand command) {
-    inDoubt += commits(command) ? 1 : 0;
+    if (commits(command)) {
+      inDoubt++;
+      unansweredCommits++;
+    }
     if (command instanceof TxnLogCommand.Prepare) {
       prepares.add(command);
     }
