@@ -1,7 +1,7 @@
 package io.ringhold.available;
 
-/// One life of a replica. A disk that has lost its data, or gets a shard for the second time, is
-/// another actor, so it cannot repeat a [Dot].
+/// One incarnation of a replica, as version vectors name it. A disk that has lost its data, or gets
+/// a shard for the second time, is another actor, so it cannot repeat a [Dot].
 ///
 /// @param store the id of the disk
 /// @param incarnation the epoch in which the disk was given the shard

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// One replica's pulls from all the others in one epoch, and what follows from them.
+/// Background repair of a replica in one epoch: pulls from all others, then collects tombstones.
 final class AntiEntropy {
   private final Actor self;
   private final long epoch;

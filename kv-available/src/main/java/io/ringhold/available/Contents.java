@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The keys of a replica, with their Merkle tree.
+/// Reads and merges the stored keys of one AVAILABLE replica, keeps their Merkle tree up to date,
+/// numbers the replica's writes, and collects its tombstones.
 ///
 /// The vector `seen` holds for all keys at once: each write that it covers is here, or was
 /// superseded. It is joined into the vector of every key, present or not. So a collected tombstone

@@ -10,7 +10,7 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Vectors as the opaque contexts that clients hold.
+/// Encodes version vectors as the opaque causal contexts that clients hold, and verifies them.
 ///
 /// A made-up vector, or that of another key, would cover writes that nobody has read, even future
 /// ones, and they would be lost without a trace. So a context is signed.

@@ -3,7 +3,7 @@ package io.ringhold.available;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The replicas of a shard in one epoch. Whatever is begun in an epoch stays in it.
+/// Sends requests to a shard's replicas in one membership epoch. Work begun in it stays in it.
 record Group(Policy policy, ReplicaSet set, Peers peers) {
   void ask(Actor replica, Request request, Consumer<Reply> then) {
     peers.ask(replica, set.epoch(), request, then);

@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The way to the replicas of one shard, including that on this node.
+/// The transport that sends requests to the replicas of one shard, including that on this node.
 public interface Peers {
   /// Calls back exactly once, and not before it has returned. A deadline that passes, and every
   /// error, is a [Reply.Unknown].

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// What becomes of concurrent writes in a keyspace. It is chosen once.
+/// How an AVAILABLE keyspace resolves concurrent writes to a key. It is chosen once.
 public enum Policy {
   /// All are kept, until a write supersedes those that its context covers.
   SIBLINGS("put or delete"),

@@ -3,7 +3,7 @@ package io.ringhold.available;
 import io.ringhold.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// A write that nothing has superseded yet.
+/// One of the concurrent versions of a key: a value or tombstone that no write has superseded.
 public sealed interface Sibling {
   Dot dot();
 

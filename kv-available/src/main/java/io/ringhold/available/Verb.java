@@ -3,7 +3,7 @@ package io.ringhold.available;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The contract: what each [Mode] promises, and what it refuses because it could not keep it.
+/// The table of client operations, with what each [Mode] guarantees for them or why it refuses.
 public enum Verb {
   GET(yes("linearizable, or weaker on request"), yes("the siblings that R replicas know")),
   PUT(

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
-/// One write: a ticket from the nearest replica, a dot from the same, then copies to all others.
+/// Coordinates one quorum write: gets a single-use ticket from the nearest replica, spends it there
+/// for a [Dot] (the write's id), then copies the write to all other replicas.
 ///
 /// Until a ticket is spent, a failure means "not applied". After that it means "indeterminate", and
 /// no other replica is asked for a dot: the write would exist twice.

@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// An AVAILABLE keyspace with N = 3 and R = W = 2. Each put has the context of the last answer for
-/// its key, as that of an application would.
+/// Sends the benchmark's requests to a leaderless (AVAILABLE) keyspace with N = 3 and R = W = 2.
+/// Like an application, it gives each put the causal context that the key's last put returned.
 final class AvailableStore implements Store {
   private static final String NAME = "bench";
   private static final int ATTEMPTS = 100;

@@ -3,8 +3,8 @@ package io.ringhold.bench;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// How full log entries and calls were, by the meters of the nodes. A figure is 0 if there was
-/// nothing to count.
+/// Measured batch sizes of Raft log entries and client calls, from the nodes' metrics. A figure is
+/// 0 if there was nothing to count.
 ///
 /// @param requestsPerCall in the calls of clients
 /// @param forwardedShare of the clients' requests

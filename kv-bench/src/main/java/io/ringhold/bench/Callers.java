@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 
-/// Closed loops on one or more clusters at the same time. Their connections stay open from round to
-/// round.
+/// Closed-loop load generators for one or more clusters at the same time. Their connections stay
+/// open from round to round.
 sealed interface Callers extends AutoCloseable permits JavaCallers, GoCallers {
   enum Client {
     /// One Java client for each cluster.

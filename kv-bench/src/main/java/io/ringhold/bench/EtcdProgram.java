@@ -7,7 +7,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The etcd that the bench compares with.
+/// Provides the etcd executable that the benchmark compares Ringhold with.
 record EtcdProgram(Path path, String version) {
   /// Builds it at the first use. Empty when neither Go nor etcd is installed.
   ///

@@ -2,7 +2,7 @@ package io.ringhold.bench;
 
 import java.util.OptionalDouble;
 
-/// What a store did in one run of a cell.
+/// The throughput, latency and cost of a store in one run of a workload at one concurrency.
 ///
 /// @param cpuMicros processor time of all its servers for one operation; empty where it is not
 ///   known

@@ -1,6 +1,6 @@
 package io.ringhold.bench;
 
-/// What a store did under one kind of stress.
+/// The result of one benchmark scenario, such as failover or overload, as text and as JSON.
 sealed interface Finding permits Failover, Roll, Overload, PairedRatio, Locks, WarmUp, ScalingRow {
   /// For people.
   String line();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
-/// Callers in this process.
+/// Closed-loop load generators that run as threads of the benchmark's own JVM.
 final class JavaCallers implements Callers {
   private final List<Subject> subjects;
   private final Records records;

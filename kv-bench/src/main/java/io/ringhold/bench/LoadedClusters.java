@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 
-/// Clusters that get their load at the same time from one kind of client: the measured cluster
-/// alone, or all of the control.
+/// Loads and measures clusters at the same time, with one kind of client, for [Scaling]: either the
+/// cluster under test alone, or all the 3-node clusters of its control.
 final class LoadedClusters implements AutoCloseable {
   private final List<RingholdCluster> clusters;
   private final Callers callers;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `kv-bench/bench`.
+/// The entry point of `kv-bench/bench`, which benchmarks a local Ringhold cluster beside etcd.
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,

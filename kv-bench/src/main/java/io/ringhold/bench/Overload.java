@@ -10,7 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
-/// What Ringhold does under four times the clients that saturate it.
+/// Benchmarks overload: finds how many clients saturate a cluster with puts, runs four times as
+/// many, and records goodput, refusals, elections and heap use.
 ///
 /// @param best puts a second, like `goodput`
 /// @param overloaded answers with that reason; the client tries these requests again

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
 
-/// What a server on this machine answers to an HTTP GET.
+/// Fetches an HTTP page from a local server, and sums Prometheus series in it.
 record Page(String text) {
   private static final int TIMEOUT_MILLIS = 10_000;
 

@@ -2,7 +2,7 @@ package io.ringhold.bench;
 
 import io.ringhold.client.KvClient;
 
-/// Ringhold's lock, through its own client.
+/// Takes and releases the lock of the lock benchmark through Ringhold's Java client.
 record RingholdLocker(KvClient client) implements Locker {
   @Override
   public void holding(Runnable action) {

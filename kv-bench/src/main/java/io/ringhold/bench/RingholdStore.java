@@ -16,7 +16,7 @@ import io.ringhold.client.Transaction;
 import java.net.URI;
 import java.util.List;
 
-/// Ringhold, through its own client.
+/// Sends the benchmark's requests to Ringhold through its Java client.
 final class RingholdStore implements Store {
   private static final byte[] TO_THE_END = {};
   private static final int HTTP_PORT_OFFSET = 200;

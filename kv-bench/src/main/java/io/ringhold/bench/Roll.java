@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What clients that write in a closed loop notice of a rolling restart.
+/// Benchmarks a rolling restart: the longest write pause and the failures that clients see.
 record Roll(String store, long pauseMillis, long failed, long requests) implements Finding {
   private static final int CLIENTS = 64;
   private static final Duration BEFORE_AND_AFTER = Duration.ofSeconds(3);

@@ -13,7 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntConsumer;
 
-/// Runs cells against stores in turn.
+/// Benchmarks the stores in alternating rounds for each cell: one workload at one concurrency.
 ///
 /// @param rounds how often each store gets its turn in a cell; the run with the median throughput
 ///   counts

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// The part `scaling`: the capacity of clusters of several sizes.
+/// The benchmark `scaling`, which measures the capacity of clusters of several sizes.
 ///
 /// More processes on the same processors make each operation cost more. So each size has a control:
 /// independent clusters of three nodes, with about as many nodes in all. The cluster and its

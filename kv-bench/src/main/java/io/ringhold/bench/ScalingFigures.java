@@ -2,7 +2,8 @@ package io.ringhold.bench;
 
 import java.util.List;
 
-/// What one cluster did in all rounds of a cell, or all clusters of the control together.
+/// Throughput, latency and processor cost of one workload over all rounds of the [Scaling]
+/// benchmark: for the cluster under test, or for all 3-node clusters of its control together.
 ///
 /// @param capacity operations for each processor second of the busiest node
 /// @param cpuMicros each node's processor time, divided by the operations of all nodes

@@ -3,7 +3,7 @@ package io.ringhold.bench;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/// The options that only the part `scaling` has.
+/// The command-line options that only the [Scaling] benchmark has.
 final class ScalingOptions {
   /// `kv local up` starts no more.
   private static final int NODES_MAX = 9;

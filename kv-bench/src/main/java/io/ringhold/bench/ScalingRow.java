@@ -4,7 +4,7 @@ import io.ringhold.tooling.json.Json;
 import java.util.Locale;
 import java.util.Optional;
 
-/// One workload from one kind of client on a cluster of one size, beside its control.
+/// A row of the [Scaling] report: one workload, client and cluster size, beside its control.
 ///
 /// @param grown whether the cluster began with three nodes
 record ScalingRow(

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// What one cluster did in some measured time, and what that cost.
+/// The requests that a cluster served in a measured interval, and each node's processor time.
 ///
 /// @param cpuMicros of each node, without its compilers
 record Usage(Tally tally, Duration time, List<Long> cpuMicros) {

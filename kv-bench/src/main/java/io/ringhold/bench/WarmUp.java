@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 
-/// The operations a second of a new cluster after its first seconds of load, and when it is warm.
+/// Benchmarks JVM warm-up: a new cluster's throughput after its first seconds of load, and warm.
 record WarmUp(String store, double early, double warm) implements Finding {
   private static final Duration LOADED = Duration.ofSeconds(30);
   private static final Duration SETTLING = Duration.ofSeconds(2);

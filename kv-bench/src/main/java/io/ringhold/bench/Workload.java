@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.random.RandomGenerator;
 
-/// What one request does.
+/// The kinds of request that the cluster benchmark sends.
 enum Workload {
   PUT,
   GET,

@@ -10,8 +10,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 
-/// The script holds all words, so Tab starts no JVM. That of picocli would change the options and
-/// aliases of the user's zsh.
+/// `kv completion`: prints a bash or zsh completion script. It holds all words, so Tab starts no
+/// JVM. Picocli's own script would change the options and aliases of the user's zsh.
 @Command(
     name = "completion",
     header = "Prints a script with which Tab completes commands and options.",

@@ -2,7 +2,7 @@ package io.ringhold.cli;
 
 import picocli.CommandLine.Option;
 
-/// Part of every command.
+/// The `--help` option of every command.
 final class HelpOption {
   @Option(
       names = {"-h", "--help"},

@@ -20,8 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/// The requests with which `kv-server/train` shows one node what applications do. No command of
-/// `kv` makes many small requests, and an image has no compiler for a program in source form.
+/// The workload that `kv-server/train` runs to build the server's AOT cache. It is here because no
+/// `kv` command makes many small requests, and an image has no compiler for a source program.
 final class Training {
   private static final List<byte[]> KEYS =
       IntStream.range(0, 3000).mapToObj(i -> Utf8.bytes("k" + i)).toList();

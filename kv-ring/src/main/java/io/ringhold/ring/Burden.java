@@ -2,7 +2,7 @@ package io.ringhold.ring;
 
 import java.util.List;
 
-/// What a node carries, or hands to another one. Then a negative number is what it gets back.
+/// The bytes, load, replicas and leaderships that a node holds or hands over (negative: gets back).
 ///
 /// @param load in requests a second
 public record Burden(long bytes, long load, int replicas, int leaders) {

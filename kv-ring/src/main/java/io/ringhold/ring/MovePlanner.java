@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The way from one placement to another, one replica at a time.
+/// Plans the ordered moves, one replica each, that turn one shard placement into another.
 public final class MovePlanner {
   private MovePlanner() {}
 

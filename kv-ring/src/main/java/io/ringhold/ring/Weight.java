@@ -1,6 +1,6 @@
 package io.ringhold.ring;
 
-/// What a shard costs the nodes that hold it.
+/// The size and request load of a shard, by which the nodes are balanced.
 ///
 /// @param bytes of each replica
 /// @param leading the load on its leader, in requests a second

@@ -3,7 +3,7 @@ package io.ringhold.ring;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/// How replicas may share the zones.
+/// The rules for spreading the replicas of a shard over availability zones.
 public final class Zones {
   private Zones() {}
 

@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 import java.time.Duration;
 import java.util.List;
 
-/// What one call may read, keep and take. A statement that needs more ends with a cursor.
+/// The row, byte and time limits of one SQL call. A statement that needs more ends with a cursor.
 final class Budget {
   static final int ROWS_READ_MAX = 200_000;
   static final long BYTES_READ_MAX = 128 << 20;

@@ -3,7 +3,8 @@ package io.ringhold.sql;
 import io.ringhold.bytes.Bytes;
 import java.util.List;
 
-/// What makes the calls of a statement one whole. Older nodes neither write nor read it.
+/// State that a [Cursor] passes to the next call of an SQL statement: its snapshot, the keys
+/// matched for an atomic write, or why it writes row by row. Older nodes neither write nor read it.
 sealed interface Carried {
   record Nothing() implements Carried {}
 

@@ -13,8 +13,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.zip.CRC32;
 
-/// Where a statement goes on. It holds all that is needed, so any node can continue, and no node
-/// keeps anything. It gives no rights: each call checks them again.
+/// The continuation token of an SQL statement. It holds all state, so any node can continue, and no
+/// node keeps anything. It gives no rights: each call checks them again.
 ///
 /// @param returned rows so far, for LIMIT
 /// @param kept the groups or sorted rows so far

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/// Says what a statement would read and write.
+/// Builds the output of EXPLAIN: what an SQL statement would read and write.
 final class Explanation {
   private static final String ATOMIC =
       "all or nothing up to 1,000 rows and 3 MiB, otherwise row by row with a notice";

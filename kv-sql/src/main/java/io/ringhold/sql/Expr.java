@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// An expression. [Row] computes it.
+/// The syntax tree of an SQL expression. [Row] evaluates it.
 sealed interface Expr {
   Expr TRUE = new Constant(Value.of(true));
 

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A mistake that a statement may have, and that only its rows can show.
+/// A likely mistake in an SQL statement that only its rows reveal, such as a misspelled member.
 sealed interface Mistake {
   String notice();
 

@@ -2,7 +2,7 @@ package io.ringhold.sql;
 
 import java.util.Optional;
 
-/// Why a statement changes its rows one by one. Cursors hold the names.
+/// Why an SQL statement writes row by row instead of atomically. Cursors hold the constants' names.
 enum NotAtomic {
   TOO_LARGE("it changed more than 1,000 rows or 3 MiB. Divide it by ranges of keys"),
   TOO_LONG(

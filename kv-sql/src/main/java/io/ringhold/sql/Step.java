@@ -3,7 +3,7 @@ package io.ringhold.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one call of a statement did.
+/// The result of one call of an SQL statement: rows, count of changes, next cursor and warnings.
 ///
 /// @param next null when the statement is complete
 record Step(

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/// Says what INSERT, UPSERT, UPDATE and DELETE make of each row.
+/// Runs INSERT, UPSERT, UPDATE and DELETE by computing the write for each row.
 record Writing(Store store, Cursor cursor, Budget budget, RowNotices notices) {
 
   private static final Bytes EMPTY_OBJECT = Bytes.utf8("{}");

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
-/// The result of comparing the digests of each shard's replicas at the same log index.
+/// Checks that a test cluster's replicas hold the same data: has each replica of a shard hash its
+/// state at the same Raft log index, and lists the shards whose hashes differ.
 ///
 /// @param wanted how many replicas each shard should have
 /// @param replicas how many of each shard were compared; the index is the shard

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/// All records into an empty store: until it has taken them, or until they are on disk and nothing
-/// is left to be merged. The processor time is that of all threads.
+/// Benchmarks loading all records into an empty engine: until it has taken them, or until they are
+/// on disk and no compaction is left. The processor time is that of all threads.
 record BulkLoad(Path directory, Data data, long cacheBytes, long memtableBytes) {
   private static final double APPLY_GOAL = 1.5;
   private static final double SETTLE_GOAL = 0.6;

@@ -1,6 +1,6 @@
 package io.ringhold.bench.storage;
 
-/// An engine that is measured. One thread, but for [#get], which any number may call.
+/// A storage engine under benchmark. Only [#get] may be called by several threads at once.
 interface Contender extends AutoCloseable {
   String name();
 

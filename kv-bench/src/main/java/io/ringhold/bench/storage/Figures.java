@@ -1,4 +1,4 @@
 package io.ringhold.bench.storage;
 
-/// Of one operation: nanoseconds, and bytes of garbage.
+/// The measured cost of a storage operation: latency and CPU in nanoseconds, and bytes allocated.
 record Figures(double mean, double p50, double p99, double cpu, double allocated) {}

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// One line of the report.
+/// A row of the storage benchmark's report, which compares both engines on one workload.
 ///
 /// @param goal ratio that is aimed at
 /// @param figures ours first, then RocksDB's

@@ -1,6 +1,6 @@
 package io.ringhold.bench.storage;
 
-/// An engine with its write-ahead log. For any number of threads.
+/// A storage engine under benchmark, with its write-ahead log turned on. Thread-safe.
 interface Logged extends AutoCloseable {
   String name();
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
+/// Ringhold's storage engine in the storage benchmark, without a write-ahead log.
 final class RingholdContender implements Contender {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final long LEVEL_ONE_BYTES = 256 << 20;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 
+/// Ringhold's storage engine with its write-ahead log, for the benchmark of logged writes.
 final class RingholdLogged implements Logged {
   private final LocalStore store;
 

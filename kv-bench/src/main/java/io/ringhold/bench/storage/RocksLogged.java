@@ -5,7 +5,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
-/// Log files are used again, as ours are.
+/// RocksDB with its write-ahead log, for the benchmark. It recycles log files, as Ringhold does.
 final class RocksLogged implements Logged {
   private final RocksContender.Tuned tuned;
   private final RocksDB db;

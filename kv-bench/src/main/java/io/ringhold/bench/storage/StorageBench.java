@@ -15,7 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `kv-bench/bench storage`.
+/// `kv-bench/bench storage`: benchmarks Ringhold's storage engine against RocksDB in one JVM.
 @Command(
     name = "bench storage",
     mixinStandardHelpOptions = true,

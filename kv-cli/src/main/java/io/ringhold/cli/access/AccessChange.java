@@ -6,7 +6,7 @@ import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.tooling.console.Console;
 
-/// A change of users or roles. Says which nodes do not know of it yet.
+/// Base of the commands that change users or roles. Warns of nodes that may not know the change.
 abstract class AccessChange extends ChangeCommand<Access.Change> {
   AccessChange(Console console) {
     super(console);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// What roles permit, as text and as JSON.
+/// Formats the permissions of a role as text and as JSON.
 final class GrantForm {
   private GrantForm() {}
 

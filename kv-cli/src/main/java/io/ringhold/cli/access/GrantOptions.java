@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// What a role permits, as one says it on the command line.
+/// The arguments of `kv role grant` and `revoke`: role, permissions, keyspace and key range.
 final class GrantOptions {
   @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
   private String role = "";

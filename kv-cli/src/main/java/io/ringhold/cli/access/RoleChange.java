@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
-/// A change of what a role may do.
+/// Base of `kv role grant` and `revoke`: reads a role, changes its grants and stores it.
 abstract class RoleChange extends AccessChange {
   @Mixin private final GrantOptions options = new GrantOptions();
 

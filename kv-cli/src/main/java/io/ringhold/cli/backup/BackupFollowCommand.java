@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// `kv backup follow`: streams all changes to the repository, for point-in-time restores.
 @Command(
     name = "follow",
     header = "Copies all changes to the repository, until Ctrl-C.",

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Which moment is rebuilt, and where.
+/// The options that choose the backup and point in time to restore, and the scratch directory.
 final class MomentOption {
   private static final Pattern SEGMENT = Pattern.compile("log/[^@]+");
   private static final Pattern WRITE = Pattern.compile("(.+)@(\\d{1,18})");

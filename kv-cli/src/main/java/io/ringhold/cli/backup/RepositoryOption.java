@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Where the backups are, and their key.
+/// The arguments of `kv backup` that give the repository's location and its encryption key.
 final class RepositoryOption {
   @Parameters(
       index = "0",

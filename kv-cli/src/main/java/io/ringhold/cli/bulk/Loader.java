@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/// Stores records as fast as the cluster takes them: in lanes, in which batches follow each other.
-/// A lane has records of one shard. If there are only a few shards, each has several lanes.
+/// Writes the records of `kv load` as fast as the cluster takes them, in parallel lanes. A lane is
+/// a queue of batches for one shard. If there are only a few shards, each has several lanes.
 ///
 /// One batch of a lane is under way at a time, so that of two records with the same key the later
 /// one wins. A batch is retried under one request id for as long as the client's deadline allows,

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// One pass over the file of a load.
+/// Reads the input file of `kv load` once, and passes each unexpired record to a sink.
 final class Reading {
   interface Sink {
     /// Returns whether it takes further records.

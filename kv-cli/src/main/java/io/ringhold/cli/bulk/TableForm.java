@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An entry as a row of a table.
+/// Formats a key and its value as a CSV or TSV row for `kv export`.
 final class TableForm {
   private static final String EXPIRY = "expires_at_ms";
   private static final int NAMED_MAX = 10;

@@ -8,7 +8,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Part of every command that changes the cluster.
+/// The `--epoch` option: refuses an admin change if the cluster has changed since that epoch.
 final class EpochOption {
   private final Console console;
 

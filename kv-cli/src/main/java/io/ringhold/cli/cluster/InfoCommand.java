@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/// `kv info`: shows the nodes as gossip sees them, and their replicas of AVAILABLE keyspaces.
 @Command(
     name = "info",
     header = "Shows the nodes as gossip sees them, and their AVAILABLE replicas.",

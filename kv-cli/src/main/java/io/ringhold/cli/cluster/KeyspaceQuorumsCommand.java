@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/// `kv keyspace quorums`: sets an AVAILABLE keyspace's replica count and read and write quorums.
 @Command(
     name = "quorums",
     header = "Changes N, R or W of an AVAILABLE keyspace.",

@@ -17,6 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// `kv move`: the subcommands that cancel and limit moves of replicas between nodes.
 @Command(
     name = "move",
     header = "Cancels and limits moves. To see them, use moves.",

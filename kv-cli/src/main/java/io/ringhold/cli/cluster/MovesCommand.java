@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// `kv moves`: lists the unfinished and the latest moves of replicas between nodes.
 @Command(
     name = "moves",
     header = "Shows the open moves, and those that ended last.",

@@ -7,6 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// `kv node maintain`: takes a node out of service without moving its replicas.
 @Command(
     name = "maintain",
     header = "Takes a node out of service without moving its replicas.",

@@ -16,6 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// `kv shard`: the subcommands that move a replica, transfer a leadership or split a shard.
 @Command(
     name = "shard",
     header = "Moves one replica or one leadership, or splits a shard. To see them, use shards.",

@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What the text of a cell means. Whatever is written here is read back as the same.
+/// Converts between CSV cells and keys or values. Whatever it writes is read back as the same.
 ///
 /// CSV has no types, and spreadsheets run what begins like a formula. Both have one remedy: an
 /// apostrophe before a text that would be taken for something else. Any other apostrophe is part of

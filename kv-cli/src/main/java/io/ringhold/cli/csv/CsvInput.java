@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a table. Spaces around a cell are dropped, unless they are inside its quotes.
+/// Reads CSV or TSV rows. Spaces around a cell are dropped, unless they are inside its quotes.
 public final class CsvInput {
   private static final int COLUMNS_MAX = 16_384;
 

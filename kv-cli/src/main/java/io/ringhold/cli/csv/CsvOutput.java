@@ -9,7 +9,7 @@ import java.io.OutputStream;
 import java.io.StringWriter;
 import java.util.List;
 
-/// Writes a table in UTF-8. It keeps nothing back, so there is nothing to close.
+/// Writes CSV or TSV rows in UTF-8. It buffers nothing, so there is nothing to close.
 public final class CsvOutput {
   /// Readers drop spaces around a bare cell, and some spreadsheets split it at any common
   /// separator.

@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Part of every command that can write a table.
+/// The `--format csv|tsv` option of the commands that can write a table.
 public final class FormatOption {
   @Option(
       names = "--format",

@@ -7,7 +7,7 @@ import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.util.List;
 
-/// What several commands say in the same words.
+/// Formats output that the data commands share: versions, receipts, key counts and "not found".
 final class Answers {
   private Answers() {}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/// Part of the commands that write one key.
+/// The `--if-absent` and `--if-version` options, which make the write of one key conditional.
 final class ConditionOption {
   private static final class Choice {
     @Option(names = "--if-absent", required = true, description = "Only if the key does not exist.")

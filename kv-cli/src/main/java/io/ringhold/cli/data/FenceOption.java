@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Part of the commands that write.
+/// The `--fence` and `--attach` options: write only while a lease is held, and tie keys to it.
 final class FenceOption {
   static final String FENCE = "RINGHOLD_FENCE";
   static final String FENCE_CLUSTER = "RINGHOLD_FENCE_CLUSTER";

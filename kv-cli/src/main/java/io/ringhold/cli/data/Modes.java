@@ -11,7 +11,7 @@ import io.ringhold.tooling.json.Json;
 import java.util.List;
 import java.util.function.IntSupplier;
 
-/// For commands that work on keyspaces of both modes.
+/// Runs the STRONG or the AVAILABLE variant of a command, whichever fits the keyspace's mode.
 final class Modes {
   private Modes() {}
 

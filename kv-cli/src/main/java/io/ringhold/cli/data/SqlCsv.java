@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the pages of a query as one table.
+/// Writes the result pages of an SQL query as one CSV or TSV table.
 final class SqlCsv {
   private final Console console;
   private final char separator;

@@ -5,7 +5,7 @@ import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.KvClient;
 import picocli.CommandLine.Option;
 
-/// Part of the commands that write to an AVAILABLE keyspace.
+/// The `--w` (write quorum) and `--context` options of writes to an AVAILABLE keyspace.
 final class UpdateOptions {
   @Option(
       names = "--w",

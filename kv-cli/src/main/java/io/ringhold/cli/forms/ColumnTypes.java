@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Gives each cell its type, and tells where SQL would then miss a number.
+/// Infers the JSON type of each CSV cell for `kv load`, and warns where SQL would miss a number.
 ///
 /// A cell decides alone. A type for the whole column would need a second pass, or depend on which
 /// rows come first.

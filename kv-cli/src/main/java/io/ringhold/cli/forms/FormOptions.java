@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// What a user says about a file that does not say it itself.
+/// The options that tell `kv load` how to parse its file: format, separator, key column and so on.
 public final class FormOptions {
   @Option(
       names = "--key",

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The records of a JSON file.
+/// Reads the records for `kv load` from a JSON file.
 final class JsonSource implements Source {
   private enum Form {
     OWN,

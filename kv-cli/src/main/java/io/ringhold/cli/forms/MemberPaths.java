@@ -4,7 +4,7 @@ import io.ringhold.tooling.json.Json;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds members of members, which options name with dots: `_id.$oid`.
+/// Finds a nested member of a JSON object by a dotted path, such as `_id.$oid`.
 final class MemberPaths {
   private MemberPaths() {}
 

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a user should know about a file although it loads. Each topic is told once.
+/// Collects the warnings of `kv load` about a file that still loads, one for each topic.
 public final class Notices {
   private final Map<String, String> byTopic = new LinkedHashMap<>();
   private long leased;

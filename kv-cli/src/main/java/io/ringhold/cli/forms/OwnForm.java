@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/// A [RecordForm], also with what `get`, `scan`, `watch`, `SELECT *` and the HTTP API add to it.
+/// Parses a [RecordForm] for `kv load`, also with the members that `get`, `scan`, `watch`, `SELECT
+/// *` and the HTTP API add to it.
 final class OwnForm {
   private static final List<String> OF_GET = List.of("found", "receipt", "context");
   private static final List<String> OF_WATCH =

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A row or an object with the user's own names, and what `--key` and `--value` make of it.
+/// Turns a CSV row or JSON object with any field names into a record, by `--key` and `--value`.
 final class RowForm {
   /// Enough to notice a column that is not unique, with little memory.
   private static final int KEYS_COMPARED_BYTES_MAX = 1 << 18;

@@ -5,7 +5,7 @@ import io.ringhold.tooling.console.Failure;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/// Part of every `local` command: which cluster.
+/// The `--data` option of every `kv local` command, which selects the cluster's directory.
 final class DataOption {
   @Option(
       names = "--data",

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/// A node's answer at its management port.
+/// The state of a local node, from the readiness and liveness probes at its management port.
 enum Health {
   READY,
   /// Its disk is empty or was set back, and waits to be let in under the name of a member.

@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// `kv local roll`: makes a rolling restart of a cluster on this machine.
 @Command(
     name = "roll",
     header = "Restarts the nodes one by one, while clients keep working.",

@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/// `kv local start`: starts stopped nodes of a cluster on this machine.
 @Command(
     name = "start",
     header = "Starts nodes that are not running.",

@@ -10,6 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// `kv local stop`: stops the given nodes of a cluster on this machine, gracefully or by SIGKILL.
 @Command(
     name = "stop",
     header = "Stops nodes.",

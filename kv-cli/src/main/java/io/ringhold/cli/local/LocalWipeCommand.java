@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/// `kv local wipe`: kills one local node and deletes its data, to simulate a lost machine.
 @Command(
     name = "wipe",
     header = "Kills a node and deletes its data, like the loss of a machine.",

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What a server wrote into its log since it was started.
+/// Reads a local server's log file, from its latest start on, to report why the process exited.
 record ServerLog(Path file, long from) {
   private static final int TAIL_BYTES_MAX = 64 << 10;
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// `kv`'s end of a [KeeperProcess].
+/// Starts and controls the [KeeperProcess] that supervises the user's command for `kv lock`.
 public final class Keeper implements AutoCloseable {
   private static final Duration PULSE = Duration.ofMillis(50);
   private static final int PULSES_PER_LOOK = 20;

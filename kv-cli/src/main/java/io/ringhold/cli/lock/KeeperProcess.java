@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// The keeper: starts the command, and stays until all of its processes are gone.
+/// The supervisor process of `kv lock`: runs the user's command until all its processes are gone.
 ///
 /// It reads a [Launch] and then numbers: for how many nanoseconds the lock is still held, or
 /// [#TERMINATE]. It kills all when that time is over, or `kv` is gone. It answers with why the

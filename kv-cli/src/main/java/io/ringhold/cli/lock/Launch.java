@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the keeper starts. In bytes, which no locale can change.
+/// The command and environment that a [KeeperProcess] runs, as bytes that no locale can change.
 ///
 /// @param environment each as `NAME=value`
 /// @param grace how long processes may take to end after the command itself has ended

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What the keeper needs of the C library. The numbers are the same on Linux and macOS.
+/// The C library calls of [KeeperProcess]. The constants are the same on Linux and macOS.
 @SuppressWarnings("restricted")
 final class Posix {
   private static final int PR_SET_CHILD_SUBREAPER = 36;

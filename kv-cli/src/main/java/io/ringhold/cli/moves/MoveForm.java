@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Moves as text and as JSON.
+/// Formats moves of replicas between nodes, and their progress, as text and as JSON.
 public final class MoveForm {
   private MoveForm() {}
 

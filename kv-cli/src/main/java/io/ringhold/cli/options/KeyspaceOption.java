@@ -2,7 +2,7 @@ package io.ringhold.cli.options;
 
 import picocli.CommandLine.Option;
 
-/// Part of every command that reads or writes keys.
+/// The `--keyspace` option of every command that reads or writes keys.
 public final class KeyspaceOption {
   @Option(
       names = "--keyspace",

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Part of the commands that go through keys in their order: which keys.
+/// The `--prefix`, `--from` and `--to` options, which select a range of keys.
 public final class RangeOption {
   @Option(names = "--prefix", paramLabel = "P", description = "Only keys that begin with this.")
   private @Nullable String prefix;

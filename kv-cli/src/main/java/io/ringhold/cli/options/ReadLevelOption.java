@@ -11,7 +11,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
-/// Part of the commands that read. Without any of these a read is linearizable.
+/// The `--session`, `--bounded` and `--stale` options. Without them a read is linearizable.
 public final class ReadLevelOption {
   private static final class Choice {
     @Option(

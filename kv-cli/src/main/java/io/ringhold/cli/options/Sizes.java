@@ -4,7 +4,7 @@ import io.ringhold.tooling.console.Failure;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Sizes as people write them.
+/// Parses byte sizes on the command line, such as `500k` or `1.5 GiB`.
 public final class Sizes {
   private Sizes() {}
 

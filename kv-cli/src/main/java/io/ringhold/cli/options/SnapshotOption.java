@@ -3,7 +3,7 @@ package io.ringhold.cli.options;
 import io.ringhold.tooling.console.Failure;
 import picocli.CommandLine.Option;
 
-/// Part of the commands that read a range.
+/// The `--snapshot` option, which makes a range read see one consistent state of all shards.
 public final class SnapshotOption {
   @Option(
       names = "--snapshot",

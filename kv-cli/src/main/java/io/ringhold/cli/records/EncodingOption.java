@@ -5,7 +5,7 @@ import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Part of every command that reads a text file.
+/// The `--encoding` option, which names the character set of an input file.
 public final class EncodingOption {
   @Option(
       names = "--encoding",

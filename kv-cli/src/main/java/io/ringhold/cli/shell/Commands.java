@@ -7,7 +7,7 @@ import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/// The commands of `kv`, as the shell uses them.
+/// The interface through which the interactive shell parses, runs and lists `kv` commands.
 public interface Commands {
   /// @param defaults by option, for those that the arguments do not have
   /// @return the exit code

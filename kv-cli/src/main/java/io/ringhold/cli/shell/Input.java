@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The syntax of what is typed into the shell.
+/// Splits `kv shell` input into words, and tells whether it is SQL and whether it is complete.
 final class Input {
   private static final Pattern SQL =
       Pattern.compile(

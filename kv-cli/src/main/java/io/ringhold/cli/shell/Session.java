@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.ParseResult;
 
-/// Runs what is typed, and remembers the keyspace.
+/// One session of `kv shell`: runs what is typed, and remembers the current keyspace.
 final class Session {
   static final Map<String, String> ALIASES = Map.of("delete", "del", "stats", "status");
   static final Set<String> OUTSIDE = Set.of("shell", "local", "store", "backup", "lock");

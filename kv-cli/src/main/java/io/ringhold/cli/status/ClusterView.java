@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The answers of all nodes of a cluster to the question how they are, asked at the same time.
+/// The cluster map and the status that each node reports, fetched from all nodes in parallel.
 public record ClusterView(ClusterMap map, List<Answer> answers) {
   /// What one node said about itself.
   sealed interface Answer {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/// `kv digest`: compares hashes to check that all replicas of each shard hold the same data.
 @Command(
     name = "digest",
     header = "Checks that all replicas of each shard hold the same data.",

@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/// `kv where`: shows the shard of a key and the nodes that hold it.
 @Command(
     name = "where",
     header = "Shows the shard of a key and the nodes that hold it.",

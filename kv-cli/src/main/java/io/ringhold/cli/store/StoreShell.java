@@ -17,7 +17,7 @@ import io.ringhold.tooling.json.Json;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What the lines of `kv store` mean.
+/// Parses the input lines of `kv store` (PUT, GET, SCAN ...) and runs them on a local store.
 final class StoreShell {
   enum End {
     DONE,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `kv table dump` and `kv table check`.
+/// `kv table dump` and `kv table check`, which print and verify an SSTable file.
 public final class TableCommand {
   private TableCommand() {}
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Whom kv trusts, and who it says that it is.
+/// The TLS and login options of `kv`: trusted CAs, client certificate, user, password and token.
 public final class CredentialOptions {
   private static final Map<String, String> OPTION_OF_VARIABLE =
       Map.of(

@@ -4,7 +4,7 @@ import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvException;
 import java.util.function.LongFunction;
 
-/// Makes changes for which the user has given no epoch.
+/// Makes an admin change at the cluster's current epoch, and retries if the epoch rose meanwhile.
 public final class EpochRetry {
   private static final String EPOCH_OLD = "EPOCH_OLD";
 

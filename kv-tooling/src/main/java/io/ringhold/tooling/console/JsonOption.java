@@ -2,7 +2,7 @@ package io.ringhold.tooling.console;
 
 import picocli.CommandLine.Option;
 
-/// Part of every command that prints something.
+/// The `--json` option of every command that prints something.
 public final class JsonOption {
   @Option(
       names = "--json",

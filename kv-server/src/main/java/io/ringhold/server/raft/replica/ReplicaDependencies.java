@@ -18,7 +18,8 @@ import org.apache.ratis.server.RaftServer;
 /// The node-wide services and settings from which every [Replica] is built.
 ///
 /// @param allowed what all nodes of the cluster understand
-/// @param conflicts of them all: a sum over the open replicas would fall when one moves away
+/// @param conflicts counts the writes and transaction steps that had to wait for a locked key. It
+///   is node-wide, because a sum over the open replicas would fall when one moves away
 public record ReplicaDependencies(
     ShardGroup.Member self,
     LogDirectories logs,
