@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.shard.Command;
@@ -119,7 +120,7 @@ public final class RaftGroups {
             RaftServer.Division division = server.getDivision(groupId);
             Thread closer = Thread.currentThread();
             Thread.startVirtualThread(() -> LogWriterWaker.wakeFor(division, closer));
-            server.groupManagement(request);
+            remove(request, division);
             awaitClosed(division);
             removed.complete(null);
           } catch (IOException | InterruptedException | RuntimeException e) {
@@ -127,6 +128,20 @@ public final class RaftGroups {
           }
         });
     return removed;
+  }
+
+  /// Ratis 3.3.0 unregisters a group, describes it for a log line, and only then closes it. The
+  /// description throws if a failed log closes itself at that moment, and the group would run on.
+  private void remove(GroupManagementRequest request, RaftServer.Division division)
+      throws IOException {
+    try {
+      server.groupManagement(request);
+    } catch (IOException | RuntimeException e) {
+      if (Iterables.contains(server.getGroupIds(), request.getRaftGroupId())) {
+        throw e;
+      }
+      division.close();
+    }
   }
 
   /// A group that closes by itself, on a thread of its own, is removed at once; but only when it is
