@@ -250,7 +250,7 @@ public final class TxnCoordinators {
   private void sweep(Replica replica) {
     try {
       // Only a log entry lets a shard's time pass.
-      if (time.nanos() - replica.stateMachine().appliedAtNanos() > IDLE_AFTER.toNanos()) {
+      if (time.nanos() - replica.appliedAtNanos() > IDLE_AFTER.toNanos()) {
         var _ = replica.write(NOTHING, time.after(ENTRY_WITHIN));
       }
       replica

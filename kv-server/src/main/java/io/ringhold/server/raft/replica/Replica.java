@@ -336,6 +336,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return store.applied().timestampMs();
   }
 
+  /// Returns when the last entry was applied, on the monotonic clock.
+  public long appliedAtNanos() {
+    return stateMachine.appliedAtNanos();
+  }
+
   /// From 1 on, the store is written faster than it flushes.
   public double pressure() {
     return store.pressure();
