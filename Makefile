@@ -138,11 +138,11 @@ fmt:
 	@$(MVN) -q spotless:apply
 
 bench:
-	@kv-bench/bench
+	@testing/kv-bench/bench
 
 # make bench-storage BENCH="--shapes random --keys 10000000"
 bench-storage:
-	@kv-bench/bench storage $(BENCH)
+	@testing/kv-bench/bench storage $(BENCH)
 
 # make image TAG=0.1.0 IMAGES=kv-server
 TAG ?= dev

@@ -19,7 +19,7 @@ func TestKeysHaveTheSameShardsAsOnTheNodes(t *testing.T) {
 	for hash, want := range map[uint64]string{0: "0 0", 1<<62 - 1: "0 0", 1 << 62: "0 2", 0x5555555555555555: "0 2", 0x5555555555555556: "1 2", 1<<64 - 1: "2 1"} {
 		same(t, fmt.Sprint(equal.shardAt(hash), split.shardAt(hash)), want)
 	}
-	vectors := Must(os.ReadFile("../../kv-ring/src/test/resources/key-hashes.csv"))
+	vectors := Must(os.ReadFile("../../lib/kv-ring/src/test/resources/key-hashes.csv"))
 	for _, line := range strings.Split(strings.TrimSpace(string(vectors)), "\n")[1:] {
 		key, hash, _ := strings.Cut(strings.TrimSpace(line), ",")
 		same(t, fmt.Sprintf("%016x", keyHash([]byte(key))), hash)

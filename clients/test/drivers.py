@@ -21,7 +21,7 @@ BUILT = ROOT / "target/clients-drivers"
 def build(client: str) -> list[str | Path]:
     """Returns the command that starts the driver."""
     if client == "java":
-        libraries = os.environ.get("DRIVER_CLASSPATH") or f"{ROOT}/kv-verify/target/lib/*"
+        libraries = os.environ.get("DRIVER_CLASSPATH") or f"{ROOT}/testing/kv-verify/target/lib/*"
         run("javac", "--release", "17", "-proc:none", "-cp", libraries, "-d", BUILT, "clients/java/Driver.java")
         return ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{BUILT}:{libraries}", "Driver"]
     if client == "go":

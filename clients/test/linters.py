@@ -21,7 +21,7 @@ LINTERS = {
     for name, command in {"gofmt": "gofmt -d .", "go vet": "go vet ./..."}.items()
     for directory in ("clients/go", "examples/go")
 }
-# go vet would compile all of etcd, so kv-bench/etcd/build runs it.
-LINTERS["gofmt kv-bench/etcd"] = (ROOT / "kv-bench/etcd", ["gofmt", "-d", "."])
-LINTERS["gofmt kv-bench/go"] = (ROOT / "kv-bench/go", ["gofmt", "-d", "."])
-LINTERS["go vet kv-bench/go"] = (ROOT / "clients/go", ["go", "vet", "../../kv-bench/go/main.go"])
+# go vet would compile all of etcd, so testing/kv-bench/etcd/build runs it.
+LINTERS["gofmt testing/kv-bench/etcd"] = (ROOT / "testing/kv-bench/etcd", ["gofmt", "-d", "."])
+LINTERS["gofmt testing/kv-bench/go"] = (ROOT / "testing/kv-bench/go", ["gofmt", "-d", "."])
+LINTERS["go vet testing/kv-bench/go"] = (ROOT / "clients/go", ["go", "vet", "../../testing/kv-bench/go/main.go"])

@@ -8,7 +8,7 @@ import python_api
 from processes import ROOT, run
 
 # The first two releases had neither client.
-RELEASES = sorted({path.parent.name for path in ROOT.glob("compatibility/*/api")} - {"70cc97b6", "282af6ef"})
+RELEASES = sorted({path.parent.name for path in ROOT.glob("testing/compatibility/*/api")} - {"70cc97b6", "282af6ef"})
 
 
 def breaks(released: list[str], today: list[str]) -> list[str]:
@@ -28,7 +28,7 @@ def test_the_baselines_are_there() -> None:
 @pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.parametrize("language", ["go", "python"])
 def test_nothing_released_is_broken(language: str, release: str) -> None:
-    files = ROOT.glob(f"compatibility/{release}/api/{language}*.txt")
+    files = ROOT.glob(f"testing/compatibility/{release}/api/{language}*.txt")
     released = [line for file in files for line in file.read_text(encoding="utf-8").splitlines()]
     today = go_lines(ROOT / "clients/go") if language == "go" else python_api.of_client()
     assert breaks(released, today) == [], "put it back, and add what is new beside it"

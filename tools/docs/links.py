@@ -12,7 +12,7 @@ from markdown_it.token import Token
 
 NAMED_PAGE = re.compile(r"(?<![\w/.-])(?:\.\./)*(docs/[\w/-]+\.md(?:#[\w-]+)?)")
 # Copies of released files name the pages of their own time.
-RELEASED = re.compile(r"compatibility/[^/]+/")
+RELEASED = re.compile(r"testing/compatibility/[^/]+/")
 
 
 def problems(files: Files) -> Iterator[str]:

@@ -8,7 +8,7 @@ from checkout import Files
 VERSION = r"(\d+\.\d+\.\d+(?:-(?:SNAPSHOT|(?:alpha|beta|rc)\.?\d+))?)"
 MAVEN = r"io\.ringhold</groupId>\s*<artifactId>[\w-]+</artifactId>\s*<version>"
 # Past releases, and the made-up versions of tests.
-EXEMPT = re.compile(r"^compatibility/|^docs/adr/|/src/test/|^tools/docs/")
+EXEMPT = re.compile(r"^testing/compatibility/|^docs/adr/|/src/test/|^tools/docs/")
 # Which files, and what stands before the version there.
 PLACES = (
     (r"\.(xml|md)$", MAVEN),

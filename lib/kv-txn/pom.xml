@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ringhold</groupId>
+    <artifactId>ringhold</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>kv-txn</artifactId>
+  <description>Transactions across shards: state machines without clock or I/O.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-bytes</artifactId>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,203 @@
+package io.ringhold.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// The benchmark `scaling`, which measures the capacity of clusters of several sizes.
+///
+/// More processes on the same processors make each operation cost more. So each size has a control:
+/// independent clusters of three nodes, with about as many nodes in all. The cluster and its
+/// control take turns in short rounds, because the speed of a machine drifts.
+final class Scaling {
+  static final List<Workload> WORKLOADS = List.of(Workload.PUT, Workload.GET);
+
+  private static final Duration PRIMING_TURN = Duration.ofSeconds(2);
+
+  /// What the options of all parts mean for this one.
+  ///
+  /// @param shards of the measured clusters. The control always has default settings
+  /// @param prime the longest warm-up of a cluster, for all clients and workloads together
+  record Settings(
+      List<Workload> workloads,
+      Records records,
+      OptionalInt shards,
+      String serverFlags,
+      Duration prime,
+      int rounds,
+      Duration warmUp,
+      Duration measured) {
+    Settings {
+      if (!WORKLOADS.containsAll(workloads)) {
+        throw new IllegalArgumentException("scaling measures only the workloads PUT and GET");
+      }
+      if (rounds < 1 || !measured.isPositive()) {
+        throw new IllegalArgumentException("--rounds and --seconds must be more than 0");
+      }
+    }
+  }
+
+  private final Path home;
+  private final Servers servers;
+  private final ScalingOptions options;
+  private final Settings settings;
+  private final Consumer<Finding> print;
+  private final List<ScalingRow> rows = new ArrayList<>();
+
+  Scaling(
+      Path home,
+      Servers servers,
+      ScalingOptions options,
+      Settings settings,
+      Consumer<Finding> print) {
+    this.home = home;
+    this.servers = servers;
+    this.options = options;
+    this.settings = settings;
+    this.print = print;
+  }
+
+  void run() throws IOException, InterruptedException, ExecutionException {
+    Path target = Files.createDirectories(home.resolve("testing/kv-bench/target"));
+    if (options.clients.contains(Callers.Client.GO)) {
+      GoCallers.build(home);
+    }
+    for (int nodes : options.nodes.stream().distinct().sorted().toList()) {
+      // A control that has served a smaller size would be warmer than the measured cluster.
+      List<RingholdCluster> controls = new ArrayList<>();
+      try {
+        measureSize(nodes, controls);
+      } finally {
+        controls.forEach(RingholdCluster::discard);
+      }
+      Files.writeString(
+          target.resolve("scaling.json"),
+          rows.stream().map(ScalingRow::json).collect(Collectors.joining(",\n", "[\n", "\n]\n")));
+      Files.writeString(target.resolve("scaling.svg"), ScalingPlot.of(rows));
+    }
+    System.err.println("bench: scaling.json and scaling.svg are in " + target);
+  }
+
+  private void measureSize(int nodes, List<RingholdCluster> controls)
+      throws IOException, InterruptedException, ExecutionException {
+    while (!options.withoutControl
+        && controls.size() < Math.round((double) nodes / RingholdCluster.NODES)) {
+      String name = "control-%d-of-%d".formatted(controls.size(), nodes);
+      controls.add(start(name, RingholdCluster.NODES, OptionalInt.empty()));
+    }
+    if (nodes == RingholdCluster.NODES && settings.shards().isEmpty() && !controls.isEmpty()) {
+      // Three nodes with default settings are their own control.
+      compare(controls.getFirst(), List.of());
+      return;
+    }
+    RingholdCluster cluster = start("cluster-of-" + nodes, nodes, settings.shards());
+    try {
+      compare(cluster, List.copyOf(controls));
+    } finally {
+      cluster.discard();
+    }
+  }
+
+  private RingholdCluster start(String name, int nodes, OptionalInt shards)
+      throws IOException, InterruptedException, ExecutionException {
+    int founders = options.isGrown(nodes) ? RingholdCluster.NODES : nodes;
+    String flags = CpuTime.WithoutCompilers.JVM_FLAG + " " + settings.serverFlags();
+    var cluster =
+        new RingholdCluster(
+            name, home, new RingholdCluster.Setup(founders, nodes, shards, flags), servers);
+    cluster.awaitWhole();
+    // Up to 18 processes share the machine, and half of them have just started. So the first puts
+    // can take longer than the default deadline.
+    var patient = cluster.options().withDeadline(Cluster.PATIENCE);
+    try (var filling = new Subject(name, new RingholdStore(patient), List.of())) {
+      Rounds.fill(filling, settings.records());
+    }
+    cluster.grow();
+    return cluster;
+  }
+
+  private void compare(RingholdCluster cluster, List<RingholdCluster> control)
+      throws IOException, InterruptedException, ExecutionException {
+    cluster.awaitBalance();
+    for (RingholdCluster one : control) {
+      one.awaitBalance();
+    }
+    for (Callers.Client client : options.clients) {
+      List<LoadedClusters> sides = new ArrayList<>();
+      try {
+        sides.add(connect(client, List.of(cluster)));
+        if (!control.isEmpty()) {
+          sides.add(connect(client, control));
+        }
+        for (Workload workload : settings.workloads()) {
+          List<ScalingFigures> figures = alternate(sides, workload);
+          var row =
+              new ScalingRow(
+                  client,
+                  workload,
+                  options.isGrown(cluster.size()),
+                  figures.getFirst(),
+                  figures.stream().skip(1).findFirst());
+          rows.add(row);
+          print.accept(row);
+        }
+      } finally {
+        sides.forEach(LoadedClusters::close);
+      }
+    }
+  }
+
+  private LoadedClusters connect(Callers.Client client, List<RingholdCluster> clusters)
+      throws IOException {
+    Records records = settings.records();
+    return new LoadedClusters(
+        clusters,
+        switch (client) {
+          case JAVA -> new JavaCallers(RingholdStore::new, clusters, records, options.callers);
+          case GRPC -> new JavaCallers(GrpcStore::new, clusters, records, options.callers);
+          case GO -> new GoCallers(home, clusters, records, options.callers);
+        });
+  }
+
+  private List<ScalingFigures> alternate(List<LoadedClusters> sides, Workload workload)
+      throws IOException, InterruptedException, ExecutionException {
+    List<LoadedClusters.Measurement> measurements = new ArrayList<>();
+    for (LoadedClusters side : sides) {
+      prime(side, workload);
+      measurements.add(side.measure(workload));
+    }
+    for (int round = 0; round < settings.rounds(); round++) {
+      // The order changes, so that a steady drift favours neither side.
+      for (var measurement : round % 2 == 0 ? measurements : measurements.reversed()) {
+        measurement.round(settings.warmUp(), settings.measured());
+      }
+    }
+    List<ScalingFigures> figures = new ArrayList<>();
+    for (var measurement : measurements) {
+      figures.add(measurement.figures());
+    }
+    return figures;
+  }
+
+  private void prime(LoadedClusters side, Workload workload)
+      throws IOException, InterruptedException, ExecutionException {
+    long turns =
+        settings.prime().dividedBy(PRIMING_TURN)
+            / options.clients.size()
+            / settings.workloads().size();
+    for (long turn = 0; turn < turns; turn++) {
+      if (side.prime(workload, PRIMING_TURN)) {
+        return;
+      }
+    }
+    System.err.println(
+        "bench: the compilers are still busy; the next row may need a longer --prime");
+  }
+}

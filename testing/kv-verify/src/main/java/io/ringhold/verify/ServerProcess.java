@@ -1,0 +1,317 @@
+package io.ringhold.verify;
+
+import io.ringhold.tooling.launch.ServerCommand;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+
+/// Starts, probes, freezes and kills one node of a test cluster: a JVM with the packaged kv-server.
+public final class ServerProcess {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(45);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+  /// For a life of seconds, compiling well costs more than it brings. Measurements need it. On busy
+  /// processors each thread gets an equal share, so one compiler thread among dozens of others
+  /// would leave the server interpreted for a minute.
+  ///
+  /// Without the full compiler the code cache is a fifth of its usual size. Whenever it or the
+  /// class metadata grow, the serial collector would then stop the server for a full collection.
+  private static final List<String> SHORT_LIFE =
+      List.of(
+          "-XX:TieredStopAtLevel=1",
+          "-XX:CICompilerCount=8",
+          "-XX:-UseDynamicNumberOfCompilerThreads",
+          "-XX:+UseSerialGC",
+          "-XX:ReservedCodeCacheSize=256m",
+          "-XX:MetaspaceSize=256m");
+
+  private final String name;
+  private volatile Map<String, String> environment;
+  private final List<String> launcher;
+  private final Path log;
+  private @Nullable Path build;
+  private @Nullable Process process;
+  private boolean retired;
+
+  /// The last one that was told to end.
+  private @Nullable Process ending;
+
+  private final List<String> deaths = new CopyOnWriteArrayList<>();
+
+  /// @param environment the `RINGHOLD_*` variables
+  /// @param launcher words in front of the command that starts it
+  /// @param log where the server's output goes, behind what is there
+  ServerProcess(String name, Map<String, String> environment, List<String> launcher, Path log) {
+    this.name = name;
+    this.environment = Map.copyOf(environment);
+    this.launcher = List.copyOf(launcher);
+    this.log = log;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /// The `RINGHOLD_*` variables that the server is started with.
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  /// From its next start on.
+  void set(String variable, String value) {
+    var changed = new HashMap<>(environment);
+    changed.put(variable, value);
+    environment = Map.copyOf(changed);
+  }
+
+  List<String> launcher() {
+    return launcher;
+  }
+
+  /// The address that it listens on.
+  public String host() {
+    return environment.getOrDefault("RINGHOLD_HOST", "");
+  }
+
+  public Path dataDirectory() {
+    return Path.of(environment.getOrDefault("RINGHOLD_DATA_DIR", ""));
+  }
+
+  /// The build of the server in this checkout.
+  static Path packaged() {
+    return Path.of(System.getProperty("ringhold.home", "../.."))
+        .resolve("kv-server/target/quarkus-app")
+        .toAbsolutePath()
+        .normalize();
+  }
+
+  /// Which build is started from now on.
+  ///
+  /// @param app a directory like [#packaged]
+  public synchronized void use(Path app) {
+    build = app;
+  }
+
+  /// Returns at once; see [#awaitReady].
+  public synchronized void start() {
+    if (isRunning()) {
+      throw new IllegalStateException(name + " is running already");
+    }
+    if (retired) {
+      throw new IllegalStateException(name + " is not started any more");
+    }
+    Path server = Path.of(System.getProperty("ringhold.home", "../..")).resolve("kv-server");
+    Path app = build == null ? packaged() : build;
+    if (!Files.exists(app.resolve("quarkus-run.jar"))) {
+      throw new IllegalStateException(
+          "there is no packaged server in " + app + "; run `make test`");
+    }
+    var command = new ArrayList<>(launcher);
+    command.addAll(
+        ServerCommand.of(
+            server.toAbsolutePath().normalize(),
+            app,
+            Boolean.getBoolean("ringhold.measure") ? List.of() : SHORT_LIFE));
+    var builder =
+        new ProcessBuilder(command)
+            .directory(app.toFile())
+            .redirectInput(Redirect.from(new File("/dev/null")))
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(log.toFile()));
+    builder.environment().keySet().removeIf(variable -> variable.startsWith("RINGHOLD_"));
+    builder.environment().putAll(environment);
+    try {
+      process = builder.start();
+      var _ = process.onExit().thenAccept(this::ended);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private synchronized void ended(Process ended) {
+    if (!ended.equals(ending)) {
+      deaths.add(
+          "ended by itself with exit code %d; its last words are in %s"
+              .formatted(ended.exitValue(), log));
+    }
+  }
+
+  /// Starts the server again if it has ended by itself with these words. That is then not one of
+  /// its [#deaths].
+  public synchronized void restartIfItSaid(String words) {
+    if (!isRunning()
+        && !deaths.isEmpty()
+        && output().reversed().stream()
+            .filter(line -> line.startsWith("ringhold: "))
+            .limit(1)
+            .anyMatch(line -> line.contains(words))) {
+      deaths.removeLast();
+      start();
+    }
+  }
+
+  /// How often and how it ended though nobody had killed or stopped it.
+  public List<String> deaths() {
+    return List.copyOf(deaths);
+  }
+
+  public synchronized boolean isRunning() {
+    return process != null && process.isAlive();
+  }
+
+  /// The number of the process that was started last.
+  public synchronized long pid() {
+    return started().pid();
+  }
+
+  private Process started() {
+    if (process == null) {
+      throw new IllegalStateException(name + " was never started");
+    }
+    return process;
+  }
+
+  /// Blocks until the server calls itself ready; fails at once when it ends instead.
+  public void awaitReady() {
+    await("ready", this::isReady);
+  }
+
+  /// Until it has opened its replicas; they may still be without a leader.
+  public void awaitServing() {
+    await("serving", () -> probe(ServerProcess::namesItsReplicas));
+  }
+
+  private static boolean namesItsReplicas(HttpURLConnection answer) throws IOException {
+    boolean ready = answer.getResponseCode() == HttpURLConnection.HTTP_OK;
+    try (var body = ready ? answer.getInputStream() : answer.getErrorStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("\"leaderless\"");
+    }
+  }
+
+  private void await(String what, Callable<Boolean> condition) {
+    Awaitility.await(name + " to be " + what)
+        .atMost(START_TIMEOUT)
+        .pollInterval(Duration.ofMillis(50))
+        .failFast(name + " ended instead of being " + what, () -> !isRunning())
+        .until(condition);
+  }
+
+  /// Whether it calls itself ready now.
+  public boolean isReady() {
+    return probe(answer -> answer.getResponseCode() == HttpURLConnection.HTTP_OK);
+  }
+
+  private interface Judge {
+    boolean accepts(HttpURLConnection answer) throws IOException;
+  }
+
+  private boolean probe(Judge judge) {
+    String port = environment.get("RINGHOLD_MANAGEMENT_PORT");
+    try {
+      var url = URI.create("http://" + host() + ":" + port + "/q/health/ready").toURL();
+      var connection = (HttpURLConnection) url.openConnection();
+      connection.setConnectTimeout((int) PROBE_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) PROBE_TIMEOUT.toMillis());
+      try {
+        return judge.accepts(connection);
+      } finally {
+        connection.disconnect();
+      }
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Sends SIGKILL for the last time: whoever wants to start it after this comes too late.
+  synchronized void retire() {
+    retired = true;
+    killAtOnce();
+  }
+
+  /// Sends SIGKILL and does not wait for the end.
+  public synchronized void killAtOnce() {
+    if (process != null && process.isAlive()) {
+      ending = process;
+      process.destroyForcibly();
+    }
+  }
+
+  /// Stops its threads where they are, by SIGSTOP, until it is resumed or killed.
+  public void freeze() throws IOException, InterruptedException {
+    signal("STOP");
+  }
+
+  /// Lets a frozen server go on.
+  public void thaw() throws IOException, InterruptedException {
+    signal("CONT");
+  }
+
+  private void signal(String signal) throws IOException, InterruptedException {
+    if (isRunning()) {
+      new ProcessBuilder("kill", "-" + signal, Long.toString(pid())).start().waitFor();
+    }
+  }
+
+  /// Ends the server by SIGKILL; returns when it is gone.
+  public void kill() throws InterruptedException {
+    killAtOnce();
+    awaitEnd();
+  }
+
+  /// Blocks until the server that was killed is gone, also when interrupted.
+  public void awaitGone() {
+    Process killed;
+    synchronized (this) {
+      killed = started();
+    }
+    killed.onExit().join();
+  }
+
+  /// Asks the server to end, by SIGTERM; returns its exit code.
+  public int stop() throws InterruptedException {
+    synchronized (this) {
+      ending = started();
+      ending.destroy();
+    }
+    return awaitEnd();
+  }
+
+  /// Blocks until the server has ended by itself; returns its exit code.
+  public int awaitEnd() throws InterruptedException {
+    Process ending;
+    synchronized (this) {
+      ending = started();
+    }
+    if (!ending.waitFor(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw new IllegalStateException(
+          "%s still runs after %d s".formatted(name, END_TIMEOUT.toSeconds()));
+    }
+    return ending.exitValue();
+  }
+
+  /// All that the server has written since it was made, over all its starts.
+  public List<String> output() {
+    try {
+      return Files.exists(log) ? Files.readAllLines(log) : List.of();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
