@@ -18,7 +18,7 @@ final class Ballast {
 
   Ballast(Path root) {
     this.file = root.resolve(NAME);
-    look();
+    poll();
   }
 
   boolean isThere() {
@@ -26,7 +26,7 @@ final class Ballast {
   }
 
   /// More than one part of a node may ask.
-  void look() {
+  void poll() {
     there = Files.exists(file);
   }
 
@@ -43,11 +43,11 @@ final class Ballast {
       throw e;
     }
     Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-    look();
+    poll();
   }
 
   void release() throws IOException {
     Files.deleteIfExists(file);
-    look();
+    poll();
   }
 }

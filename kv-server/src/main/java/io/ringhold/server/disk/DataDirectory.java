@@ -159,20 +159,19 @@ public final class DataDirectory implements AutoCloseable {
     };
   }
 
-  /// Takes the new identity that the note names, and deletes all data of the old one.
-  public void eraseAs(DiskRollbackMarker note) throws IOException, StartRefused {
+  /// Takes the new identity that the marker names, and deletes all data of the old one.
+  public void eraseAs(DiskRollbackMarker marker) throws IOException, StartRefused {
     List<String> identity = new ArrayList<>(ChecksummedFile.read(root.resolve(IDENTITY)));
-    identity.set(identity.size() - 1, "store=" + note.nextStoreId());
+    identity.set(identity.size() - 1, "store=" + marker.nextStoreId());
     ChecksummedFile.write(root.resolve(IDENTITY), identity);
-    storeId = note.nextStoreId();
+    storeId = marker.nextStoreId();
     finishErasing();
   }
 
-  /// The note goes last, so that the next start continues after a crash.
+  /// The marker goes last, so that the next start continues after a crash.
   private void finishErasing() throws IOException, StartRefused {
-    if (DiskRollbackMarker.read(root)
-        .filter(note -> note.nextStoreId().equals(storeId))
-        .isEmpty()) {
+    var marker = DiskRollbackMarker.read(root);
+    if (marker.isEmpty() || !marker.get().nextStoreId().equals(storeId)) {
       return;
     }
     DirectoryTrees.force(root);

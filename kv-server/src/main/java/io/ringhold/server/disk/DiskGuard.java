@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// [Ballast] file is given up at the critical mark, so that compaction has room to shrink what is
 /// there; until it is back the mark lies higher by its size, or writes would take that room.
 public final class DiskGuard {
-  static final Duration LOOK_EVERY = Duration.ofMillis(250);
+  static final Duration POLL_EVERY = Duration.ofMillis(250);
 
   /// The low mark, as a multiple of the critical one.
   private static final int LOW = 4;
@@ -40,7 +40,7 @@ public final class DiskGuard {
   private final long freeBytesMin;
   private final Ballast ballast;
   private volatile long freeBytes;
-  private volatile long lookedAtNanos = System.nanoTime();
+  private volatile long polledAtNanos = System.nanoTime();
 
   /// @param freeBytesMin the reserve: with less free space, [DiskUse#GROWS] is refused
   public DiskGuard(Path root, long freeBytesMin) throws IOException {
@@ -86,7 +86,7 @@ public final class DiskGuard {
     };
   }
 
-  /// Whether the last look found room. [DiskSpaceMonitor] takes the next, as a disk may hang.
+  /// Whether the last poll found room. [DiskSpaceMonitor] takes the next, as a disk may hang.
   public boolean hadRoom() {
     return freeBytes >= criticalBytes();
   }
@@ -114,15 +114,15 @@ public final class DiskGuard {
   }
 
   public long freeBytes() {
-    if (System.nanoTime() - lookedAtNanos >= LOOK_EVERY.toNanos()) {
-      look();
+    if (System.nanoTime() - polledAtNanos >= POLL_EVERY.toNanos()) {
+      poll();
     }
     return freeBytes;
   }
 
-  void look() {
-    lookedAtNanos = System.nanoTime();
-    ballast.look();
+  void poll() {
+    polledAtNanos = System.nanoTime();
+    ballast.poll();
     try {
       freeBytes = disk.getUsableSpace();
     } catch (IOException e) {

@@ -14,7 +14,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /// A leadership that came back is not thrown back at once.
-  private static final int CRITICAL_LOOKS_PER_RELIEF = 30;
+  private static final int CRITICAL_POLLS_PER_RELIEF = 30;
 
   private final DiskGuard guard;
   private final Runnable relief;
@@ -25,7 +25,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
       new PeriodicRunner(Thread.ofPlatform().daemon().name("disk-gauge"));
 
   private DiskGuard.Level level = DiskGuard.Level.ENOUGH;
-  private int criticalLooks;
+  private int criticalPolls;
   private boolean isMeasured = true;
 
   /// @param relief gives leaderships away; called again while the disk stays full
@@ -35,13 +35,13 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   }
 
   public void start() {
-    timer.every(Duration.ZERO, PERIOD, this::look);
-    gauge.every(DiskGuard.LOOK_EVERY, this::measure);
+    timer.every(Duration.ZERO, PERIOD, this::poll);
+    gauge.every(DiskGuard.POLL_EVERY, this::measure);
   }
 
   private void measure() {
     try {
-      guard.look();
+      guard.poll();
       isMeasured = true;
     } catch (UncheckedIOException e) {
       if (isMeasured) {
@@ -52,7 +52,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     }
   }
 
-  void look() {
+  void poll() {
     try {
       DiskGuard.Level now = guard.level();
       if (now != level) {
@@ -74,13 +74,13 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     switch (now) {
       case CRITICAL -> {
         guard.ballast().release();
-        if (criticalLooks++ % CRITICAL_LOOKS_PER_RELIEF == 0) {
+        if (criticalPolls++ % CRITICAL_POLLS_PER_RELIEF == 0) {
           relief.run();
         }
       }
-      case LOW -> criticalLooks = 0;
+      case LOW -> criticalPolls = 0;
       case ENOUGH -> {
-        criticalLooks = 0;
+        criticalPolls = 0;
         if (guard.hasMarks() && !guard.ballast().isThere()) {
           guard.ballast().fill();
         }

@@ -1,6 +1,5 @@
 package io.ringhold.server.raft;
 
-import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.clock.PeerClocks;
 import io.ringhold.server.raft.group.RaftPeerClient;
@@ -29,13 +28,11 @@ import io.ringhold.server.raft.replica.ReplicaRegistry;
 import io.ringhold.server.raft.replica.ReplicaState;
 import io.ringhold.server.raft.replica.ReplicaSupervisor;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
-import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.storage.Engine;
-import io.ringhold.storage.Shard;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -81,7 +78,7 @@ public final class RaftNode implements AutoCloseable {
       LogDirectories logs,
       Optional<Certificates> certificates,
       Timing timing,
-      RaftNodeHooks edge) {
+      RaftNodeHooks hooks) {
     ShardGroup.Member self() {
       return new ShardGroup.Member(node, storeId, "");
     }
@@ -91,7 +88,7 @@ public final class RaftNode implements AutoCloseable {
   private final ShardAdmin admin;
   private final RaftServer server;
   private final ReplicaFlusher flusher;
-  private final LeadershipTransfer leaderships;
+  private final LeadershipTransfer leaderTransfer;
   private final ReplicaTransfers transfers;
   private final PeerClocks clocks;
   private final ElectionPolicy elections;
@@ -101,7 +98,7 @@ public final class RaftNode implements AutoCloseable {
   private final PeriodicRunner supervising = periodic("replica-supervisor");
   private final ExecutorService aside =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
-  private final ReplicaLifecycleTasks work;
+  private final ReplicaLifecycleTasks tasks;
   private final ReplicaRegistry locals;
   private final LongAdder conflicts = new LongAdder();
   private volatile int featureLevel;
@@ -118,7 +115,7 @@ public final class RaftNode implements AutoCloseable {
 
   /// Where tests take a protection away, to see that another test notices.
   ///
-  /// @param proposers wraps each lane's way into the log
+  /// @param proposers wraps the proposer of each shard
   /// @param watchdog whether a leader that serves nobody is forced down
   /// @param checkpoints how a store's checkpoint is made
   /// @param logBytesForLate see [LogRetention]
@@ -153,10 +150,11 @@ public final class RaftNode implements AutoCloseable {
             options.logs().served(), options.raftHost(), options.raftPort(), options.timing());
     RaftSettings.requireSafe(settings);
     RaftPeerId self = RaftPeerId.valueOf(options.self().peerId());
-    LeaderFitness fitness = new LeaderFitness(options.edge()::servesClients);
+    LeaderFitness fitness = new LeaderFitness(options.hooks()::servesClients);
     this.elections = new ElectionPolicy(peers, fitness, options.timing());
     RaftCallFilter filter =
-        new RaftCallFilter(self, this::isOpen, options.logs()::force, options.edge(), this::closed);
+        new RaftCallFilter(
+            self, this::isOpen, options.logs()::force, options.hooks(), this::closed);
     this.server =
         RaftServer.newBuilder()
             .setServerId(self)
@@ -164,34 +162,34 @@ public final class RaftNode implements AutoCloseable {
             .setProperties(settings)
             .setParameters(
                 Transport.with(
-                    filter.parameters(options.certificates()), this::yields, options.edge()))
+                    filter.parameters(options.certificates()), this::yields, options.hooks()))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
     var groups = new RaftGroups(server);
     this.flusher = new ReplicaFlusher(this, groups);
-    this.leaderships = new LeadershipTransfer(server, peers, options.timing());
+    this.leaderTransfer = new LeadershipTransfer(server, peers, options.timing());
     this.admin =
-        new ShardAdmin(this, options.node(), peers, elections, leaderships, seams.fences());
+        new ShardAdmin(this, options.node(), peers, elections, leaderTransfer, seams.fences());
     this.transfers =
         new ReplicaTransfers(
             transfers, this::replica, flusher::flush, peers, timing(), clock, seams.checkpoints());
     var confirmation =
         new TermConfirmation(options.self().peerId(), peers, TermConfirmation.LATE_AFTER);
-    var returning = new PeerReconnector(server, options.timing());
+    var reconnector = new PeerReconnector(server, options.timing());
     this.clocks =
-        new PeerClocks(peers, clock, options.timing(), this::neighbours, returning::heard);
+        new PeerClocks(peers, clock, options.timing(), this::neighbours, reconnector::heard);
     var watchdog =
         new LeadershipWatchdog(
             this::replicas,
-            leaderships,
+            leaderTransfer,
             timing(),
             seams.watchdog(),
-            new StuckFollowerWatchdog(server, leaderships, peers, timing()),
-            returning,
+            new StuckFollowerWatchdog(server, leaderTransfer, peers, timing()),
+            reconnector,
             fitness,
             elections);
-    this.balancer = new LeaderBalancer(leaderships, timing(), peers);
-    this.work =
+    this.balancer = new LeaderBalancer(leaderTransfer, timing(), peers);
+    this.tasks =
         new ReplicaLifecycleTasks(
             engine,
             groups,
@@ -208,16 +206,16 @@ public final class RaftNode implements AutoCloseable {
                 clocks,
                 this.transfers.checkpoints(),
                 feature -> feature.isOnAt(featureLevel),
-                this::splitOff,
+                (split, term, store, metadata) -> locals().splitOff(split, term, store, metadata),
                 conflicts));
-    this.locals = new ReplicaRegistry(group -> new ReplicaLifecycle(group, work, aside));
+    this.locals = new ReplicaRegistry(group -> new ReplicaLifecycle(group, tasks, aside));
     var supervisor = new ReplicaSupervisor(options.logs());
     server.start();
     clocks.start();
-    watching.every(timing().watchdogPeriod(), watchdog::look);
+    watching.every(timing().watchdogPeriod(), watchdog::poll);
     balancing.every(timing().replicaPeriod(), () -> replicas().forEach(balancer::check));
-    supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::look));
-    supervising.every(timing().replicaPeriod(), () -> replicas().forEach(this.transfers::look));
+    supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::poll));
+    supervising.every(timing().replicaPeriod(), () -> replicas().forEach(this.transfers::poll));
     supervising.every(timing().mendPeriod(), () -> replicas().forEach(flusher::flushDeletes));
     supervising.every(
         timing().mendPeriod(),
@@ -270,12 +268,7 @@ public final class RaftNode implements AutoCloseable {
 
   /// Whether this node holds a replica that can be opened: founded here, or copied to its end.
   public boolean holds(ShardGroup group) throws IOException {
-    return work.isOnDisk(group);
-  }
-
-  private void splitOff(Command.Split split, long term, Shard store, Bytes attachment)
-      throws IOException {
-    locals.splitOff(split, term, store, attachment);
+    return tasks.isOnDisk(group);
   }
 
   /// What all nodes of the cluster understand: its leaders may write it into their logs.
@@ -365,7 +358,7 @@ public final class RaftNode implements AutoCloseable {
 
   /// Passes on what this node leads, to followers that are alive; it may lead again later.
   public void giveLeadershipsAway() {
-    leaderships.handOverAll(replicas());
+    leaderTransfer.handOverAll(replicas());
   }
 
   /// Leads nothing any more when it returns, as far as other replicas are able to take over; at

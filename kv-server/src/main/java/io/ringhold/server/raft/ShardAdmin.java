@@ -25,7 +25,7 @@ public final class ShardAdmin {
   private final String node;
   private final RaftPeerClient peers;
   private final ElectionPolicy elections;
-  private final LeadershipTransfer leaderships;
+  private final LeadershipTransfer leaderTransfer;
   private final boolean fences;
 
   ShardAdmin(
@@ -33,13 +33,13 @@ public final class ShardAdmin {
       String node,
       RaftPeerClient peers,
       ElectionPolicy elections,
-      LeadershipTransfer leaderships,
+      LeadershipTransfer leaderTransfer,
       boolean fences) {
     this.raft = raft;
     this.node = node;
     this.peers = peers;
     this.elections = elections;
-    this.leaderships = leaderships;
+    this.leaderTransfer = leaderTransfer;
     this.fences = fences;
   }
 
@@ -112,9 +112,9 @@ public final class ShardAdmin {
   public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
     Replica replica = raft.replica(shard);
     if (replica != null && toFit) {
-      leaderships.passToFit(replica, peerId);
+      leaderTransfer.passToFit(replica, peerId);
     } else if (replica != null) {
-      leaderships.transfer(replica, RaftPeerId.valueOf(peerId));
+      leaderTransfer.transfer(replica, RaftPeerId.valueOf(peerId));
     }
   }
 

@@ -67,9 +67,8 @@ public final class SpaceRecovery {
         cutHistory(replica);
       }
     }
-    var _ =
-        raft.flusher()
-            .flush(replica); // Without room for it, earlier deletes can still be reclaimed.
+    // Without room for the flush, earlier deletes can still be reclaimed.
+    var _ = raft.flusher().flush(replica);
     String store = ShardGroup.storeName(replica.shard());
     replica.store().reclaim(raft.transfers().checkpoints().heldFrom(store) != Long.MAX_VALUE);
   }

@@ -19,12 +19,12 @@ public final class BatchingScope {
   private BatchingScope() {}
 
   public static void of(Runnable answers) {
-    var burst = new BatchingScope();
+    var scope = new BatchingScope();
     try {
-      ScopedValue.where(CURRENT, burst).run(answers);
+      ScopedValue.where(CURRENT, scope).run(answers);
     } finally {
-      runAll(burst.atEnd);
-      burst.handedOver.values().forEach(BatchingScope::start);
+      runAll(scope.atEnd);
+      scope.handedOver.values().forEach(BatchingScope::start);
     }
   }
 

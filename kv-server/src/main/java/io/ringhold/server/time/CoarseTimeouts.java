@@ -15,17 +15,17 @@ public final class CoarseTimeouts {
   public static final CoarseTimeouts SYSTEM =
       new CoarseTimeouts(
           System::nanoTime,
-          look ->
+          poll ->
               CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Runnable::run)
-                  .execute(look));
+                  .execute(poll));
 
-  private record Alarm(CompletableFuture<?> awaited, Deadline deadline) {}
+  private record Timeout(CompletableFuture<?> awaited, Deadline deadline) {}
 
   private final LongSupplier nanos;
   private final Executor soon;
-  private final Queue<Alarm> alarms = new ConcurrentLinkedQueue<>();
+  private final Queue<Timeout> timeouts = new ConcurrentLinkedQueue<>();
 
-  /// A look is due exactly while this is above 0.
+  /// A poll is due exactly while this is above 0.
   private final AtomicInteger count = new AtomicInteger();
 
   CoarseTimeouts(LongSupplier nanos, Executor soon) {
@@ -36,30 +36,30 @@ public final class CoarseTimeouts {
   /// Like [CompletableFuture#orTimeout]. What depends on the future must not block.
   public <T> CompletableFuture<T> within(Deadline deadline, CompletableFuture<T> awaited) {
     if (!awaited.isDone()) {
-      alarms.add(new Alarm(awaited, deadline));
+      timeouts.add(new Timeout(awaited, deadline));
       if (count.getAndIncrement() == 0) {
-        soon.execute(this::look);
+        soon.execute(this::poll);
       }
     }
     return awaited;
   }
 
-  private void look() {
+  private void poll() {
     long now = nanos.getAsLong();
     int ended = 0;
     for (int left = count.get(); left > 0; left--) {
-      Alarm alarm = alarms.remove();
-      if (alarm.awaited().isDone()) {
+      Timeout timeout = timeouts.remove();
+      if (timeout.awaited().isDone()) {
         ended++;
-      } else if (alarm.deadline().atNanos() - now <= 0) {
-        alarm.awaited().completeExceptionally(new TimeoutException());
+      } else if (timeout.deadline().atNanos() - now <= 0) {
+        timeout.awaited().completeExceptionally(new TimeoutException());
         ended++;
       } else {
-        alarms.add(alarm);
+        timeouts.add(timeout);
       }
     }
     if (count.addAndGet(-ended) > 0) {
-      soon.execute(this::look);
+      soon.execute(this::poll);
     }
   }
 }

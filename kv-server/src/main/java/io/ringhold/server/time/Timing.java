@@ -94,12 +94,12 @@ public record Timing(double scale) {
     return millis(30_000);
   }
 
-  /// How often a node looks at the cluster document, and the mover at its moves.
+  /// How often a node looks at the cluster document, and the controller at its moves.
   public Duration clusterPeriod() {
     return millis(250);
   }
 
-  /// How often damaged replicas are tried again, and the mover looks for shards to mend or split.
+  /// How often damaged replicas are tried again, and shards are checked for rebuilds and splits.
   /// Large deletes are flushed as often.
   public Duration mendPeriod() {
     return millis(10_000);

@@ -31,35 +31,35 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
   public CheckpointDescriptor run(
       Wanted wanted, CheckpointStaging staging, @Nullable Shard local, TransferProgress progress)
       throws IOException, InterruptedException {
-    CheckpointDescriptor list =
+    CheckpointDescriptor remote =
         source.open(wanted.node(), wanted.shard(), wanted.group(), wanted.indexMin());
-    if (list.position().index() < wanted.indexMin()) {
+    if (remote.position().index() < wanted.indexMin()) {
       throw new IOException(
           "node %s gave log index %d of shard %d, and %d is needed"
               .formatted(
-                  wanted.node(), list.position().index(), wanted.shard(), wanted.indexMin()));
+                  wanted.node(), remote.position().index(), wanted.shard(), wanted.indexMin()));
     }
-    staging.begin(list);
+    staging.begin(remote);
     Path own = staging.root().resolve("own");
     DirectoryTrees.delete(own);
     try {
-      useOwn(list, staging, local, own);
-      bring(wanted.node(), list, staging, progress);
-      staging.assemble(list);
+      useOwn(remote, staging, local, own);
+      bring(wanted.node(), remote, staging, progress);
+      staging.assemble(remote);
     } catch (ClosedByInterruptException _) {
       Thread.interrupted();
       throw new InterruptedException();
     } finally {
       DirectoryTrees.delete(own);
     }
-    source.close(wanted.node(), list.id());
-    return list;
+    source.close(wanted.node(), remote.id());
+    return remote;
   }
 
   /// Links tables of the local store. They are taken from a checkpoint of it, because compaction
   /// may delete them under us.
   private static void useOwn(
-      CheckpointDescriptor list, CheckpointStaging staging, @Nullable Shard local, Path own)
+      CheckpointDescriptor remote, CheckpointStaging staging, @Nullable Shard local, Path own)
       throws IOException {
     if (local == null) {
       return;
@@ -71,7 +71,7 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
         tables.put(file.table(), file.name());
       }
     }
-    for (CheckpointFile file : list.files()) {
+    for (CheckpointFile file : remote.files()) {
       String name = file.table() == null ? null : tables.get(file.table());
       if (name != null && !staging.has(file) && file.isWhole(own.resolve(name))) {
         staging.link(file, own.resolve(name));
@@ -80,12 +80,15 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
   }
 
   private void bring(
-      String node, CheckpointDescriptor list, CheckpointStaging staging, TransferProgress progress)
+      String node,
+      CheckpointDescriptor remote,
+      CheckpointStaging staging,
+      TransferProgress progress)
       throws IOException, InterruptedException {
-    long total = list.bytes();
+    long total = remote.bytes();
     long[] done = {0};
     progress.at(0, total);
-    for (CheckpointFile file : list.files()) {
+    for (CheckpointFile file : remote.files()) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
@@ -100,7 +103,7 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
           out ->
               source.read(
                   node,
-                  list.id(),
+                  remote.id(),
                   file.name(),
                   piece -> {
                     out.write(piece);

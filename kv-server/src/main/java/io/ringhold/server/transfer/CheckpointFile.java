@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// One file of a checkpoint.
+/// Describes one file of a checkpoint (Raft snapshot), so that its receiver can verify or reuse it.
 ///
 /// @param table identity of a table's bytes: random, and never given twice, so that equal numbers
 ///   in the names of two replicas' tables mean nothing. Null for what is no table

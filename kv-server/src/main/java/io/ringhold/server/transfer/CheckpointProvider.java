@@ -39,7 +39,7 @@ public final class CheckpointProvider implements AutoCloseable {
   private static final Duration SWEEP_EVERY = Duration.ofSeconds(10);
 
   private final Path root;
-  private final TransferRateLimiter throttle;
+  private final TransferRateLimiter limiter;
   private final InstantSource clock;
   private final Maker maker;
   private final Map<String, Kept> kept = new ConcurrentHashMap<>();
@@ -80,10 +80,9 @@ public final class CheckpointProvider implements AutoCloseable {
   /// @param root a directory of its own on the stores' file system; what a former process left in
   ///   it is deleted
   public CheckpointProvider(
-      Path root, TransferRateLimiter throttle, InstantSource clock, Maker maker)
-      throws IOException {
+      Path root, TransferRateLimiter limiter, InstantSource clock, Maker maker) throws IOException {
     this.root = root;
-    this.throttle = throttle;
+    this.limiter = limiter;
     this.clock = clock;
     this.maker = maker;
     DirectoryTrees.delete(root);
@@ -167,7 +166,7 @@ public final class CheckpointProvider implements AutoCloseable {
         file,
         piece -> {
           if (!one.isUrgent) {
-            throttle.acquire(piece.length);
+            limiter.acquire(piece.length);
           }
           pieces.take(piece);
         });

@@ -93,20 +93,20 @@ public final class CheckpointStaging {
   }
 
   /// Prepares for a checkpoint: keeps what arrived of it earlier and drops everything else.
-  void begin(CheckpointDescriptor list) throws IOException {
+  void begin(CheckpointDescriptor remote) throws IOException {
     if (Files.exists(commit)) {
       throw new IOException("an installed state waits in " + root + " to be finished");
     }
     Files.createDirectories(arrived);
     Set<String> wanted =
-        list.files().stream().map(CheckpointStaging::key).collect(Collectors.toSet());
+        remote.files().stream().map(CheckpointStaging::key).collect(Collectors.toSet());
     for (Path file : DirectoryTrees.children(arrived)) {
       if (!wanted.contains(file.getFileName().toString())) {
         Files.delete(file);
       }
     }
     DirectoryTrees.delete(store);
-    ChecksummedFile.write(target, List.of(TARGET_HEADER, "index=" + list.position().index()));
+    ChecksummedFile.write(target, List.of(TARGET_HEADER, "index=" + remote.position().index()));
   }
 
   /// What arrived earlier was verified then; it is looked at again, since it may be old.
@@ -120,7 +120,7 @@ public final class CheckpointStaging {
     Files.createLink(here, existing);
   }
 
-  /// Takes a file's bytes; it is there when all of them came, are what the list says, and are
+  /// Takes a file's bytes; it is there when all of them came, are what the sender says, and are
   /// durable.
   void receive(CheckpointFile file, Incoming incoming) throws IOException, InterruptedException {
     Path part = arrived.resolve(key(file) + ".part");
@@ -145,19 +145,19 @@ public final class CheckpointStaging {
   }
 
   /// Puts all files together as a store, durable, and checks that it is what was promised.
-  void assemble(CheckpointDescriptor list) throws IOException {
+  void assemble(CheckpointDescriptor remote) throws IOException {
     DirectoryTrees.delete(store);
     Files.createDirectories(store);
-    for (CheckpointFile file : list.files()) {
+    for (CheckpointFile file : remote.files()) {
       Files.createLink(store.resolve(file.name()), arrived.resolve(key(file)));
     }
     DirectoryTrees.force(store);
     DirectoryTrees.force(root);
     LogPosition position = Checkpoint.read(new DiskFileSystem(), store).position();
-    if (!position.equals(list.position())) {
+    if (!position.equals(remote.position())) {
       throw new IOException(
           "the checkpoint ends at %s and was said to end at %s"
-              .formatted(position, list.position()));
+              .formatted(position, remote.position()));
     }
   }
 

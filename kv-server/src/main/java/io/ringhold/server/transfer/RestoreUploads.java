@@ -35,19 +35,19 @@ public record RestoreUploads(Path root) {
   private static final Pattern UPLOAD = Pattern.compile("(\\d{1,18})(\\.part)?");
 
   /// @throws IllegalArgumentException for a name that could lead out of the directory
-  public void write(long version, String name, UploadChunk piece) throws IOException {
-    var file = new CheckpointFile(name, null, piece.offset(), 0);
+  public void write(long version, String name, UploadChunk chunk) throws IOException {
+    var file = new CheckpointFile(name, null, chunk.offset(), 0);
     Path part = arriving(version).resolve(file.name() + PART);
-    if (piece.offset() == 0) {
+    if (chunk.offset() == 0) {
       new DiskFileSystem().createDirectories(arriving(version));
     }
     try {
-      piece.addTo(part);
+      chunk.addTo(part);
     } catch (IOException e) {
       Files.deleteIfExists(part); // a second fsync would hide the failure of the first
       throw e;
     }
-    if (piece.isLast()) {
+    if (chunk.isLast()) {
       Files.move(part, part.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
     }
   }

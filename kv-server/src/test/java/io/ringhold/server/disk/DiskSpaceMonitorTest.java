@@ -22,7 +22,7 @@ class DiskSpaceMonitorTest {
   @Test
   void withRoomTheBallastIsThereAndNothingElseHappens() throws IOException {
     DiskGuard guard = new DiskGuard(root, 1);
-    look(guard);
+    poll(guard);
     assertThat(guard.level()).isEqualTo(DiskGuard.Level.ENOUGH);
     assertThat(root.resolve("ballast")).hasSize(Ballast.BYTES);
     assertThat(reliefs).hasValue(0);
@@ -31,23 +31,23 @@ class DiskSpaceMonitorTest {
   /// Without marks every disk has room enough; each try would fill it up, under the Raft log.
   @Test
   void aGuardWithoutMarksTakesNoRoom() throws IOException {
-    look(new DiskGuard(root, new Disk(Ballast.BYTES), 0));
+    poll(new DiskGuard(root, new Disk(Ballast.BYTES), 0));
     assertThat(root.resolve("ballast")).doesNotExist();
   }
 
   @Test
   void atTheCriticalMarkItIsGivenUpOnceWithTheLeaderships() throws IOException {
-    look(new DiskGuard(root, 1));
+    poll(new DiskGuard(root, 1));
     DiskGuard guard = new DiskGuard(root, Long.MAX_VALUE / 2);
     assertThat(guard.level()).isEqualTo(DiskGuard.Level.CRITICAL);
-    look(guard);
+    poll(guard);
     assertThat(root.resolve("ballast")).doesNotExist();
     assertThat(reliefs).hasValue(1);
   }
 
   @Test
   void whatTheBallastFreesIsNotForWrites() throws IOException {
-    look(new DiskGuard(root, 1));
+    poll(new DiskGuard(root, 1));
     DiskGuard full = new DiskGuard(root, new Disk(1_000), 900);
     assertThat(full.refusal("node-0", DiskUse.GROWS)).isNull();
     full.ballast().release();
@@ -69,7 +69,7 @@ class DiskSpaceMonitorTest {
 
   @Test
   void belowFourTimesTheCriticalMarkItIsLow() throws IOException {
-    look(new DiskGuard(root, 1));
+    poll(new DiskGuard(root, 1));
     assertThat(new DiskGuard(root, new Disk(399), 100).level()).isEqualTo(DiskGuard.Level.LOW);
     assertThat(new DiskGuard(root, new Disk(400), 100).level()).isEqualTo(DiskGuard.Level.ENOUGH);
     assertThat(new DiskGuard(root, new Disk(99), 100).level()).isEqualTo(DiskGuard.Level.CRITICAL);
@@ -149,9 +149,9 @@ class DiskSpaceMonitorTest {
     }
   }
 
-  private void look(DiskGuard guard) {
+  private void poll(DiskGuard guard) {
     try (DiskSpaceMonitor watch = new DiskSpaceMonitor(guard, reliefs::incrementAndGet)) {
-      watch.look();
+      watch.poll();
     }
   }
 }

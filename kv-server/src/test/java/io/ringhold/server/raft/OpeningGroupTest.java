@@ -86,11 +86,11 @@ class OpeningGroupTest {
             .succeedsWithin(TestCluster.TIMEOUT)
             .isEqualTo(-1L);
         // For this reason, and not for that of a closed one, the node asks again by itself.
-        assertThat(waiting.seat().standing())
+        assertThat(waiting.seat().leadership())
             .isInstanceOfSatisfying(
                 LeadershipStatus.NotLeading.class,
-                standing ->
-                    assertThat(standing.refusal().reason()).isEqualTo(Refusal.Reason.NO_LEADER));
+                leadership ->
+                    assertThat(leadership.refusal().reason()).isEqualTo(Refusal.Reason.NO_LEADER));
       }
     }
   }

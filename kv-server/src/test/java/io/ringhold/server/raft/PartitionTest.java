@@ -150,7 +150,7 @@ class PartitionTest {
         await()
             .atMost(TestCluster.TIMEOUT)
             .until(() ->
-                cluster.replica(old).seat().standing() instanceof LeadershipStatus.NotLeading);
+                cluster.replica(old).seat().leadership() instanceof LeadershipStatus.NotLeading);
       }
     }
   }

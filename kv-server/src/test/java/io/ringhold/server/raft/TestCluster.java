@@ -321,7 +321,7 @@ public final class TestCluster implements AutoCloseable {
                     .filter(running::containsKey)
                     .filter(name ->
                         raft(name).replica(SHARD) instanceof Replica replica
-                            && replica.seat().standing() instanceof LeadershipStatus.Claim)
+                            && replica.seat().leadership() instanceof LeadershipStatus.Claim)
                     .findFirst()
                     .orElse(""),
             leader -> !leader.isEmpty());

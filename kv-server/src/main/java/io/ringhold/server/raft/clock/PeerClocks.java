@@ -43,7 +43,7 @@ public final class PeerClocks implements AutoCloseable {
   /// By peer id, how far its clock is ahead of the monotonic one.
   private final Map<String, Long> aheadOfSteadyMs = new ConcurrentHashMap<>();
 
-  /// Peer ids, as of the last look.
+  /// Peer ids, as of the last poll.
   private volatile Set<String> near = Set.of();
 
   private volatile long aheadMs;
@@ -132,17 +132,17 @@ public final class PeerClocks implements AutoCloseable {
     try {
       while (true) {
         long begunNanos = System.nanoTime();
-        Thread.sleep(look().minusNanos(System.nanoTime() - begunNanos));
+        Thread.sleep(poll().minusNanos(System.nanoTime() - begunNanos));
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// One look that fails must not end all that follow.
+  /// One poll that fails must not end all that follow.
   ///
   /// @return how long after its beginning the next one begins
-  private Duration look() {
+  private Duration poll() {
     try {
       Set<String> others = neighbours.get();
       Set<String> answered = ConcurrentHashMap.newKeySet();

@@ -4,7 +4,7 @@ package io.ringhold.server.raft.group;
 public interface LeadershipView {
   int shard();
 
-  LeadershipStatus standing();
+  LeadershipStatus leadership();
 
   boolean stillLeads(long term);
 }

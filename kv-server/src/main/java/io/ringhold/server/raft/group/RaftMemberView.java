@@ -67,7 +67,7 @@ public final class RaftMemberView implements LeadershipView {
   }
 
   @Override
-  public LeadershipStatus standing() {
+  public LeadershipStatus leadership() {
     try {
       RaftServer.Division division = division();
       DivisionInfo info = division.getInfo();
@@ -113,20 +113,14 @@ public final class RaftMemberView implements LeadershipView {
 
   /// Peer ids of those that vote, as far as this replica knows; none when it is closed.
   public List<String> voters() {
-    try {
-      return RaftVoters.peerIds(division().getRaftConf());
-    } catch (IOException _) {
-      return List.of();
-    }
+    RaftServer.Division group = divisionIfOpen();
+    return group == null ? List.of() : RaftVoters.peerIds(group.getRaftConf());
   }
 
   /// The store ids of [#voters]. The list is built only when the voters have changed.
   public List<String> voterStoreIds() {
-    try {
-      return voters(division().getRaftConf()).storeIds();
-    } catch (IOException _) {
-      return List.of();
-    }
+    RaftServer.Division group = divisionIfOpen();
+    return group == null ? List.of() : voters(group.getRaftConf()).storeIds();
   }
 
   /// The old and the new voters with their addresses; none when it is closed.
@@ -200,22 +194,15 @@ public final class RaftMemberView implements LeadershipView {
 
   @Override
   public boolean stillLeads(long term) {
-    try {
-      DivisionInfo info = division().getInfo();
-      return info.isLeader() && info.getCurrentTerm() == term;
-    } catch (IOException _) {
-      return false;
-    }
+    RaftServer.Division group = divisionIfOpen();
+    return group != null && group.getInfo().isLeader() && group.getInfo().getCurrentTerm() == term;
   }
 
   /// The newest Raft term that this replica has voted in or heard of. It says so to leaders that
   /// want proof that nobody has followed them: -1 when it is closed, or does not know yet.
   public long term() {
-    try {
-      return division().getInfo().getCurrentTerm();
-    } catch (IOException _) {
-      return -1;
-    }
+    RaftServer.Division group = divisionIfOpen();
+    return group == null ? -1 : group.getInfo().getCurrentTerm();
   }
 
   /// The node that leads the shard, as far as this replica knows.
@@ -225,12 +212,9 @@ public final class RaftMemberView implements LeadershipView {
   }
 
   public @Nullable String leaderId() {
-    try {
-      RaftPeerId leader = division().getInfo().getLeaderId();
-      return leader == null ? null : leader.toString();
-    } catch (IOException _) {
-      return null;
-    }
+    RaftServer.Division group = divisionIfOpen();
+    RaftPeerId leader = group == null ? null : group.getInfo().getLeaderId();
+    return leader == null ? null : leader.toString();
   }
 
   /// Whether another node leads, as far as this replica knows.
@@ -250,11 +234,16 @@ public final class RaftMemberView implements LeadershipView {
   /// This replica's own Raft group, never that of one that was opened in its place. Does not block,
   /// as asking the server does while it opens any group.
   public RaftServer.Division division() throws IOException {
-    RaftServer.Division opened = division;
-    if (opened == null || problem() != null) {
+    RaftServer.Division opened = divisionIfOpen();
+    if (opened == null) {
       throw new IOException(unavailable().message());
     }
     return opened;
+  }
+
+  private RaftServer.@Nullable Division divisionIfOpen() {
+    RaftServer.Division opened = division;
+    return opened == null || problem() != null ? null : opened;
   }
 
   public RaftGroupId groupId() {

@@ -8,7 +8,7 @@ import java.util.Deque;
 /// a few large entries take a new process seconds. Lag counts from the check that first sees an
 /// entry, so a process that was frozen between two writes does not lag.
 final class ApplyLagTracker {
-  /// A replica that is further behind than so many looks is unfit anyway.
+  /// A replica that is further behind than so many polls is unfit anyway.
   private static final int GOALS_MAX = 16;
 
   private record Goal(long index, long sinceNanos) {}
@@ -17,7 +17,7 @@ final class ApplyLagTracker {
   private volatile Duration lasts = Duration.ZERO;
 
   /// For one thread.
-  void look(long appliedIndex, long dueIndex, long nowNanos) {
+  void poll(long appliedIndex, long dueIndex, long nowNanos) {
     if (goals.size() < GOALS_MAX) {
       goals.add(new Goal(dueIndex, nowNanos));
     }

@@ -92,7 +92,7 @@ public final class ElectionPolicy {
 
   /// Ratis sleeps a whole timeout between two looks at its leader, so it may need two of them to
   /// notice a silence.
-  void look(Iterable<Replica> replicas) {
+  void poll(Iterable<Replica> replicas) {
     for (Replica replica : replicas) {
       if (replica.seat().leaderId() instanceof String leader) {
         yieldsSinceNanos.remove(replica.shard());

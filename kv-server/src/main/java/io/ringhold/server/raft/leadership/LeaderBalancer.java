@@ -38,15 +38,15 @@ public final class LeaderBalancer {
     }
   }
 
-  private final LeadershipTransfer leaderships;
+  private final LeadershipTransfer leaderTransfer;
   private final Timing timing;
   private final RaftPeerClient peers;
   private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
   private final Map<Integer, Streak> goodChecks = new ConcurrentHashMap<>();
   private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
 
-  public LeaderBalancer(LeadershipTransfer leaderships, Timing timing, RaftPeerClient peers) {
-    this.leaderships = leaderships;
+  public LeaderBalancer(LeadershipTransfer leaderTransfer, Timing timing, RaftPeerClient peers) {
+    this.leaderTransfer = leaderTransfer;
     this.timing = timing;
     this.peers = peers;
   }
@@ -75,7 +75,7 @@ public final class LeaderBalancer {
           >= checksBefore(replica.shard(), wishes)) {
         goodChecks.remove(replica.shard());
         givenAtNanos.put(replica.shard(), System.nanoTime());
-        leaderships.transfer(replica, RaftPeerId.valueOf(preferred));
+        leaderTransfer.transfer(replica, RaftPeerId.valueOf(preferred));
         LOG.log(Level.DEBUG, "shard={0} leadership given to peer={1}", replica.shard(), preferred);
       }
     } catch (Exception e) {

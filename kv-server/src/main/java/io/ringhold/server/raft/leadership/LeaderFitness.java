@@ -19,7 +19,7 @@ public final class LeaderFitness {
   /// Not in [io.ringhold.server.time.Timing]: a disk is no quicker in a test.
   private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
-  /// One look may meet the end of a pause of the whole process.
+  /// One poll may meet the end of a pause of the whole process.
   private static final int LOOKS_UNTIL_STUCK = 2;
 
   private final BooleanSupplier servesClients;
@@ -31,10 +31,10 @@ public final class LeaderFitness {
   }
 
   /// For one thread, like [#whyStuck].
-  void look(Iterable<Replica> replicas) {
+  void poll(Iterable<Replica> replicas) {
     looksWithoutServing = servesClients.getAsBoolean() ? 0 : looksWithoutServing + 1;
     for (Replica replica : replicas) {
-      lag(replica).look(replica.appliedIndex(), heldByOthers(replica), System.nanoTime());
+      lag(replica).poll(replica.appliedIndex(), heldByOthers(replica), System.nanoTime());
     }
   }
 

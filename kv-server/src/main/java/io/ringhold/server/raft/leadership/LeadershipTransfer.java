@@ -34,7 +34,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
 
   private static final ClientId CLIENT = ClientId.randomId();
   private static final AtomicLong CALL_IDS = new AtomicLong();
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
+  private static final Duration POLL = Duration.ofMillis(2);
 
   /// All that this node leads, in parallel; over when all are done.
   public void handOverAll(Collection<Replica> replicas) {
@@ -140,18 +140,18 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
   /// Waiting longer than an election takes would gain nothing.
   private void stepDownFor(Replica replica, String successor) throws IOException {
     try {
-      replica.lane().awaitRest();
+      replica.commitQueue().awaitRest();
       Deadline end = Deadline.in(timing.electionMin());
-      replica.lane().hold(this, timing.electionMin());
+      replica.commitQueue().hold(this, timing.electionMin());
       while (lacksEntries(replica.seat().division(), successor) && !end.isOver()) {
-        Thread.sleep(LOOK_AGAIN);
+        Thread.sleep(POLL);
       }
       stepDown(replica);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     } finally {
-      replica.lane().release(this);
+      replica.commitQueue().release(this);
     }
   }
 

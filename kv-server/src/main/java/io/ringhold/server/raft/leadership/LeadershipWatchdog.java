@@ -25,12 +25,12 @@ public final class LeadershipWatchdog {
   private static final Logger LOG = System.getLogger(LeadershipWatchdog.class.getName());
 
   private final Supplier<List<Replica>> replicas;
-  private final LeadershipTransfer leaderships;
+  private final LeadershipTransfer leaderTransfer;
   private final boolean forcesDown;
   private final long silenceMsMax;
   private final Duration refusingMax;
-  private final PeerOutageLogger silentPeers;
-  private final StuckFollowerWatchdog wedged;
+  private final PeerOutageLogger outageLogger;
+  private final StuckFollowerWatchdog stuckFollowers;
   private final LeaderFitness fitness;
   private final ElectionPolicy elections;
   private final ShardTaskRunner handovers = new ShardTaskRunner("hand-over-");
@@ -38,33 +38,33 @@ public final class LeadershipWatchdog {
   /// @param forcesDown false only in tests that show what happens without it
   public LeadershipWatchdog(
       Supplier<List<Replica>> replicas,
-      LeadershipTransfer leaderships,
+      LeadershipTransfer leaderTransfer,
       Timing timing,
       boolean forcesDown,
-      StuckFollowerWatchdog wedged,
-      PeerReconnector returning,
+      StuckFollowerWatchdog stuckFollowers,
+      PeerReconnector reconnector,
       LeaderFitness fitness,
       ElectionPolicy elections) {
     this.fitness = fitness;
     this.elections = elections;
     this.replicas = replicas;
-    this.leaderships = leaderships;
+    this.leaderTransfer = leaderTransfer;
     this.forcesDown = forcesDown;
     this.silenceMsMax = timing.majoritySilence().toMillis();
     this.refusingMax = timing.handover().plus(timing.majoritySilence());
-    this.wedged = wedged;
-    this.silentPeers = new PeerOutageLogger(timing, returning);
+    this.stuckFollowers = stuckFollowers;
+    this.outageLogger = new PeerOutageLogger(timing, reconnector);
   }
 
   /// For one thread.
-  public void look() {
-    fitness.look(replicas.get());
-    elections.look(replicas.get());
+  public void poll() {
+    fitness.poll(replicas.get());
+    elections.poll(replicas.get());
     if (forcesDown) {
       replicas.get().forEach(this::check);
     }
-    silentPeers.look(replicas.get());
-    wedged.look(replicas.get());
+    outageLogger.poll(replicas.get());
+    stuckFollowers.poll(replicas.get());
   }
 
   private void check(Replica replica) {
@@ -75,21 +75,21 @@ public final class LeadershipWatchdog {
             "shard={0} this node leads it but a majority has been silent for {1} ms: stepping down",
             replica.shard(),
             silenceMsMax);
-        leaderships.stepDown(replica);
-      } else if (replica.refusedWrites().lasted().compareTo(refusingMax) > 0) {
-        replica.refusedWrites().end();
+        leaderTransfer.stepDown(replica);
+      } else if (replica.handoverStall().lasted().compareTo(refusingMax) > 0) {
+        replica.handoverStall().end();
         LOG.log(
             Level.WARNING,
             "shard={0} this node leads it but has refused all writes for {1} ms, for a handover that does not end: stepping down",
             replica.shard(),
             refusingMax.toMillis());
-        leaderships.stepDown(replica);
+        leaderTransfer.stepDown(replica);
       } else if (replica.seat().stillLeads(replica.stateMachine().appenders().termOfFailure())) {
         LOG.log(
             Level.WARNING,
             "shard={0} this node leads it but sending the log to a follower has failed: stepping down",
             replica.shard());
-        leaderships.stepDown(replica);
+        leaderTransfer.stepDown(replica);
       } else if (replica.seat().division().getInfo().isLeader()) {
         fitness
             .whyStuck(replica)
@@ -101,7 +101,7 @@ public final class LeadershipWatchdog {
   }
 
   private void handOver(Replica replica, String why) {
-    leaderships
+    leaderTransfer
         .handOverToFit(replica)
         .ifPresent(to ->
             LOG.log(

@@ -22,18 +22,18 @@ final class PeerOutageLogger {
 
   private final long silenceMsMax;
   private final long electionMsMax;
-  private final PeerReconnector returning;
+  private final PeerReconnector reconnector;
   private final Set<String> silent = new HashSet<>();
   private final Set<String> overdue = new HashSet<>();
 
-  PeerOutageLogger(Timing timing, PeerReconnector returning) {
-    this.returning = returning;
+  PeerOutageLogger(Timing timing, PeerReconnector reconnector) {
+    this.reconnector = reconnector;
     // Ratis counts one election timeout of silence from before this node led.
     this.silenceMsMax = timing.majoritySilence().plus(timing.electionMax()).toMillis();
     this.electionMsMax = timing.electionMax().toMillis();
   }
 
-  void look(Collection<Replica> replicas) {
+  void poll(Collection<Replica> replicas) {
     silences(replicas).forEach(this::note);
   }
 
@@ -48,7 +48,7 @@ final class PeerOutageLogger {
         silences.merge(ShardGroup.nodeOf(peerId), silentMs, Math::min);
         // A new leader initializes each follower's last response to one election timeout ago.
         if (silentMs < electionMsMax) {
-          returning.followed(peerId, silentMs);
+          reconnector.followed(peerId, silentMs);
         }
       }
     }

@@ -18,8 +18,8 @@ import org.apache.ratis.server.RaftServer;
 /// connection stays silent for up to as long again as the cut has lasted. In the same way gRPC
 /// waits longer and longer before it tries again to reach a node that is down.
 ///
-/// A busy node may answer a question too late while Raft still works. So a peer that keeps
-/// answering this node's log entries and heartbeats does not count as silent.
+/// A busy node may answer an RPC too late while Raft still works. So a peer that keeps answering
+/// this node's log entries and heartbeats does not count as silent.
 public final class PeerReconnector {
   private static final Logger LOG = System.getLogger(PeerReconnector.class.getName());
 
@@ -49,7 +49,7 @@ public final class PeerReconnector {
         peerId, (_, last) -> answered - last > silenceNanosMax ? last : Math.max(last, answered));
   }
 
-  /// A peer has just answered a question.
+  /// A peer has just answered an RPC.
   public void heard(String peerId) {
     long now = nanos.getAsLong();
     Long last = heardAtNanos.put(peerId, now);

@@ -29,21 +29,21 @@ public final class StuckFollowerWatchdog {
   private record Tried(int rebuilds, long atNanos) {}
 
   private final RaftServer server;
-  private final LeadershipTransfer leaderships;
+  private final LeadershipTransfer leaderTransfer;
   private final RaftPeerClient peers;
   private final Duration silenceMax;
 
   private final Map<Follower, Tried> tried = new ConcurrentHashMap<>();
 
   public StuckFollowerWatchdog(
-      RaftServer server, LeadershipTransfer leaderships, RaftPeerClient peers, Timing timing) {
+      RaftServer server, LeadershipTransfer leaderTransfer, RaftPeerClient peers, Timing timing) {
     this.server = server;
-    this.leaderships = leaderships;
+    this.leaderTransfer = leaderTransfer;
     this.peers = peers;
     this.silenceMax = timing.followerSilence();
   }
 
-  void look(Collection<Replica> replicas) {
+  void poll(Collection<Replica> replicas) {
     for (Replica replica : replicas) {
       for (ServerRpcProto follower : replica.seat().followers()) {
         String peerId = follower.getId().getId().toStringUtf8();
@@ -91,7 +91,7 @@ public final class StuckFollowerWatchdog {
           "shard={0} peer={1} answers but does not follow, new connections did not help: giving the leadership away",
           replica.shard(),
           peerId);
-      leaderships.handOver(replica);
+      leaderTransfer.handOver(replica);
     }
   }
 }

@@ -23,10 +23,10 @@ import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The group commit queue ("lane") of one shard. It collects the commands that arrive while a Raft
-/// log entry is in flight, and proposes them together as the next entry.
+/// The group commit queue of one shard. It collects the commands that arrive while a Raft log entry
+/// is in flight, and proposes them together as the next entry.
 ///
-/// An idle lane proposes at once; a busy one fills entries of up to [#COMMANDS_PER_ENTRY_MAX]
+/// An idle queue proposes at once; a busy one fills entries of up to [#COMMANDS_PER_ENTRY_MAX]
 /// commands, so one fsync and one round to the followers serve them all. An entry costs the same
 /// processor time whatever it carries: a second one under way would only leave both emptier. For
 /// the same reason the next entry waits a moment for those whose writes were in the last one, as
@@ -38,8 +38,8 @@ public final class GroupCommitQueue implements AutoCloseable {
   private static final long WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
   /// How exactly deadlines are kept. A timer for each command would cost as much as its way through
-  /// the lane.
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  /// the queue.
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /// Nobody waits for a transaction's clean-up, so it waits this long for an entry of other
   /// commands.
@@ -74,11 +74,11 @@ public final class GroupCommitQueue implements AutoCloseable {
 
   private final int shard;
   private final Function<List<Command>, CompletableFuture<List<Outcome>>> log;
-  private final IntToLongFunction slowdown;
+  private final IntToLongFunction backpressure;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Condition idle = lock.newCondition();
-  private final ProposalPause hold = new ProposalPause(System.nanoTime());
+  private final ProposalPause pause = new ProposalPause(System.nanoTime());
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private long queuedBytes;
 
@@ -95,26 +95,26 @@ public final class GroupCommitQueue implements AutoCloseable {
 
   private final BatchDelay delay = new BatchDelay();
   private long appliedAtNanos = System.nanoTime();
-  private long lookedAtNanos = System.nanoTime();
+  private long polledAtNanos = System.nanoTime();
   private volatile long stepIntervalNanos;
   private boolean closed;
 
   /// No entry begins before this.
   private volatile long pausedUntilNanos = System.nanoTime();
 
-  /// The newest one. Until it is answered the lane does not pause, or its lease could end.
+  /// The newest one. Until it is answered the queue does not pause, or its lease could end.
   private @Nullable Waiting renewal;
 
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
-  /// @param slowdown the nanoseconds from an entry of so many bytes to the next, see
+  /// @param backpressure the nanoseconds from an entry of so many bytes to the next, see
   ///   [WriteBackpressure]
   public GroupCommitQueue(
       int shard,
       Function<List<Command>, CompletableFuture<List<Outcome>>> log,
-      IntToLongFunction slowdown) {
+      IntToLongFunction backpressure) {
     this.shard = shard;
     this.log = log;
-    this.slowdown = slowdown;
+    this.backpressure = backpressure;
     // A virtual thread would wait behind all the writes that wait for it.
     Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
   }
@@ -187,9 +187,9 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Else each write would get its turn just when its client gives up. Only a lane that has applied
-  /// an entry while its first command waited is overloaded: another may have lost its majority.
-  /// Only writes are refused: a lease that is not renewed costs its holder the lock.
+  /// Else each write would get its turn just when its client gives up. Only a queue that has
+  /// applied an entry while its first command waited is overloaded: another may have lost its
+  /// majority. Only writes are refused: a lease that is not renewed costs its holder the lock.
   private boolean wouldBeLate(Waiting next) {
     Waiting first = queue.peekFirst();
     return first != null
@@ -204,8 +204,8 @@ public final class GroupCommitQueue implements AutoCloseable {
     try {
       for (List<Waiting> group = take(); !group.isEmpty(); group = take()) {
         propose(group);
-        // While the entry is under way, so that no write waits for the question.
-        long nanos = slowdown.applyAsLong(group.stream().mapToInt(Waiting::bytes).sum());
+        // While the entry is under way, so that no write waits for this call.
+        long nanos = backpressure.applyAsLong(group.stream().mapToInt(Waiting::bytes).sum());
         pausedUntilNanos = System.nanoTime() + nanos;
       }
     } catch (InterruptedException _) {
@@ -213,7 +213,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// The next group; empty once the lane is closed and nobody waits any more.
+  /// The next group; empty once the queue is closed and nobody waits any more.
   private List<Waiting> take() throws InterruptedException {
     lock.lock();
     try {
@@ -242,14 +242,14 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// How long to wait for a change before the next entry; 0 when it is time.
   private long untilNext() {
     if (isBusy) {
-      return LOOK_NANOS;
+      return POLL_NANOS;
     }
     if (queue.isEmpty()) {
       return Long.MAX_VALUE;
     }
     long now = System.nanoTime();
-    if (hold.left(now) > 0) {
-      return Math.min(LOOK_NANOS, hold.left(now));
+    if (pause.left(now) > 0) {
+      return Math.min(POLL_NANOS, pause.left(now));
     }
     if (renewal != null && !renewal.outcome().isDone()) {
       return 0;
@@ -259,16 +259,16 @@ public final class GroupCommitQueue implements AutoCloseable {
       return cleanUpDueInNanos;
     }
     return pausedUntilNanos - now > 0
-        ? Math.min(LOOK_NANOS, pausedUntilNanos - now)
+        ? Math.min(POLL_NANOS, pausedUntilNanos - now)
         : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
   }
 
   /// Tells those whose deadline has passed.
   private void endOverdue() {
-    if (System.nanoTime() - lookedAtNanos < LOOK_NANOS) {
+    if (System.nanoTime() - polledAtNanos < POLL_NANOS) {
       return;
     }
-    lookedAtNanos = System.nanoTime();
+    polledAtNanos = System.nanoTime();
     for (Waiting waiting : underWay) {
       if (waiting.deadline().isOver()) {
         waiting.answer(
@@ -336,7 +336,7 @@ public final class GroupCommitQueue implements AutoCloseable {
             });
   }
 
-  /// An error that nobody foresaw must not end the lane: all later writes would wait for ever.
+  /// An error that nobody foresaw must not end the queue: all later writes would wait for ever.
   private CompletableFuture<List<Outcome>> outcomes(List<Command> commands) {
     try {
       return log.apply(commands);
@@ -367,7 +367,7 @@ public final class GroupCommitQueue implements AutoCloseable {
       delay.applied(expected, steps / Math.max(1, commands), proposedAtNanos, appliedAtNanos);
       stepIntervalNanos = delay.stepIntervalNanos();
       idle.signalAll();
-      if (!queue.isEmpty()) { // else the next command wakes the lane
+      if (!queue.isEmpty()) { // else the next command wakes the queue
         changed.signal();
       }
     } finally {
@@ -384,7 +384,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   public void awaitRest() throws InterruptedException {
     lock.lock();
     try {
-      for (long nanos; (nanos = hold.rest(System.nanoTime())) > 0; ) {
+      for (long nanos; (nanos = pause.rest(System.nanoTime())) > 0; ) {
         idle.awaitNanos(nanos);
       }
     } finally {
@@ -398,8 +398,8 @@ public final class GroupCommitQueue implements AutoCloseable {
     lock.lock();
     try {
       awaitRest();
-      hold.join(holder, longest, System.nanoTime());
-      for (long nanos; isBusy && (nanos = hold.left(System.nanoTime())) > 0; ) {
+      pause.join(holder, longest, System.nanoTime());
+      for (long nanos; isBusy && (nanos = pause.left(System.nanoTime())) > 0; ) {
         idle.awaitNanos(nanos);
       }
     } finally {
@@ -410,7 +410,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   public void release(Object holder) {
     lock.lock();
     try {
-      hold.leave(holder, System.nanoTime());
+      pause.leave(holder, System.nanoTime());
       changed.signal();
     } finally {
       lock.unlock();

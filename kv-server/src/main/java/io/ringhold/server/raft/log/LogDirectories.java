@@ -6,6 +6,7 @@ import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.DirectoryTrees;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.raft.ratis.JoinPoint;
+import io.ringhold.server.raft.ratis.LogTailRepair;
 import io.ringhold.server.raft.ratis.VotersFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -332,12 +333,8 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
+  /// Returns 0 for a file that has just been deleted.
   private static long size(Path file) {
-    try {
-      return Files.size(file);
-    } catch (IOException _) {
-      // Cut away while we looked.
-      return 0;
-    }
+    return file.toFile().length();
   }
 }

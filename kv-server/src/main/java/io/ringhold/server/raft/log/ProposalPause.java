@@ -17,7 +17,7 @@ final class ProposalPause {
     until = now;
   }
 
-  /// 0 while the lane may propose.
+  /// 0 while the queue may propose.
   long left(long now) {
     return Math.max(0, until - now);
   }

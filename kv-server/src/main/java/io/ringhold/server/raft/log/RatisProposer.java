@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 public final class RatisProposer implements GroupCommitQueue.Proposer {
   private final int shard;
   private final String node;
-  private final HandoverStallTracker refusedWrites;
+  private final HandoverStallTracker handoverStall;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
   private volatile RaftServer.@Nullable Division division;
 
-  public RatisProposer(int shard, String node, HandoverStallTracker refusedWrites) {
+  public RatisProposer(int shard, String node, HandoverStallTracker handoverStall) {
     this.shard = shard;
     this.node = node;
-    this.refusedWrites = refusedWrites;
+    this.handoverStall = handoverStall;
   }
 
   /// Before this, and after [#closed], every entry is refused.
@@ -48,14 +48,14 @@ public final class RatisProposer implements GroupCommitQueue.Proposer {
           if (failure == null
               && answer.isSuccess()
               && answer.getMessage() instanceof OutcomesMessage outcomes) {
-            refusedWrites.end();
+            handoverStall.end();
             return outcomes.take();
           }
           Throwable cause = failure != null ? failure : answer.getException();
           if (cause instanceof LeaderSteppingDownException) {
-            refusedWrites.refused();
+            handoverStall.refused();
           } else {
-            refusedWrites.end();
+            handoverStall.end();
           }
           return Collections.nCopies(
               entry.commands().size(), ProposalFailures.outcome(shard, node, message, cause));

@@ -65,16 +65,16 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private final AppliedIndex applied;
   private final StateDigests digests;
   private final Consumer<Throwable> onFailure;
-  private final Behind onBehind;
-  private final Division onSplit;
+  private final CatchUpHandler onBehind;
+  private final SplitHandler onSplit;
   private final Runnable onInstall;
-  private final LogRetention keeping;
+  private final LogRetention retention;
 
   /// Makes one writer of the store out of the thread that applies and callers of [#publishAside].
   private final ReentrantLock writing = new ReentrantLock();
 
   private volatile @Nullable SnapshotInfo published;
-  private ReplayBacklog unflushed = new ReplayBacklog();
+  private ReplayBacklog backlog = new ReplayBacklog();
   private volatile boolean flushRequested;
   private volatile boolean rotationRequested;
   private volatile boolean keepsLogForPeers = true;
@@ -98,14 +98,14 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   public record Halt(long version, LogPosition position, Bytes attachment) {}
 
   /// Told that the leader thinks that this replica has not reached the beginning of its log.
-  public interface Behind {
+  public interface CatchUpHandler {
     /// @param answer null when there is nothing to install. Never a position: Ratis would write its
     ///   log on from there, though that may reach further
     void catchUp(String leader, long firstIndex, CompletableFuture<TermIndex> answer);
   }
 
   /// Makes the replica of the new shard when this one is split.
-  public interface Division {
+  public interface SplitHandler {
     /// @param term in which the split was written
     /// @param attachment of the store, from which the new shard begins
     void make(Command.Split split, long term, Shard store, Bytes attachment) throws IOException;
@@ -116,16 +116,16 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       ShardMachine machine,
       AppliedIndex applied,
       StateDigests digests,
-      LogRetention keeping,
+      LogRetention retention,
       Consumer<Throwable> onFailure,
-      Behind onBehind,
-      Division onSplit,
+      CatchUpHandler onBehind,
+      SplitHandler onSplit,
       Runnable onInstall) {
     this.store = store;
     this.machine = machine;
     this.applied = applied;
     this.digests = digests;
-    this.keeping = keeping;
+    this.retention = retention;
     this.onFailure = onFailure;
     this.onBehind = onBehind;
     this.onSplit = onSplit;
@@ -193,7 +193,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       }
       // A command that changes nothing takes no version, but is replayed, too.
       long writes = Math.max(entry.commands().size(), store.lastSequence() - versionBefore);
-      unflushed.add(logEntry.getSerializedSize(), writes, store.applied().timestampMs());
+      backlog.add(logEntry.getSerializedSize(), writes, store.applied().timestampMs());
       // Only after a flush may merges leave out what a split has given away.
       if (isDivided || isFlushDue()) {
         rotate();
@@ -246,8 +246,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
 
   private boolean isFlushDue() {
     return store.wantsRotation()
-        || unflushed.isTooLarge()
-        || (unflushed.isSlowToReplay() && store.pressure() == 0); // else it could block
+        || backlog.isTooLarge()
+        || (backlog.isSlowToReplay() && store.pressure() == 0); // else it could block
   }
 
   private void rotate() {
@@ -256,7 +256,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   }
 
   private void noteFlush() {
-    unflushed = new ReplayBacklog();
+    backlog = new ReplayBacklog();
     flushedDeletedBytes = machine.deletedBytes();
   }
 
@@ -303,7 +303,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   /// the reason that `RaftCallFilter` gives.
   private void keepOwnVote() {
     try {
-      keeping.logs().force(keeping.group());
+      retention.logs().force(retention.group());
     } catch (IOException e) {
       onFailure.accept(e);
       throw new UncheckedIOException(e);
@@ -339,7 +339,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       RaftServer.Division division = getServer().join().getDivision(getGroupId());
       publish(division.getRaftLog());
       long durable = store.durable().index();
-      long cut = keeping.cut(durable, keepsLogForPeers ? neededByNobody(division) : durable - 1);
+      long cut = retention.cut(durable, keepsLogForPeers ? neededByNobody(division) : durable - 1);
       if (cut > cutAt) {
         RaftConfiguration voters = division.getRaftConf();
         if (voters.getLogEntryIndex() <= cut) {
@@ -390,7 +390,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   /// Before the log loses the entry that names them. Ratis 3.3.0 stores them too, but goes on when
   /// that fails, and a full disk leaves its file empty. The next start would go back to old voters.
   public synchronized void keepVoters(RaftConfiguration voters) throws IOException {
-    keeping.logs().keepVoters(keeping.group(), voters);
+    retention.logs().keepVoters(retention.group(), voters);
   }
 
   /// What does not fit stays in the log, and is flushed when there is room. Thrown at Ratis, it

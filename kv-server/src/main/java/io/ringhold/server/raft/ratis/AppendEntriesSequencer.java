@@ -36,7 +36,7 @@ final class AppendEntriesSequencer {
   }
 
   private final Log log;
-  private final Duration patience;
+  private final Duration timeout;
 
   /// Of the leader whose entries were the last to come.
   private long term;
@@ -50,10 +50,10 @@ final class AppendEntriesSequencer {
   /// Done when no request waits.
   private CompletableFuture<?> handedOver = written;
 
-  /// @param patience how long a part of an election waits for the disk
-  AppendEntriesSequencer(Log log, Duration patience) {
+  /// @param timeout how long a part of an election waits for the disk
+  AppendEntriesSequencer(Log log, Duration timeout) {
     this.log = log;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
@@ -79,8 +79,8 @@ final class AppendEntriesSequencer {
     return written.thenCompose(_ -> reply);
   }
 
-  /// Votes, stands for election or takes a [SnapshotNoticeFilter] when all entries that have come
-  /// are in the log. Later ones wait.
+  /// Votes, stands for election or takes a snapshot notice when all entries that have come are in
+  /// the log. Later ones wait.
   Object between(Election election) throws IOException {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<?> before;
@@ -90,7 +90,7 @@ final class AppendEntriesSequencer {
       handedOver = written;
     }
     try {
-      Uninterruptibles.getUninterruptibly(before, patience);
+      Uninterruptibles.getUninterruptibly(before, timeout);
       return election.call();
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("the replica still writes entries, and does not vote before", e);

@@ -48,8 +48,8 @@ public final class Appender extends GrpcLogAppender {
   /// The first entry of a new leader ends a change of the voters, though that may not be committed.
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
-  private final WakeupSignal bell = new WakeupSignal();
-  private final LogProbeState probing = new LogProbeState();
+  private final WakeupSignal wakeup = new WakeupSignal();
+  private final LogProbeState probe = new LogProbeState();
   private final AtomicBoolean isRaisingTerm = new AtomicBoolean();
   private long waitingSince = System.nanoTime();
   private boolean hasOfferedSnapshot;
@@ -69,7 +69,7 @@ public final class Appender extends GrpcLogAppender {
 
   @Override
   public AwaitForSignal getEventAwaitForSignal() {
-    return bell;
+    return wakeup;
   }
 
   /// Ratis 3.3.0 does not replace an appender that has failed if its follower joins, or its leader
@@ -97,7 +97,7 @@ public final class Appender extends GrpcLogAppender {
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
     if (getHeartbeatWaitTimeMs() <= 0 || isJoining() || needsEntriesNow()) {
-      bell.signal();
+      wakeup.signal();
     }
   }
 
@@ -124,7 +124,7 @@ public final class Appender extends GrpcLogAppender {
         long stallNanos =
             Math.max(STALL_NANOS_MIN, Appenders.of(getServer()).commitIntervalNanos());
         long heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
-        if (!bell.await(Math.min(stallNanos, heartbeatNanos), TimeUnit.NANOSECONDS)
+        if (!wakeup.await(Math.min(stallNanos, heartbeatNanos), TimeUnit.NANOSECONDS)
             && getRaftLog().getLastCommittedIndex() == committed) {
           return;
         }
@@ -225,7 +225,7 @@ public final class Appender extends GrpcLogAppender {
   /// each, and any outage causes that many. [LogProbeState] would then go back one entry a second.
   @Override
   protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-    if (probing.noteMismatch(replyNextIndex, getFollower().getMatchIndex())) {
+    if (probe.noteMismatch(replyNextIndex, getFollower().getMatchIndex())) {
       getFollower().getErrorState().updateErrorCount(false); // resets the count
     }
     return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
@@ -233,7 +233,7 @@ public final class Appender extends GrpcLogAppender {
 
   /// Later entries wait for its answer, because their refusals would restart the search.
   private boolean isProbeInFlight() {
-    return probing.isActive(getFollower().getMatchIndex()) && hasPendingDataRequests();
+    return probe.isActive(getFollower().getMatchIndex()) && hasPendingDataRequests();
   }
 
   @Override

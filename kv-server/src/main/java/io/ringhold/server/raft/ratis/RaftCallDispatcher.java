@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the thread for each RPC on the Raft port. RPCs on the read and write path stay on the
 /// network thread, as a handoff would cost more than the work. Those that may block go to a pool.
-record RaftCallDispatcher(RaftNodeHooks edge)
+record RaftCallDispatcher(RaftNodeHooks hooks)
     implements ServerCallExecutorSupplier, ServerInterceptor {
   private static final Executor MAY_BLOCK =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-call-", 0).factory());
@@ -32,7 +32,7 @@ record RaftCallDispatcher(RaftNodeHooks edge)
 
   @Override
   public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-    return appends(call) || edge.isInstant(call.getMethodDescriptor().getFullMethodName())
+    return appends(call) || hooks.isInstant(call.getMethodDescriptor().getFullMethodName())
         ? null
         : MAY_BLOCK;
   }

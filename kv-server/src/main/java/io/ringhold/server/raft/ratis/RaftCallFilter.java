@@ -47,14 +47,14 @@ import org.jspecify.annotations.Nullable;
 /// Ratis 3.3.0 hands calls to a group that is still starting: it begins to follow before it has
 /// read its log, and its start then fails (`previous != null`). A leader that wants to install a
 /// snapshot calls without a pause and hits that moment nearly each time; for the same reason its
-/// questions are answered slowly here.
+/// notices are answered slowly here.
 public final class RaftCallFilter implements ServerInterceptor {
-  private static final long PAUSE_BETWEEN_QUESTIONS_MS = 50;
+  private static final long PAUSE_BETWEEN_NOTICES_MS = 50;
 
   private final RaftPeerId self;
   private final Predicate<ByteString> isOpen;
   private final Votes votes;
-  private final RaftNodeHooks edge;
+  private final RaftNodeHooks hooks;
   private final Consumer<RaftRpcRequestProto> closed;
 
   /// Makes it last how a group has voted.
@@ -67,9 +67,9 @@ public final class RaftCallFilter implements ServerInterceptor {
       RaftPeerId self,
       Predicate<ByteString> isOpen,
       Votes votes,
-      RaftNodeHooks edge,
+      RaftNodeHooks hooks,
       Consumer<RaftRpcRequestProto> closed) {
-    this.edge = edge;
+    this.hooks = hooks;
     this.closed = closed;
     this.self = self;
     this.isOpen = isOpen;
@@ -90,8 +90,8 @@ public final class RaftCallFilter implements ServerInterceptor {
                 .map(InternalProtocolNegotiators::serverTls)
                 // No method reference: the type of the parameter is not public.
                 .ifPresent(tls -> builder.protocolNegotiator(new OptionalTls(tls)));
-            RaftPortRpcService.addTo(builder, edge);
-            new RaftCallDispatcher(edge).addTo(builder.intercept(RaftCallFilter.this));
+            RaftPortRpcService.addTo(builder, hooks);
+            new RaftCallDispatcher(hooks).addTo(builder.intercept(RaftCallFilter.this));
             return builder;
           }
         });
@@ -115,7 +115,7 @@ public final class RaftCallFilter implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (edge.questions().contains(call.getMethodDescriptor().getFullMethodName())) {
+    if (hooks.questions().contains(call.getMethodDescriptor().getFullMethodName())) {
       return next.startCall(call, headers);
     }
     if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(
@@ -166,7 +166,7 @@ public final class RaftCallFilter implements ServerInterceptor {
       return "the call is for %s, and here is %s"
           .formatted(request.getReplyId().toStringUtf8(), self);
     }
-    if (!edge.isClearedBy(request.getRequestorId().toStringUtf8())) {
+    if (!hooks.isClearedBy(request.getRequestorId().toStringUtf8())) {
       return "this node cannot rule out that its disk was set back";
     }
     return isOpen.test(request.getRaftGroupId().getId()) ? null : "the group is not open here";
@@ -206,7 +206,7 @@ public final class RaftCallFilter implements ServerInterceptor {
           && (reply.getResult() == InstallSnapshotResult.IN_PROGRESS
               || reply.getResult() == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE)) {
         try {
-          Thread.sleep(PAUSE_BETWEEN_QUESTIONS_MS);
+          Thread.sleep(PAUSE_BETWEEN_NOTICES_MS);
         } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
         }

@@ -2,9 +2,11 @@ package io.ringhold.server.raft.ratis;
 
 import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.shard.Command;
 import java.io.IOException;
+import java.lang.System.Logger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens and closes the Raft groups of this node's server.
 public final class RaftGroups {
+  private static final Logger LOG = System.getLogger(RaftGroups.class.getName());
   private static final long MANAGEMENT_TIMEOUT_MS = 30_000;
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(10);
@@ -140,6 +143,12 @@ public final class RaftGroups {
       if (Iterables.contains(server.getGroupIds(), request.getRaftGroupId())) {
         throw e;
       }
+      // The division must not be logged: its toString is what throws.
+      LOG.log(
+          Logger.Level.WARNING,
+          "group={0} was unregistered but not closed; closing it now: {1}",
+          request.getRaftGroupId().getUuid(),
+          Causes.message(e));
       division.close();
     }
   }

@@ -19,13 +19,12 @@ public interface RaftNodeHooks {
   /// that port, so these calls never wait behind theirs.
   Set<String> questions();
 
-  /// Whether a method is a question whose answer takes no lock, so that a network thread may give
-  /// it.
+  /// Whether a method is an RPC whose answer takes no lock, so that a network thread may give it.
   default boolean isInstant(String method) {
     return false;
   }
 
-  /// Whether a call of this method carries many questions.
+  /// Whether a call of this method carries many requests.
   default boolean isStream(String method) {
     return false;
   }

@@ -26,60 +26,60 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 final class RaftPortRpcService {
   private RaftPortRpcService() {}
 
-  static void addTo(ServerBuilder<?> server, RaftNodeHooks edge) {
+  static void addTo(ServerBuilder<?> server, RaftNodeHooks hooks) {
     Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
-    for (String method : edge.questions()) {
+    for (String method : hooks.questions()) {
       services
           .computeIfAbsent(
               MethodDescriptor.extractFullServiceName(method), ServerServiceDefinition::builder)
           .addMethod(
               MethodDescriptor.newBuilder(new AsBytes(), new AsBytes())
                   // A stream flushes each message; a unary call only its end.
-                  .setType(edge.isStream(method) ? MethodType.BIDI_STREAMING : MethodType.UNARY)
+                  .setType(hooks.isStream(method) ? MethodType.BIDI_STREAMING : MethodType.UNARY)
                   .setFullMethodName(method)
                   .build(),
-              (call, headers) -> start(edge, call, headers));
+              (call, headers) -> start(hooks, call, headers));
     }
     services.values().forEach(service -> server.addService(service.build()));
   }
 
   private static ServerCall.Listener<byte[]> start(
-      RaftNodeHooks edge, ServerCall<byte[], byte[]> call, Metadata headers) {
+      RaftNodeHooks hooks, ServerCall<byte[], byte[]> call, Metadata headers) {
     String method = call.getMethodDescriptor().getFullMethodName();
     return ServerCalls.<byte[], byte[]>asyncBidiStreamingCall(
-            asker -> {
+            caller -> {
               // With a handler, answering a node that has given up is no error.
-              ((ServerCallStreamObserver<byte[]>) asker).setOnCancelHandler(() -> {});
+              ((ServerCallStreamObserver<byte[]>) caller).setOnCancelHandler(() -> {});
               return new InOrder(
-                  question -> edge.answer(method, name -> header(headers, name), question), asker);
+                  request -> hooks.answer(method, name -> header(headers, name), request), caller);
             })
         .startCall(call, headers);
   }
 
-  /// Only its place tells the asker which question an answer is for. So a failure ends the call.
+  /// Only its place tells the caller which request an answer is for. So a failure ends the call.
   static final class InOrder implements StreamObserver<byte[]> {
     private final Function<byte[], CompletableFuture<byte[]>> answering;
-    private final StreamObserver<byte[]> asker;
+    private final StreamObserver<byte[]> caller;
     private CompletableFuture<?> answered = CompletableFuture.completedFuture(true);
 
-    InOrder(Function<byte[], CompletableFuture<byte[]>> answering, StreamObserver<byte[]> asker) {
+    InOrder(Function<byte[], CompletableFuture<byte[]>> answering, StreamObserver<byte[]> caller) {
       this.answering = answering;
-      this.asker = asker;
+      this.caller = caller;
     }
 
     @Override
-    public void onNext(byte[] question) {
-      answered = answered.thenCompose(_ -> answer(question));
+    public void onNext(byte[] request) {
+      answered = answered.thenCompose(_ -> answer(request));
     }
 
-    private CompletableFuture<byte[]> answer(byte[] question) {
-      return CompletableFuture.completedFuture(question)
+    private CompletableFuture<byte[]> answer(byte[] request) {
+      return CompletableFuture.completedFuture(request)
           .thenCompose(answering)
           .whenComplete((answer, failure) -> {
             if (failure == null) {
-              asker.onNext(answer);
+              caller.onNext(answer);
             } else {
-              asker.onError(
+              caller.onError(
                   Status.UNAVAILABLE.withDescription(Causes.message(failure)).asException());
             }
           });
@@ -90,7 +90,7 @@ final class RaftPortRpcService {
 
     @Override
     public void onCompleted() {
-      var _ = answered.thenRun(asker::onCompleted);
+      var _ = answered.thenRun(caller::onCompleted);
     }
   }
 

@@ -20,7 +20,7 @@ public final class RaftSettings {
   /// entry would make Ratis step down.
   static final int ENTRY_BYTES_MAX = 4 * 1024 * 1024;
 
-  /// Only these last entries of a log can be unsynced when the power goes, and `LogTailRepair` cuts
+  /// Only these last entries of a log can be unsynced when the power goes, and [LogTailRepair] cuts
   /// no others. More than a leader has under way, so that only a replica that catches up syncs more
   /// often for it.
   public static final int ENTRIES_PER_SYNC_MAX = 8;

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// ([Appender]), followers acknowledge and vote only by what is written ([AppendEntriesSequencer]),
 /// and unfit candidates hold back. Ratis instantiates it by its class name.
 public final class Transport implements RpcType {
-  private static final String EDGE = "ringhold.edge";
+  private static final String HOOKS = "ringhold.edge";
   private static final String YIELDING = "ringhold.yielding";
 
   /// Whether the replica of a group leaves an election to others.
@@ -49,8 +49,8 @@ public final class Transport implements RpcType {
     boolean yields(ByteString groupId) throws IOException;
   }
 
-  public static Parameters with(Parameters parameters, Yielding yielding, RaftNodeHooks edge) {
-    parameters.put(EDGE, edge, RaftNodeHooks.class);
+  public static Parameters with(Parameters parameters, Yielding yielding, RaftNodeHooks hooks) {
+    parameters.put(HOOKS, hooks, RaftNodeHooks.class);
     parameters.put(YIELDING, yielding, Yielding.class);
     return parameters;
   }
@@ -67,15 +67,10 @@ public final class Transport implements RpcType {
       throws IOException {
     var order =
         StartLeaderElectionRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
-                    .setReplyId(candidate.toByteString())
-                    .setRaftGroupId(
-                        ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId())))
+            .setServerRequest(header(replica, RaftPeerId.valueOf(leader), candidate))
             .setLeaderLastEntry(last.toProto());
-    Outgoing ways = outgoing(replica);
-    RaftServerProtocol to = candidate.equals(replica.getId()) ? ways.server() : ways.rpc();
+    Outgoing outgoing = outgoing(replica);
+    RaftServerProtocol to = candidate.equals(replica.getId()) ? outgoing.server() : outgoing.rpc();
     return to.startLeaderElection(order.build()).getServerReply().getSuccess();
   }
 
@@ -84,12 +79,16 @@ public final class Transport implements RpcType {
   /// shows an empty log. Blocks until its appenders have stopped.
   static void raiseTerm(RaftServer.Division replica, long term) throws IOException {
     var request = RequestVoteRequestProto.newBuilder().setCandidateTerm(term);
-    request
-        .getServerRequestBuilder()
-        .setRequestorId(replica.getId().toByteString())
-        .setReplyId(replica.getId().toByteString())
-        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId()));
+    request.setServerRequest(header(replica, replica.getId(), replica.getId()));
     outgoing(replica).server().requestVote(request.build());
+  }
+
+  private static RaftRpcRequestProto.Builder header(
+      RaftServer.Division replica, RaftPeerId from, RaftPeerId to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(from.toByteString())
+        .setReplyId(to.toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId()));
   }
 
   /// Ratis' appenders need its own class.
@@ -124,19 +123,19 @@ public final class Transport implements RpcType {
                 RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
                     .toLong(TimeUnit.MILLISECONDS));
         var votes = new VoteRequestCanceller(electionMin);
-        var strangers = new UnknownCandidateVotes();
-        RaftServer inTurn =
-            proxy(RaftServer.class, new InTurn(server, electionMin, votes, strangers));
+        var unknownVotes = new UnknownCandidateVotes();
+        RaftServer incoming =
+            proxy(RaftServer.class, new Incoming(server, electionMin, votes, unknownVotes));
         Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
         return proxy(
             GrpcServices.class,
             new Outgoing(
-                super.newRaftServerRpc(inTurn),
-                inTurn,
+                super.newRaftServerRpc(incoming),
+                incoming,
                 yielding,
-                parameters.getNonNull(EDGE, RaftNodeHooks.class),
+                parameters.getNonNull(HOOKS, RaftNodeHooks.class),
                 votes,
-                strangers));
+                unknownVotes));
       }
     };
   }
@@ -161,9 +160,9 @@ public final class Transport implements RpcType {
       GrpcServices rpc,
       RaftServer server,
       Yielding yielding,
-      RaftNodeHooks edge,
+      RaftNodeHooks hooks,
       VoteRequestCanceller votes,
-      UnknownCandidateVotes strangers)
+      UnknownCandidateVotes unknownVotes)
       implements InvocationHandler {
     @Override
     public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
@@ -171,7 +170,7 @@ public final class Transport implements RpcType {
       if (arguments == null || !(arguments[0] instanceof RequestVoteRequestProto vote)) {
         return passOn(rpc, method, arguments);
       }
-      if (!edge.isClearedBy(vote.getServerRequest().getReplyId().toStringUtf8())) {
+      if (!hooks.isClearedBy(vote.getServerRequest().getReplyId().toStringUtf8())) {
         throw new IOException("this node cannot rule out that its disk was set back");
       }
       if (vote.getPreVote() && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
@@ -179,31 +178,31 @@ public final class Transport implements RpcType {
       }
       var group = RaftGroupId.valueOf(vote.getServerRequest().getRaftGroupId().getId());
       JoinPoint.requireReached(server.getDivision(group), vote);
-      // If a stranger has got the vote first, Ratis has ended this candidacy.
-      strangers.spend(vote);
+      // If an unknown candidate has got the vote first, Ratis has ended this candidacy.
+      unknownVotes.spend(vote);
       return votes.ask(vote, () -> rpc.requestVote(vote));
     }
   }
 
-  private static final class InTurn implements InvocationHandler {
+  private static final class Incoming implements InvocationHandler {
     private final RaftServer server;
-    private final Duration patience;
+    private final Duration electionMin;
     private final VoteRequestCanceller votes;
-    private final UnknownCandidateVotes strangers;
+    private final UnknownCandidateVotes unknownVotes;
 
     /// By division: one that was closed may never end what it was writing.
     private final Map<RaftServer.Division, AppendEntriesSequencer> appends =
         Collections.synchronizedMap(new WeakHashMap<>());
 
-    InTurn(
+    Incoming(
         RaftServer server,
-        Duration patience,
+        Duration electionMin,
         VoteRequestCanceller votes,
-        UnknownCandidateVotes strangers) {
+        UnknownCandidateVotes unknownVotes) {
       this.server = server;
-      this.patience = patience;
+      this.electionMin = electionMin;
       this.votes = votes;
-      this.strangers = strangers;
+      this.unknownVotes = unknownVotes;
     }
 
     @Override
@@ -220,10 +219,10 @@ public final class Transport implements RpcType {
           wake(vote);
           votes.giveWayTo(vote);
           yield vote.getPreVote()
-              ? strangers.answer(
-                  replica, vote, asked -> PreVoteHandler.answer(replica, asked, patience))
+              ? unknownVotes.answer(
+                  replica, vote, asked -> PreVoteHandler.answer(replica, asked, electionMin))
               : appendsOf(vote.getServerRequest())
-                  .between(() -> strangers.answer(replica, vote, server::requestVote));
+                  .between(() -> unknownVotes.answer(replica, vote, server::requestVote));
         }
         case StartLeaderElectionRequestProto order -> {
           votes.electionBegins(order.getServerRequest().getRaftGroupId());
@@ -254,7 +253,8 @@ public final class Transport implements RpcType {
       boolean knowsItsVote =
           replica.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
               // A living leader comes first, and would be refused after the candidate.
-              && replica.getInfo().getRoleInfoProto().getRoleElapsedTimeMs() >= patience.toMillis()
+              && replica.getInfo().getRoleInfoProto().getRoleElapsedTimeMs()
+                  >= electionMin.toMillis()
               && replica.getRaftConf().getPeer(replica.getId()) != null;
       // Once awake, a replica that is not among its own voters closes when it hears no leader. So
       // it answers pre-votes without being woken.
@@ -278,7 +278,7 @@ public final class Transport implements RpcType {
 
     private AppendEntriesSequencer appendsOf(RaftRpcRequestProto request) throws IOException {
       return appends.computeIfAbsent(
-          divisionOf(request), _ -> new AppendEntriesSequencer(this::append, patience));
+          divisionOf(request), _ -> new AppendEntriesSequencer(this::append, electionMin));
     }
 
     /// Looks the division up each time: an [AppendEntriesSequencer] that held it would never leave

@@ -29,12 +29,12 @@ final class UnknownCandidateVotes {
 
   RequestVoteReplyProto answer(
       RaftServer.Division replica, RequestVoteRequestProto vote, Voter voter) throws IOException {
-    return isOfStranger(replica, vote)
+    return isFromUnknown(replica, vote)
         ? inOwnName(replica.getInfo().getCurrentTerm(), vote, voter)
         : voter.answer(vote);
   }
 
-  private static boolean isOfStranger(RaftServer.Division replica, RequestVoteRequestProto vote)
+  private static boolean isFromUnknown(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
     String candidate = vote.getServerRequest().getRequestorId().toStringUtf8();
     return replica.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING

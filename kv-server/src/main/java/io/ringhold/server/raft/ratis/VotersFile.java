@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The file in which Ratis stores the voters of a replica, and a copy of it.
 ///
-/// Ratis 3.3.0 writes it anew at each [SnapshotNoticeFilter], and leaves it empty when the disk is
-/// full. The log may have no entry with voters any more, so the next start would go back to the
-/// founders.
+/// Ratis 3.3.0 writes it anew at each snapshot notice, and leaves it empty when the disk is full.
+/// The log may have no entry with voters any more, so the next start would go back to the founders.
 ///
 /// @param directory of the files of a log
 public record VotersFile(Path directory) {

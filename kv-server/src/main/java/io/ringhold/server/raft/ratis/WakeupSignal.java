@@ -7,7 +7,7 @@ import org.apache.ratis.util.AwaitForSignal;
 /// Wakes the thread of an [Appender], and remembers a signal that comes before the wait. Ratis
 /// 3.3.0 loses such a signal, and an entry would wait for the next heartbeat.
 final class WakeupSignal extends AwaitForSignal {
-  private final Semaphore rings = new Semaphore(0);
+  private final Semaphore signals = new Semaphore(0);
 
   WakeupSignal() {
     super("bell");
@@ -15,18 +15,18 @@ final class WakeupSignal extends AwaitForSignal {
 
   @Override
   public void signal() {
-    if (rings.availablePermits() == 0) {
-      rings.release();
+    if (signals.availablePermits() == 0) {
+      signals.release();
     }
   }
 
   @Override
   public void await() throws InterruptedException {
-    rings.acquire();
+    signals.acquire();
   }
 
   @Override
   public boolean await(long time, TimeUnit unit) throws InterruptedException {
-    return rings.tryAcquire(time, unit);
+    return signals.tryAcquire(time, unit);
   }
 }

@@ -20,7 +20,7 @@ public final class ReadBarrier {
   /// leader.
   private static final Duration BEHIND_MAX = Duration.ofMillis(100);
 
-  private final RaftMemberView seat;
+  private final RaftMemberView view;
   private final AppliedIndex applied;
   private final TermConfirmation confirmation;
   private final RaftPeerClient peers;
@@ -31,35 +31,35 @@ public final class ReadBarrier {
   private record ReadPoint(long index, long beganAtNanos) {}
 
   public ReadBarrier(
-      RaftMemberView seat,
+      RaftMemberView view,
       AppliedIndex applied,
       TermConfirmation confirmation,
       RaftPeerClient peers) {
-    this.seat = seat;
+    this.view = view;
     this.applied = applied;
     this.confirmation = confirmation;
     this.peers = peers;
   }
 
   /// @return why the read cannot be served; null when it can
-  public @Nullable Refusal await(ReadLevel level, ReadBatch cohort, Deadline deadline)
+  public @Nullable Refusal await(ReadLevel level, ReadBatch batch, Deadline deadline)
       throws InterruptedException {
     return switch (level) {
-      case ReadLevel.Linearizable() -> cohort.once(this, deadline, () -> awaitConfirmed(deadline));
+      case ReadLevel.Linearizable() -> batch.once(this, deadline, () -> awaitConfirmed(deadline));
       case ReadLevel.Session(var receipt) -> awaitApplied(receipt.index(), deadline);
       case ReadLevel.Bounded(var age) -> awaitBounded(age, deadline);
       case ReadLevel.Leader() ->
-          switch (seat.standing()) {
+          switch (view.leadership()) {
             case LeadershipStatus.Claim claim -> awaitApplied(claim.readIndex(), deadline);
             case LeadershipStatus.NotLeading(var refusal) -> refusal;
           };
-      case ReadLevel.Stale() -> seat.problem() == null ? null : seat.unavailable();
+      case ReadLevel.Stale() -> view.problem() == null ? null : view.unavailable();
     };
   }
 
   /// The leader asks the other voters whether it still leads. A follower asks the leader.
   private @Nullable Refusal awaitConfirmed(Deadline deadline) throws InterruptedException {
-    if (!seat.follows()) {
+    if (!view.follows()) {
       return awaitOwnConfirmation(deadline);
     }
     long beganAtNanos = System.nanoTime();
@@ -72,27 +72,27 @@ public final class ReadBarrier {
       return Refusal.of(
           Refusal.Reason.NO_LEADER,
           "the leader of shard %d did not confirm to node %s in time that it leads; the read was not served"
-              .formatted(seat.shard(), seat.node()));
+              .formatted(view.shard(), view.node()));
     }
   }
 
   private CompletableFuture<Long> askLeader() {
-    String leader = seat.leaderId();
+    String leader = view.leaderId();
     return leader == null
         ? CompletableFuture.failedFuture(new IOException("no leader"))
-        : peers.readIndex(leader, seat.shard());
+        : peers.readIndex(leader, view.shard());
   }
 
   private boolean isSoonApplied(long index, Deadline deadline) throws InterruptedException {
     long nanos = Math.min(BEHIND_MAX.toNanos(), deadline.remainingNanos());
-    return seat.problem() == null
+    return view.problem() == null
         && index - applied.get() <= RaftMemberView.NEAR
         && applied.await(index, Deadline.in(Duration.ofNanos(nanos)));
   }
 
   private @Nullable Refusal awaitOwnConfirmation(Deadline deadline) throws InterruptedException {
     long beganAtNanos = System.nanoTime();
-    return switch (confirmation.confirm(seat, deadline)) {
+    return switch (confirmation.confirm(view, deadline)) {
       case ReadIndexResult.Denied(var refusal) -> refusal;
       case ReadIndexResult.Confirmed(var readIndex) -> {
         newestReadPoint = new ReadPoint(readIndex, beganAtNanos);
@@ -114,14 +114,14 @@ public final class ReadBarrier {
 
   private @Nullable Refusal awaitApplied(long index, Deadline deadline)
       throws InterruptedException {
-    if (seat.problem() != null) {
-      return seat.unavailable();
+    if (view.problem() != null) {
+      return view.unavailable();
     }
     return applied.await(index, deadline)
         ? null
         : Refusal.of(
             Refusal.Reason.DEADLINE,
             "the replica of shard %d on node %s has applied %d and did not reach %d in time; the read was not served"
-                .formatted(seat.shard(), seat.node(), applied.get(), index));
+                .formatted(view.shard(), view.node(), applied.get(), index));
   }
 }

@@ -7,23 +7,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Batches a follower's ReadIndex requests to its leader. One RPC ("question") is in flight at a
-/// time, and the next one serves all reads that arrived meanwhile.
+/// Batches a follower's ReadIndex requests to its leader. One RPC is in flight at a time, and the
+/// next one serves all reads that arrived meanwhile.
 ///
-/// A read never joins the question that is under way: its answer may be older than the read.
+/// A read never joins the RPC that is under way: its answer may be older than the read.
 final class ReadIndexBatcher<T> {
   /// As long as the leader waits for a majority to confirm it.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
 
-  private final Supplier<CompletableFuture<T>> question;
+  private final Supplier<CompletableFuture<T>> rpc;
   private @Nullable CompletableFuture<T> next;
   private boolean underWay;
 
-  ReadIndexBatcher(Supplier<CompletableFuture<T>> question) {
-    this.question = question;
+  ReadIndexBatcher(Supplier<CompletableFuture<T>> rpc) {
+    this.rpc = rpc;
   }
 
-  /// The answer to a question that is asked after this call began.
+  /// The answer to an RPC that is asked after this call began.
   synchronized CompletableFuture<T> ask() {
     CompletableFuture<T> answer = next == null ? new CompletableFuture<>() : next;
     next = answer;
@@ -38,9 +38,8 @@ final class ReadIndexBatcher<T> {
   private void askWhileAnybodyWaits() {
     for (CompletableFuture<T> answer = begin(); answer != null; answer = begin()) {
       try {
-        answer.complete(
-            CoarseTimeouts.SYSTEM.within(Deadline.in(ANSWER_MAX), question.get()).join());
-      } catch (Throwable e) { // an Error, too, must not end the questions that follow
+        answer.complete(CoarseTimeouts.SYSTEM.within(Deadline.in(ANSWER_MAX), rpc.get()).join());
+      } catch (Throwable e) { // an Error, too, must not end the RPCs that follow
         answer.completeExceptionally(e);
       }
     }

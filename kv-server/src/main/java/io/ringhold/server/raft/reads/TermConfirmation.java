@@ -150,7 +150,7 @@ public final class TermConfirmation {
     round.stream()
         .collect(Collectors.groupingBy(Asked::leader))
         .forEach((leader, reads) -> {
-          switch (leader.standing()) {
+          switch (leader.leadership()) {
             case LeadershipStatus.Claim claim -> ballots.add(new Ballot(leader, claim, reads));
             case LeadershipStatus.NotLeading(var refusal) ->
                 reads.forEach(read -> read.answer().complete(new ReadIndexResult.Denied(refusal)));

@@ -16,20 +16,20 @@ record FetchUrgency(RaftPeerClient peers) {
   /// Whether the shard takes no write until one of these nodes has its state. Blocks for a moment.
   ///
   /// @param index that a voter's log must have reached, or else it is far behind as well
-  boolean isUrgent(RaftMemberView seat, Set<String> fetchingNodes, long index) throws IOException {
-    List<Set<String>> halves = RaftVoters.halves(seat.division().getRaftConf());
+  boolean isUrgent(RaftMemberView view, Set<String> fetchingNodes, long index) throws IOException {
+    List<Set<String>> halves = RaftVoters.halves(view.division().getRaftConf());
     List<String> voters = halves.stream().flatMap(Set::stream).distinct().toList();
     List<String> others =
         voters.stream().filter(voter -> !fetchingNodes.contains(ShardGroup.nodeOf(voter))).toList();
     if (others.size() == voters.size()) {
       return false;
     }
-    List<String> asked = others.stream().filter(voter -> !voter.equals(seat.peerId())).toList();
+    List<String> asked = others.stream().filter(voter -> !voter.equals(view.peerId())).toList();
     Set<String> following = new HashSet<>();
-    if (others.contains(seat.peerId())) {
-      following.add(seat.peerId());
+    if (others.contains(view.peerId())) {
+      following.add(view.peerId());
     }
-    for (ElectionCandidate voter : peers.candidates(asked, seat.shard())) {
+    for (ElectionCandidate voter : peers.candidates(asked, view.shard())) {
       if (voter.lastIndex() >= index && !voter.hasLostLeader()) {
         following.add(voter.peerId());
       }

@@ -26,10 +26,8 @@ record LeaderHistoryReader(Replica replica, ChangeHistory.Query query, Deadline 
     if (query.waits()) {
       replica.awaitState(() -> replica.lastVersion() > after.orElse(0), endOfWait());
     }
-    if (replica
-            .reader()
-            .awaitFresh(after.isPresent() ? RECENT : new ReadLevel.Linearizable(), deadline)
-        instanceof Refusal refusal) {
+    ReadLevel level = after.isPresent() ? RECENT : new ReadLevel.Linearizable();
+    if (replica.reader().awaitFresh(level, deadline) instanceof Refusal refusal) {
       throw Errors.refused(refusal);
     }
     long completeAtMs = replica.machine().completeAtMs();

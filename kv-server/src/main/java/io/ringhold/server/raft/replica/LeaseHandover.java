@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// write right after the release (ADR 20). This only chooses when that write is proposed. The shard
 /// checks it like any other.
 final class LeaseHandover {
-  /// The lane has filled the entry already. A waiter that does not fit writes by itself.
+  /// Group commit has filled the entry already. A waiter that does not fit writes by itself.
   static final int ADDED_BYTES_MAX = 64 * 1024;
 
   /// What a waiter needs of its replica.
@@ -45,20 +45,20 @@ final class LeaseHandover {
   private final ShardMachine machine;
   private final GroupCommitQueue.Proposer log;
   private final Time time;
-  private final LeaseWaitQueues lines;
+  private final LeaseWaitQueues queues;
 
   LeaseHandover(ShardMachine machine, GroupCommitQueue.Proposer log, Time time) {
     this.machine = machine;
     this.log = log;
     this.time = time;
-    this.lines = new LeaseWaitQueues(time);
+    this.queues = new LeaseWaitQueues(time);
   }
 
   /// See [ShardReplica#acquire].
   Outcome acquire(
       Leader leader, Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException {
-    Waiter waiter = lines.join(write, hasGone);
+    Waiter waiter = queues.join(write, hasGone);
     Outcome outcome = null;
     try {
       while (outcome == null) {
@@ -74,20 +74,20 @@ final class LeaseHandover {
       }
       return outcome;
     } finally {
-      lines.leave(waiter, !(outcome instanceof Outcome.Written));
+      queues.leave(waiter, !(outcome instanceof Outcome.Written));
     }
   }
 
-  /// Only the first of a line looks at the key, which can also go without a release.
+  /// Only the first of a queue looks at the key, which can also go without a release.
   private void awaitTurn(Leader leader, Waiter waiter, Deadline wait) throws InterruptedException {
     BooleanSupplier isOver = () -> waiter.claimed().get() || time.until(wait) == 0;
     Bytes lease = waiter.name().lease();
     while (!isOver.getAsBoolean()) {
-      if (!lines.isFirst(waiter)) {
-        var _ = waiter.news().tryAcquire(time.until(wait), NANOSECONDS);
+      if (!queues.isFirst(waiter)) {
+        var _ = waiter.wakeup().tryAcquire(time.until(wait), NANOSECONDS);
       } else if (leader.isTaken(lease)) {
         leader.awaitState(
-            () -> isOver.getAsBoolean() || !lines.isFirst(waiter) || !leader.isTaken(lease), wait);
+            () -> isOver.getAsBoolean() || !queues.isFirst(waiter) || !leader.isTaken(lease), wait);
       } else {
         return;
       }
@@ -98,7 +98,7 @@ final class LeaseHandover {
   private @Nullable Outcome handedOver(Waiter waiter, Deadline deadline)
       throws InterruptedException {
     while (waiter.claimed().get() && waiter.outcome().get() == null) {
-      if (!waiter.news().tryAcquire(time.until(deadline), NANOSECONDS)) {
+      if (!waiter.wakeup().tryAcquire(time.until(deadline), NANOSECONDS)) {
         return inDoubt();
       }
     }
@@ -138,12 +138,12 @@ final class LeaseHandover {
     for (int i = 0; i < commands.size(); i++) {
       if (machine.leaseReleasedBy(commands.get(i)) instanceof Bytes lease
           && !successors.containsKey(lease) // a release and its retry can share an entry
-          && lines.next(lease) instanceof Waiter next
+          && queues.next(lease) instanceof Waiter next
           && LogEntryCodec.encodedBytesMax(next.write()) <= room
           && next.claim()) {
         room -= LogEntryCodec.encodedBytesMax(next.write());
         successors.put(lease, new Successor(next, i + 1 + successors.size()));
-        next.news().release();
+        next.wakeup().release();
       }
     }
     return List.copyOf(successors.values());

@@ -35,7 +35,7 @@ final class LeaseWaitQueues {
   record Name(Bytes lease, @Nullable Bytes client, int holderHash) {}
 
   /// @param claimed set by whoever sends the write to the log, so that only one does
-  /// @param news released when the waiter may be the first, was claimed, or its write has ended
+  /// @param wakeup released when the waiter may be the first, was claimed, or its write has ended
   /// @param outcome of its write, if a release has claimed it
   record Waiter(
       Name name,
@@ -43,7 +43,7 @@ final class LeaseWaitQueues {
       Command.Write write,
       BooleanSupplier hasGone,
       AtomicBoolean claimed,
-      Semaphore news,
+      Semaphore wakeup,
       AtomicReference<@Nullable Outcome> outcome) {
     boolean claim() {
       return claimed.compareAndSet(false, true);
@@ -56,13 +56,13 @@ final class LeaseWaitQueues {
       } else {
         outcome.set(ofItsWrite);
       }
-      news.release();
+      wakeup.release();
     }
   }
 
   private record Kept(Name name, long place, Deadline until) {}
 
-  private final Map<Bytes, NavigableSet<Waiter>> lines = new HashMap<>();
+  private final Map<Bytes, NavigableSet<Waiter>> queues = new HashMap<>();
   private final ArrayDeque<Kept> kept = new ArrayDeque<>();
   private final Time time;
   private long nextPlace;
@@ -84,7 +84,7 @@ final class LeaseWaitQueues {
             new AtomicBoolean(),
             new Semaphore(0),
             new AtomicReference<>());
-    lines
+    queues
         .computeIfAbsent(put.key(), _ -> new TreeSet<>(Comparator.comparingLong(Waiter::place)))
         .add(waiter);
     return waiter;
@@ -105,12 +105,12 @@ final class LeaseWaitQueues {
   }
 
   synchronized boolean isFirst(Waiter waiter) {
-    return lineOf(waiter).first().place() == waiter.place();
+    return queueOf(waiter).first().place() == waiter.place();
   }
 
   /// The first one that still waits.
   synchronized @Nullable Waiter next(Bytes lease) {
-    for (Waiter waiter : lines.getOrDefault(lease, Collections.emptyNavigableSet())) {
+    for (Waiter waiter : queues.getOrDefault(lease, Collections.emptyNavigableSet())) {
       if (!waiter.claimed().get() && !waiter.hasGone().getAsBoolean()) {
         return waiter;
       }
@@ -119,12 +119,12 @@ final class LeaseWaitQueues {
   }
 
   synchronized void leave(Waiter waiter, boolean keepsPlace) {
-    NavigableSet<Waiter> line = lineOf(waiter);
-    line.remove(waiter);
-    if (line.isEmpty()) {
-      lines.remove(waiter.name().lease());
+    NavigableSet<Waiter> queue = queueOf(waiter);
+    queue.remove(waiter);
+    if (queue.isEmpty()) {
+      queues.remove(waiter.name().lease());
     } else {
-      line.first().news().release();
+      queue.first().wakeup().release();
     }
     if (keepsPlace) {
       if (kept.size() == KEPT_PLACES_MAX) {
@@ -134,7 +134,7 @@ final class LeaseWaitQueues {
     }
   }
 
-  private NavigableSet<Waiter> lineOf(Waiter waiter) {
-    return requireNonNull(lines.get(waiter.name().lease()));
+  private NavigableSet<Waiter> queueOf(Waiter waiter) {
+    return requireNonNull(queues.get(waiter.name().lease()));
   }
 }

@@ -54,7 +54,7 @@ public final class PinnedShard implements AutoCloseable {
   /// Shows that the replica leads, and moves its time on, so that what has expired is gone.
   public static void ready(Replica replica, Deadline deadline) throws InterruptedException {
     var _ = Errors.written(replica.write(Command.Write.NOTHING, deadline));
-    replica.lane().awaitRest();
+    replica.commitQueue().awaitRest();
   }
 
   /// @param holds whether writes wait for [#confirm]
@@ -62,7 +62,7 @@ public final class PinnedShard implements AutoCloseable {
       throws InterruptedException {
     var holder = new Object();
     if (holds) {
-      replica.lane().hold(holder, HOLD_MAX);
+      replica.commitQueue().hold(holder, HOLD_MAX);
     }
     ShardMachine machine = replica.machine();
     PinnedShard pinned;
@@ -183,7 +183,7 @@ public final class PinnedShard implements AutoCloseable {
 
   /// Lets the shard's writes go on.
   public void release() {
-    replica.lane().release(holder);
+    replica.commitQueue().release(holder);
   }
 
   @Override

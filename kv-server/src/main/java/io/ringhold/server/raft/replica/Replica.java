@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// An open Raft replica of one shard: it proposes writes, and serves reads at each [ReadLevel].
 public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWaits.Leader {
   private final ShardGroup group;
-  private final RaftMemberView seat;
+  private final RaftMemberView view;
   private final ReplicaLifecycle.Incarnation incarnation;
   private final Shard store;
   private final ShardMachine machine;
@@ -62,12 +62,12 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final LeaderClock clock;
   private final ReplicaReader reader;
   private final ReplicaStats stats;
-  private final RequestRateSampler meter;
+  private final RequestRateSampler sampler;
   private final LeaseHandover handover;
   private final LockWaits waits;
-  private final ContentionQueues turns = new ContentionQueues(System::nanoTime);
-  private final GroupCommitQueue lane;
-  private final HandoverStallTracker refusedWrites;
+  private final ContentionQueues contention = new ContentionQueues(System::nanoTime);
+  private final GroupCommitQueue commitQueue;
+  private final HandoverStallTracker handoverStall;
   private final ReentrantLock votersChange = new ReentrantLock();
 
   /// Of its group; only for who closes it, one thread at a time.
@@ -85,7 +85,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     this.counts =
         new KeyspaceUsageTracker(store, () -> machine.view(null).snapshot(), System::nanoTime);
     store.beforeEachWrite(counts::beforeWrite);
-    var keeping =
+    var retention =
         new LogRetention(
             common.logs(),
             group.id(),
@@ -97,36 +97,36 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
             machine,
             applied,
             digests,
-            keeping,
+            retention,
             incarnation::failed,
             incarnation::behind,
-            common.division(),
+            common.onSplit(),
             incarnation::halted);
-    this.seat = new RaftMemberView(group, common.self(), common.timing(), incarnation::problem);
-    this.refusedWrites = new HandoverStallTracker(common.timing().handover());
-    this.meter =
+    this.view = new RaftMemberView(group, common.self(), common.timing(), incarnation::problem);
+    this.handoverStall = new HandoverStallTracker(common.timing().handover());
+    this.sampler =
         new RequestRateSampler(
             common.timing().loadPeriod(), System::nanoTime, ThreadLocalRandom::current);
     this.clock =
         new LeaderClock(
-            seat.peerId(),
+            view.peerId(),
             common.clocks(),
             this::appliedAtMs,
             new EntryStopwatch(System::nanoTime, stateMachine::appliedAtNanos),
             common.allowed());
-    this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
+    this.proposer = new RatisProposer(shard(), view.node(), handoverStall);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
     this.waits = new LockWaits(machine, Time.SYSTEM, common.conflicts());
-    var freshness = new ReadBarrier(seat, applied, common.confirmation(), common.peers());
+    var barrier = new ReadBarrier(view, applied, common.confirmation(), common.peers());
     this.reader =
-        new ReplicaReader(this, freshness, common.confirmation(), clock, waits, turns, meter);
-    this.stats = new ReplicaStats(this, common.logs(), waits, meter);
-    this.lane =
+        new ReplicaReader(this, barrier, common.confirmation(), clock, waits, contention, sampler);
+    this.stats = new ReplicaStats(this, common.logs(), waits, sampler);
+    this.commitQueue =
         new GroupCommitQueue(
             shard(),
             commands -> handover.propose(commands, clock::stamp),
             bytes -> WriteBackpressure.nanos(store.pressure(), bytes));
-    stateMachine.appenders().expectCommitsEvery(lane::stepIntervalNanos);
+    stateMachine.appenders().expectCommitsEvery(commitQueue::stepIntervalNanos);
   }
 
   public int shard() {
@@ -158,7 +158,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
           Refusal.of(
               Refusal.Reason.OVERLOADED,
               "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
-                  .formatted(shard(), seat.node())));
+                  .formatted(shard(), view.node())));
     }
     try {
       return submit(command, deadline).get();
@@ -169,7 +169,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
-    return seat.standing() instanceof LeadershipStatus.Claim claim
+    return view.leadership() instanceof LeadershipStatus.Claim claim
             && clock.isKnown(claim)
             && pressure() < 1
         ? Optional.of(submit(command, deadline))
@@ -182,19 +182,19 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   private CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
-    meter.count(command);
-    return lane.submit(command, deadline);
+    sampler.count(command);
+    return commitQueue.submit(command, deadline);
   }
 
   /// Only a leader knows the time. Returns why this replica does not, or null.
   @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
-    return switch (seat.standing()) {
+    return switch (view.leadership()) {
       case LeadershipStatus.NotLeading(var refusal) -> refusal;
       case LeadershipStatus.Claim claim when !clock.await(claim, deadline) ->
           Refusal.of(
               Refusal.Reason.NO_LEADER,
               "node %s leads shard %d, but could not ask a majority of its voters for the time; nothing was done, try again"
-                  .formatted(seat.node(), shard()));
+                  .formatted(view.node(), shard()));
       case LeadershipStatus.Claim _ -> null;
     };
   }
@@ -205,9 +205,9 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   @Override
-  public QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline)
+  public QueryResult read(Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
       throws InterruptedException {
-    return reader.read(query, level, cohort, deadline);
+    return reader.read(query, level, batch, deadline);
   }
 
   @Override
@@ -217,7 +217,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public CompletableFuture<Boolean> take(ContentionRequest turn) {
-    return turns.take(turn);
+    return contention.take(turn);
   }
 
   @Override
@@ -227,7 +227,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public @Nullable Refusal notLeading() {
-    return seat.standing() instanceof LeadershipStatus.NotLeading(var refusal) ? refusal : null;
+    return view.leadership() instanceof LeadershipStatus.NotLeading(var refusal) ? refusal : null;
   }
 
   @Override
@@ -255,17 +255,17 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   /// Whether this replica takes itself for the leader.
   public boolean leads() {
-    return seat.standing() instanceof LeadershipStatus.Claim;
+    return view.leadership() instanceof LeadershipStatus.Claim;
   }
 
   /// See [RaftMemberView#term].
   public long term() {
-    return seat.term();
+    return view.term();
   }
 
   /// See [RaftMemberView#leader].
   public @Nullable String leader() {
-    return seat.leader();
+    return view.leader();
   }
 
   public ReplicaReader reader() {
@@ -277,14 +277,14 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   public RaftMemberView seat() {
-    return seat;
+    return view;
   }
 
   /// The group has read its log, and how it voted. Ratis shows it to everybody long before, and
   /// says that its term is 0.
   void opened(RaftServer.Division group) {
     proposer.opened(group);
-    seat.opened(group);
+    view.opened(group);
   }
 
   ShardGroup group() {
@@ -301,7 +301,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   /// Returns the store ids of the voters, as far as this replica knows them.
   public List<String> voterStoreIds() {
-    return seat.voterStoreIds();
+    return view.voterStoreIds();
   }
 
   /// Held for as long as a change of the voters takes, up to a minute. Not the monitor: a replica
@@ -312,13 +312,12 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   /// Begun once: who closes its group again waits for the same.
   CompletableFuture<Void> removal(RaftGroups groups) {
-    CompletableFuture<Void> begun = removal == null ? groups.beginRemoval(seat.groupId()) : removal;
-    removal = begun;
-    return begun;
+    removal = removal == null ? groups.beginRemoval(view.groupId()) : removal;
+    return removal;
   }
 
-  public HandoverStallTracker refusedWrites() {
-    return refusedWrites;
+  public HandoverStallTracker handoverStall() {
+    return handoverStall;
   }
 
   public StateDigests.@Nullable Digest digest(long index, Deadline deadline)
@@ -404,8 +403,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return machine.writtenAtMs();
   }
 
-  public GroupCommitQueue lane() {
-    return lane;
+  public GroupCommitQueue commitQueue() {
+    return commitQueue;
   }
 
   public long appliedIndex() {
@@ -419,6 +418,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   public void close() {
     proposer.closed();
-    lane.close();
+    commitQueue.close();
   }
 }

@@ -32,5 +32,5 @@ public record ReplicaDependencies(
     PeerClocks clocks,
     CheckpointProvider checkpoints,
     Predicate<Feature> allowed,
-    ShardStateMachine.Division division,
+    ShardStateMachine.SplitHandler onSplit,
     LongAdder conflicts) {}

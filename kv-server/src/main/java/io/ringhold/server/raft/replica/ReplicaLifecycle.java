@@ -43,7 +43,7 @@ public final class ReplicaLifecycle {
   }
 
   private final int shard;
-  private final ReplicaLifecycleTasks work;
+  private final ReplicaLifecycleTasks tasks;
   private final Executor aside;
   private volatile ShardGroup group;
   private volatile ReplicaState state = new ReplicaState.Absent(0);
@@ -56,9 +56,9 @@ public final class ReplicaLifecycle {
   private @Nullable Long failedAtNanos;
 
   /// @param aside runs what must not hold up whoever says that a replica has failed
-  public ReplicaLifecycle(ShardGroup group, ReplicaLifecycleTasks work, Executor aside) {
+  public ReplicaLifecycle(ShardGroup group, ReplicaLifecycleTasks tasks, Executor aside) {
     this.shard = group.shard();
-    this.work = work;
+    this.tasks = tasks;
     this.aside = aside;
     this.group = group;
   }
@@ -149,12 +149,12 @@ public final class ReplicaLifecycle {
       switch (what) {
         case OPEN -> {
           replica = null;
-          work.open(group, new Incarnation(state.incarnation()), begun -> replica = begun);
+          tasks.open(group, new Incarnation(state.incarnation()), begun -> replica = begun);
         }
         case CLOSE -> {
           Replica closing = replica;
           if (closing != null) {
-            work.close(closing);
+            tasks.close(closing);
           }
         }
         case AWAIT_ROOM -> {
@@ -163,11 +163,11 @@ public final class ReplicaLifecycle {
         case PAUSE -> {
           return pause();
         }
-        case REWRITE_LOG -> work.rewriteLog(group);
+        case REWRITE_LOG -> tasks.rewriteLog(group);
         case INSTALL -> Objects.requireNonNull(replica).incarnation().newer.run();
         case DELETE -> {
           replica = null;
-          work.delete(group);
+          tasks.delete(group);
         }
       }
       return new Event.Done(what);
@@ -194,8 +194,8 @@ public final class ReplicaLifecycle {
   private @Nullable Event awaitRoom() {
     int waiting = state.incarnation();
     try {
-      while (state instanceof ReplicaState.Failed && !work.hasRoom()) {
-        Thread.sleep(work.timing().replicaPeriod());
+      while (state instanceof ReplicaState.Failed && !tasks.hasRoom()) {
+        Thread.sleep(tasks.timing().replicaPeriod());
       }
       return new Event.Room(waiting);
     } catch (IOException e) {
@@ -209,7 +209,7 @@ public final class ReplicaLifecycle {
   /// Ends early when something else becomes of the replica.
   private synchronized @Nullable Event pause() {
     int waiting = state.incarnation();
-    Deadline end = Deadline.in(work.timing().mendPeriod());
+    Deadline end = Deadline.in(tasks.timing().mendPeriod());
     try {
       while (!end.isOver() && state instanceof ReplicaState.Damaged) {
         TimeUnit.NANOSECONDS.timedWait(this, end.remainingNanos());
@@ -255,7 +255,7 @@ public final class ReplicaLifecycle {
     try {
       String from = source.get();
       if (from != null) {
-        work.fetch(joined, from, (done, total) -> tell(new Event.Copied(done, total)));
+        tasks.fetch(joined, from, (done, total) -> tell(new Event.Copied(done, total)));
         fetched = true;
       }
     } finally {
@@ -277,7 +277,7 @@ public final class ReplicaLifecycle {
   /// there is one, or was: the log entry is read again after a restart, while the node opens what
   /// it holds.
   void splitOff(Command.Split split, long term, Shard store, Bytes attachment) throws IOException {
-    if (work.hasVotes(group)) {
+    if (tasks.hasVotes(group)) {
       return;
     }
     synchronized (this) {
@@ -288,7 +288,7 @@ public final class ReplicaLifecycle {
     }
     boolean made = false;
     try {
-      work.splitOff(split, term, store, attachment);
+      tasks.splitOff(split, term, store, attachment);
       made = true;
     } finally {
       var _ = tell(made ? new Event.Fetched() : new Event.Stopped());
@@ -306,8 +306,8 @@ public final class ReplicaLifecycle {
   /// Deletes what a copy has left that did not come to its end. Under the lock, so that no copy and
   /// no split begins in the same directory meanwhile.
   public synchronized void dropPartialCopy() throws IOException {
-    if (state instanceof ReplicaState.Absent && !work.isOnDisk(group)) {
-      work.transfers().staging(shard).drop();
+    if (state instanceof ReplicaState.Absent && !tasks.isOnDisk(group)) {
+      tasks.transfers().staging(shard).drop();
     }
   }
 
@@ -403,14 +403,14 @@ public final class ReplicaLifecycle {
       if (behind == null || problem() != null) {
         answer.completeExceptionally(new IOException("the replica is closed"));
       } else {
-        work.transfers().catchUp(behind, leader, firstIndex, answer);
+        tasks.transfers().catchUp(behind, leader, firstIndex, answer);
       }
     }
 
     /// It has come to a log entry that installs tables.
     void halted() {
       if (replica instanceof Replica halted) {
-        work.transfers().resume(halted);
+        tasks.transfers().resume(halted);
       }
     }
 

@@ -29,18 +29,21 @@ import org.jspecify.annotations.Nullable;
 /// Opening brings the two halves of a replica, tables and Raft log, together, or says why they do
 /// not fit.
 public record ReplicaLifecycleTasks(
-    Engine engine, RaftGroups groups, ReplicaTransfers transfers, ReplicaDependencies assembly) {
+    Engine engine,
+    RaftGroups groups,
+    ReplicaTransfers transfers,
+    ReplicaDependencies dependencies) {
   private static final Logger LOG = System.getLogger(ReplicaLifecycleTasks.class.getName());
 
   /// Room that a log needs to be opened and to grow.
   private static final long FREE_BYTES_MIN = 64L << 20;
 
   private LogDirectories logs() {
-    return assembly.logs();
+    return dependencies.logs();
   }
 
   Timing timing() {
-    return assembly.timing();
+    return dependencies.timing();
   }
 
   /// Whether there is something to open, founded here or copied to its end.
@@ -87,7 +90,7 @@ public record ReplicaLifecycleTasks(
     }
     CheckpointStaging staging = transfers.staging(group.shard());
     Shard store = openStore(group, staging);
-    Replica replica = new Replica(assembly, group, store, incarnation);
+    Replica replica = new Replica(dependencies, group, store, incarnation);
     begun.accept(replica);
     try {
       replica.opened(join(group, store, staging));
@@ -156,7 +159,7 @@ public record ReplicaLifecycleTasks(
     }
     RaftGroupId groupId = RaftGroupId.valueOf(group.id());
     try {
-      RaftServer.Division division = assembly.server().getDivision(groupId);
+      RaftServer.Division division = dependencies.server().getDivision(groupId);
       requireNoGap(division, store.durable());
       // Before it is open and hears calls: an entry that it confirms must not be in a log that a
       // power cut takes away.

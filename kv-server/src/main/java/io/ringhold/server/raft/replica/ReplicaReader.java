@@ -26,37 +26,37 @@ import org.jspecify.annotations.Nullable;
 /// [ReadLevel] asks, and takes locks and expiry into account.
 public final class ReplicaReader {
   private final Replica replica;
-  private final ReadBarrier freshness;
+  private final ReadBarrier barrier;
   private final TermConfirmation confirmation;
   private final LeaderClock clock;
   private final LockWaits waits;
-  private final ContentionQueues turns;
-  private final RequestRateSampler meter;
+  private final ContentionQueues contention;
+  private final RequestRateSampler sampler;
 
   ReplicaReader(
       Replica replica,
-      ReadBarrier freshness,
+      ReadBarrier barrier,
       TermConfirmation confirmation,
       LeaderClock clock,
       LockWaits waits,
-      ContentionQueues turns,
-      RequestRateSampler meter) {
+      ContentionQueues contention,
+      RequestRateSampler sampler) {
     this.replica = replica;
-    this.freshness = freshness;
+    this.barrier = barrier;
     this.confirmation = confirmation;
     this.clock = clock;
     this.waits = waits;
-    this.turns = turns;
-    this.meter = meter;
+    this.contention = contention;
+    this.sampler = sampler;
   }
 
-  QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline)
+  QueryResult read(Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
       throws InterruptedException {
-    Refusal refusal = freshness.await(level, cohort, deadline);
+    Refusal refusal = barrier.await(level, batch, deadline);
     if (refusal != null) {
       return new QueryResult.Refused(refusal);
     }
-    meter.count(query);
+    sampler.count(query);
     return switch (level) {
       case ReadLevel.Linearizable _ -> answerAsOfNow(query, deadline);
       case ReadLevel.Leader _ -> markIfContested(query, answerAsOfNow(query, deadline));
@@ -66,11 +66,11 @@ public final class ReplicaReader {
 
   Optional<QueryResult> tryReadAsLeader(Query.Get get) {
     try {
-      if (replica.seat().standing() instanceof LeadershipStatus.Claim claim
+      if (replica.seat().leadership() instanceof LeadershipStatus.Claim claim
           && replica.appliedIndex() >= claim.readIndex()
           && replica.machine().answerUnlessLocked(get, null) instanceof QueryResult.Value found
           && found.expiresAtMs() == Versioned.NEVER) {
-        meter.count(get);
+        sampler.count(get);
         return Optional.of(markIfContested(get, found));
       }
     } catch (StorageException e) {
@@ -89,7 +89,7 @@ public final class ReplicaReader {
   /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
   public @Nullable Refusal awaitFresh(ReadLevel level, Deadline deadline)
       throws InterruptedException {
-    return freshness.await(level, new ReadBatch(), deadline);
+    return barrier.await(level, new ReadBatch(), deadline);
   }
 
   /// A read index of this shard that a majority confirms after this call; for the followers.
@@ -113,7 +113,7 @@ public final class ReplicaReader {
   }
 
   private QueryResult markIfContested(Query query, QueryResult answer) {
-    return answer instanceof QueryResult.Value found && turns.isContested(query.range().from())
+    return answer instanceof QueryResult.Value found && contention.isContested(query.range().from())
         ? new QueryResult.Value(found.receipt(), found.value(), true)
         : answer;
   }

@@ -77,7 +77,7 @@ public final class ReplicaRegistry {
   }
 
   /// Those of the quarantined shards whose replica here cannot be mended: it has to be replaced.
-  /// That is for the mover: as long as it is a voter, nobody may empty it
+  /// That is for the cluster controller: as long as it is a voter, nobody may empty it
   /// ([ReplicaLifecycle#drop]).
   public Set<Integer> damaged() {
     return byShard.entrySet().stream()

@@ -15,13 +15,13 @@ public final class ReplicaStats {
   private final Replica replica;
   private final LogDirectories logs;
   private final LockWaits waits;
-  private final RequestRateSampler meter;
+  private final RequestRateSampler sampler;
 
-  ReplicaStats(Replica replica, LogDirectories logs, LockWaits waits, RequestRateSampler meter) {
+  ReplicaStats(Replica replica, LogDirectories logs, LockWaits waits, RequestRateSampler sampler) {
     this.replica = replica;
     this.logs = logs;
     this.waits = waits;
-    this.meter = meter;
+    this.sampler = sampler;
   }
 
   /// How the replica stands; asks nobody.
@@ -70,7 +70,7 @@ public final class ReplicaStats {
   }
 
   public RequestRates demand() {
-    return meter.demand();
+    return sampler.demand();
   }
 
   public int leases() {

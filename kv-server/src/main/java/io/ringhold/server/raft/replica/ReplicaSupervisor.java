@@ -18,7 +18,7 @@ public final class ReplicaSupervisor {
 
   private final LogDirectories logs;
 
-  /// What the last look saw; only the one thread that looks uses it.
+  /// What the last poll saw; only the one thread that looks uses it.
   private final Map<Integer, Committed> committed = new HashMap<>();
 
   public ReplicaSupervisor(LogDirectories logs) {
@@ -31,7 +31,7 @@ public final class ReplicaSupervisor {
   /// It also closes the group of a replica without a vote when it hears no leader any more: of one
   /// that has been voted out, but also of one that catches up to get its vote, or is just given it,
   /// when the leader dies under it.
-  public void look(Replica replica) {
+  public void poll(Replica replica) {
     try {
       RaftServer.Division division = replica.seat().division();
       LifeCycle.State state = division.getInfo().getLifeCycleState();

@@ -13,6 +13,7 @@ import io.ringhold.server.transfer.CheckpointFetch;
 import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.transfer.CheckpointSource;
 import io.ringhold.server.transfer.CheckpointStaging;
+import io.ringhold.server.transfer.CheckpointStaging.Log;
 import io.ringhold.server.transfer.RestoreUploads;
 import io.ringhold.server.transfer.TransferProgress;
 import io.ringhold.server.transfer.TransferRateLimiter;
@@ -158,7 +159,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     CheckpointStaging staging = staging(group.shard());
     CheckpointDescriptor state =
         bring(group, sourceNode, 0, staging, null, () -> FetchQueue.Priority.NORMAL, progress);
-    staging.commit(state.position(), CheckpointStaging.Log.DISCARD, votes);
+    staging.commit(state.position(), Log.DISCARD, votes);
   }
 
   /// All transfers of a shard use one directory. One that is still under way is for a replica that
@@ -258,7 +259,7 @@ public final class ReplicaTransfers implements AutoCloseable {
 
   /// Sets the speed of what other nodes fetch, and goes on with what a restore has left here. It is
   /// called for each replica, again and again.
-  public void look(Replica replica) {
+  public void poll(Replica replica) {
     for (CheckpointProvider.InUse checkpoint :
         checkpoints.inUse(ShardGroup.storeName(replica.shard()))) {
       Thread.startVirtualThread(() -> prioritize(replica, checkpoint));
@@ -272,7 +273,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   }
 
   /// Opens a replica that has halted on the state behind its [ShardStateMachine.Halt]. Does not
-  /// block. If this try fails, [#look] makes the next.
+  /// block. If this try fails, [#poll] makes the next.
   void resume(Replica replica) {
     if (replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
         && replica.incarnation().isOpen()
@@ -391,7 +392,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// told that a snapshot is being installed Ratis appends nothing; what it had begun to append
   /// before is looked for again when the log is closed.
   private void install(Replica replica, CheckpointStaging staging, LogPosition position)
-      throws IOException, InterruptedException {
+      throws IOException {
     RaftServer.Division division = replica.seat().division();
     RaftLog log = division.getRaftLog();
     // A copy that never had a vote has an empty log, which begins behind its tables.
@@ -408,17 +409,13 @@ public final class ReplicaTransfers implements AutoCloseable {
           boolean grew = log.getFlushIndex() > end;
           boolean newer = position.index() > replica.store().durable().index();
           if (newer && (keepLog || !grew)) {
-            commit(
-                staging,
-                position,
-                keepLog ? CheckpointStaging.Log.KEEP : CheckpointStaging.Log.DISCARD);
+            commit(staging, position, keepLog ? Log.KEEP : Log.DISCARD);
           }
         });
   }
 
   /// Committed or not, either state is whole.
-  private static void commit(
-      CheckpointStaging staging, LogPosition position, CheckpointStaging.Log log) {
+  private static void commit(CheckpointStaging staging, LogPosition position, Log log) {
     try {
       staging.commit(position, log, true);
     } catch (IOException e) {

@@ -32,7 +32,7 @@ public interface ShardReplica {
   Optional<QueryResult> tryReadAsLeader(Query.Get get);
 
   /// Blocks until the state is as fresh as the level asks, then answers from it.
-  QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline)
+  QueryResult read(Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
       throws InterruptedException;
 
   /// Like [#write], for the put that acquires a lease. It first waits in line for the key.

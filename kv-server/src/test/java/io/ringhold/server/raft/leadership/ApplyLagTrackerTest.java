@@ -9,43 +9,43 @@ class ApplyLagTrackerTest {
 
   @Test
   void itLastsFromTheFirstLookThatFoundWorkUntilThatIsApplied() {
-    lag.look(7, 7, 0);
-    lag.look(7, 8, 1_000);
+    lag.poll(7, 7, 0);
+    lag.poll(7, 8, 1_000);
     assertThat(lag.lasts()).isZero();
-    lag.look(7, 8, 1_500);
-    lag.look(7, 8, 2_000);
+    lag.poll(7, 8, 1_500);
+    lag.poll(7, 8, 2_000);
     assertThat(lag.lasts()).hasNanos(1_000);
-    lag.look(8, 9, 2_500);
+    lag.poll(8, 9, 2_500);
     assertThat(lag.lasts()).isZero();
   }
 
   @Test
   void anIdleReplicaDoesNotLag() {
-    lag.look(7, 7, 0);
-    lag.look(7, 7, 1_000);
+    lag.poll(7, 7, 0);
+    lag.poll(7, 7, 1_000);
     assertThat(lag.lasts()).isZero();
   }
 
   @Test
   void slowProgressDoesNotEndIt() {
-    lag.look(7, 20, 0);
-    lag.look(8, 20, 1_000);
-    lag.look(9, 20, 2_000);
+    lag.poll(7, 20, 0);
+    lag.poll(8, 20, 1_000);
+    lag.poll(9, 20, 2_000);
     assertThat(lag.lasts()).hasNanos(2_000);
   }
 
   @Test
   void entriesThatANewLeaderHasCutAreNotAwaited() {
-    lag.look(7, 20, 0);
-    lag.look(8, 8, 1_000);
+    lag.poll(7, 20, 0);
+    lag.poll(8, 8, 1_000);
     assertThat(lag.lasts()).isZero();
   }
 
   @Test
   void reachingOneGoalDoesNotHideTheNext() {
-    lag.look(7, 9, 0);
-    lag.look(8, 10, 1_000);
-    lag.look(9, 11, 2_000);
+    lag.poll(7, 9, 0);
+    lag.poll(8, 10, 1_000);
+    lag.poll(9, 11, 2_000);
     assertThat(lag.lasts()).hasNanos(1_000);
   }
 }

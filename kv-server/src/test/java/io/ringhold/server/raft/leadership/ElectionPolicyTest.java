@@ -139,7 +139,7 @@ class ElectionPolicyTest {
       cluster.stuck.addAll(TestCluster.NAMES);
       assertThat(elections.yields(replica)).isFalse();
       cluster.stuck.retainAll(List.of(cold));
-      elections.look(List.of(replica));
+      elections.poll(List.of(replica));
       assertThat(elections.yields(replica)).isTrue();
       await().atMost(TestCluster.TIMEOUT).until(() -> !elections.yields(replica));
     }

@@ -37,7 +37,7 @@ class GroupCommitQueueTest {
   private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);
 
   private final HeldLog log = new HeldLog();
-  private final GroupCommitQueue lane =
+  private final GroupCommitQueue queue =
       new GroupCommitQueue(
           7,
           commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)),
@@ -77,7 +77,7 @@ class GroupCommitQueueTest {
 
   @AfterEach
   void close() {
-    lane.close();
+    queue.close();
   }
 
   @Test
@@ -168,7 +168,7 @@ class GroupCommitQueueTest {
   @Test
   void aDeadlineThatPassesInTheQueueMeansNotApplied() throws Exception {
     List<Proposed> underWay = fillTheLane();
-    Outcome late = lane.submit(command(1, 0), Deadline.in(Duration.ZERO)).get();
+    Outcome late = queue.submit(command(1, 0), Deadline.in(Duration.ZERO)).get();
     assertRefused(late, Refusal.Reason.DEADLINE);
     submitAll(2, 1, 0);
     underWay.getFirst().apply();
@@ -179,7 +179,7 @@ class GroupCommitQueueTest {
   void aDeadlineThatPassesAfterSendingMeansThatNobodyKnows() throws Exception {
     Outcome outcome = new Outcome.Marked(new Receipt(0, 0, 0));
     for (int ms = 1; !(outcome instanceof Outcome.Indeterminate); ms *= 2) {
-      outcome = lane.submit(command(ms, 0), Deadline.in(Duration.ofMillis(ms))).get();
+      outcome = queue.submit(command(ms, 0), Deadline.in(Duration.ofMillis(ms))).get();
       if (outcome instanceof Outcome.Refused) {
         assertRefused(outcome, Refusal.Reason.DEADLINE);
         assertThat(log.proposed).isEmpty();
@@ -196,7 +196,7 @@ class GroupCommitQueueTest {
     Proposed entry = log.next();
     fillTheLane(IN_FLIGHT - 1);
     List<Caller<Outcome>> waiting = submitAll(100, 3, 0);
-    lane.close();
+    queue.close();
     for (Caller<Outcome> caller : waiting) {
       assertRefused(caller.get(), Refusal.Reason.NOT_READY);
     }
@@ -213,14 +213,14 @@ class GroupCommitQueueTest {
     submitAll(1, 2, 400 * KIB);
     Command write = command(9, 0);
     assertRefused(
-        lane.submit(write, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.DEADLINE);
+        queue.submit(write, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.DEADLINE);
     first.apply();
     var _ = log.next();
     assertRefused(
-        lane.submit(write, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.OVERLOADED);
+        queue.submit(write, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.OVERLOADED);
     var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
     assertRefused(
-        lane.submit(renewal, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.DEADLINE);
+        queue.submit(renewal, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.DEADLINE);
   }
 
   @Test
@@ -232,11 +232,11 @@ class GroupCommitQueueTest {
     assertThat(large.get()).isEqualTo(applied(1));
     var soon = Duration.ofMillis(20);
     assertRefused(
-        lane.submit(new Command.DigestMark(), Deadline.in(soon)).get(), Refusal.Reason.DEADLINE);
-    assertRefused(lane.submit(command(3, 0), Deadline.in(soon)).get(), Refusal.Reason.OVERLOADED);
+        queue.submit(new Command.DigestMark(), Deadline.in(soon)).get(), Refusal.Reason.DEADLINE);
+    assertRefused(queue.submit(command(3, 0), Deadline.in(soon)).get(), Refusal.Reason.OVERLOADED);
     assertThat(log.proposed).isEmpty();
     var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
-    var _ = lane.submit(renewal, Deadline.in(Caller.TIMEOUT));
+    var _ = queue.submit(renewal, Deadline.in(Caller.TIMEOUT));
     assertThat(log.next().entry().commands()).containsExactly(command(2, 0), renewal);
   }
 
@@ -265,7 +265,7 @@ class GroupCommitQueueTest {
 
   private Caller<Outcome> submit(int number, int valueBytes) {
     return Caller.of(
-        () -> lane.submit(command(number, valueBytes), Deadline.in(Caller.TIMEOUT)).get());
+        () -> queue.submit(command(number, valueBytes), Deadline.in(Caller.TIMEOUT)).get());
   }
 
   private static Command command(int number, int valueBytes) {

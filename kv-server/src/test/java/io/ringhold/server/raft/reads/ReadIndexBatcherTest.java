@@ -54,10 +54,10 @@ class ReadIndexBatcherTest {
 
   @Test
   void oneQuestionServesAllReadsThatWait() throws Exception {
-    var question = new ReadIndexBatcher<>(this::askLeader);
-    CompletableFuture<Long> first = question.ask();
+    var batcher = new ReadIndexBatcher<>(this::askLeader);
+    CompletableFuture<Long> first = batcher.ask();
     Asked underWay = next();
-    List<CompletableFuture<Long>> waiting = List.of(question.ask(), question.ask(), question.ask());
+    List<CompletableFuture<Long>> waiting = List.of(batcher.ask(), batcher.ask(), batcher.ask());
     committed = 2;
     underWay.isHeard();
     assertThat(get(first)).isEqualTo(1);
@@ -70,10 +70,10 @@ class ReadIndexBatcherTest {
 
   @Test
   void aQuestionThatFailsFailsItsReadsAndNoOthers() throws Exception {
-    var question = new ReadIndexBatcher<>(this::askLeader);
-    CompletableFuture<Long> first = question.ask();
+    var batcher = new ReadIndexBatcher<>(this::askLeader);
+    CompletableFuture<Long> first = batcher.ask();
     Asked lost = next();
-    CompletableFuture<Long> second = question.ask();
+    CompletableFuture<Long> second = batcher.ask();
     lost.answer().completeExceptionally(new IOException("cut"));
     next().isHeard();
     assertThat(first).failsWithin(Caller.TIMEOUT).withThrowableOfType(ExecutionException.class);
@@ -83,15 +83,15 @@ class ReadIndexBatcherTest {
   @Test
   void aQuestionThatCannotBeAskedEndsNoOthers() throws Exception {
     var able = new AtomicBoolean();
-    var question =
+    var batcher =
         new ReadIndexBatcher<>(() -> {
           if (!able.getAndSet(true)) {
             throw new IllegalStateException("no such node");
           }
           return askLeader();
         });
-    assertThat(question.ask()).failsWithin(Caller.TIMEOUT);
-    CompletableFuture<Long> second = question.ask();
+    assertThat(batcher.ask()).failsWithin(Caller.TIMEOUT);
+    CompletableFuture<Long> second = batcher.ask();
     next().isHeard();
     assertThat(get(second)).isEqualTo(1);
   }
@@ -113,11 +113,11 @@ class ReadIndexBatcherTest {
   /// The leader answers a first read, and its answer is slow to arrive. Meanwhile a write is
   /// answered, and then a second read begins.
   private long readAfterAWrite(Supplier<CompletableFuture<Long>> asking) throws Exception {
-    var question = new ReadIndexBatcher<>(asking);
-    CompletableFuture<Long> first = question.ask();
+    var batcher = new ReadIndexBatcher<>(asking);
+    CompletableFuture<Long> first = batcher.ask();
     Asked slow = next();
     committed = 2;
-    CompletableFuture<Long> second = question.ask();
+    CompletableFuture<Long> second = batcher.ask();
     slow.isHeard();
     assertThat(get(first)).isEqualTo(1);
     await().atMost(Caller.TIMEOUT).until(() -> second.isDone() || !questions.isEmpty());

@@ -99,12 +99,12 @@ class TermConfirmationTest {
 
   private static class FakeLeader implements LeadershipView {
     private final int shard;
-    volatile LeadershipStatus standing;
+    volatile LeadershipStatus leadership;
     volatile boolean deposed;
 
     FakeLeader(int shard, List<Set<String>> voters) {
       this.shard = shard;
-      this.standing = new LeadershipStatus.Claim(TERM, READ_INDEX, voters);
+      this.leadership = new LeadershipStatus.Claim(TERM, READ_INDEX, voters);
     }
 
     @Override
@@ -113,8 +113,8 @@ class TermConfirmationTest {
     }
 
     @Override
-    public LeadershipStatus standing() {
-      return standing;
+    public LeadershipStatus leadership() {
+      return leadership;
     }
 
     @Override
@@ -217,7 +217,7 @@ class TermConfirmationTest {
 
   @Test
   void whoDoesNotLeadAsksNobody() throws Exception {
-    leader.standing =
+    leader.leadership =
         new LeadershipStatus.NotLeading(new Refusal(Refusal.Reason.NOT_LEADER, "b leads", "b"));
     assertDenied(read(leader), Refusal.Reason.NOT_LEADER);
     assertThat(peers.callsTo("b")).isEmpty();
@@ -302,7 +302,7 @@ class TermConfirmationTest {
         read(
             new FakeLeader(0, List.of()) {
               @Override
-              public LeadershipStatus standing() {
+              public LeadershipStatus leadership() {
                 throw new IllegalStateException("closed");
               }
             });

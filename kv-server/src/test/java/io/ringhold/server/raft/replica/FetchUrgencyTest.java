@@ -20,15 +20,15 @@ class FetchUrgencyTest {
       String leader = cluster.awaitLeader();
       List<String> followers = TestCluster.othersThan(leader);
       Set<String> fetching = Set.of(followers.getFirst());
-      RaftMemberView seat = cluster.replica(leader).seat();
+      RaftMemberView view = cluster.replica(leader).seat();
       var urgency = new FetchUrgency(cluster.peersOf(leader));
 
-      await().atMost(TestCluster.TIMEOUT).until(() -> !urgency.isUrgent(seat, fetching, 0));
-      assertThat(urgency.isUrgent(seat, fetching, 1_000)).as("the other is behind").isTrue();
+      await().atMost(TestCluster.TIMEOUT).until(() -> !urgency.isUrgent(view, fetching, 0));
+      assertThat(urgency.isUrgent(view, fetching, 1_000)).as("the other is behind").isTrue();
 
       cluster.firewall().isolate(followers.getLast());
-      assertThat(urgency.isUrgent(seat, fetching, 0)).as("the other is away").isTrue();
-      assertThat(urgency.isUrgent(seat, Set.of("node-9"), 1_000)).as("it has no vote").isFalse();
+      assertThat(urgency.isUrgent(view, fetching, 0)).as("the other is away").isTrue();
+      assertThat(urgency.isUrgent(view, Set.of("node-9"), 1_000)).as("it has no vote").isFalse();
     }
   }
 }

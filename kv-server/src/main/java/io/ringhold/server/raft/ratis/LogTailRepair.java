@@ -1,6 +1,5 @@
-package io.ringhold.server.raft.log;
+package io.ringhold.server.raft.ratis;
 
-import io.ringhold.server.raft.ratis.RaftSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,7 +21,7 @@ import java.util.zip.CRC32C;
 ///
 /// A record is `length varint | entry | CRC-32C of both, big-endian`, behind a header of 8 bytes.
 /// An entry begins with its term and its index.
-final class LogTailRepair {
+public final class LogTailRepair {
   private static final int HEADER_BYTES = 8;
   private static final int CHECKSUM_BYTES = 4;
   private static final int LENGTH_BYTES_MAX = 5;
@@ -53,9 +52,9 @@ final class LogTailRepair {
   /// @param last index of the last entry that can be read
   /// @param end where that entry ends in its segment
   /// @param torn bytes behind it that are to be cut
-  record Tail(long last, int end, int torn) {}
+  public record Tail(long last, int end, int torn) {}
 
-  static Tail mend(Path segment, long first, long synced) throws IOException {
+  public static Tail mend(Path segment, long first, long synced) throws IOException {
     Tail tail = examine(Files.readAllBytes(segment), first, synced);
     try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
       if (tail.torn() > 0) {

@@ -1,8 +1,8 @@
-package io.ringhold.server.raft.log;
+package io.ringhold.server.raft.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.server.raft.ratis.RaftSettings;
+import io.ringhold.server.raft.log.LogRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
