@@ -22,9 +22,9 @@ import io.ringhold.cli.data.DeleteCommand;
 import io.ringhold.cli.data.GetCommand;
 import io.ringhold.cli.data.IncrementCommand;
 import io.ringhold.cli.data.LockCommand;
-import io.ringhold.cli.data.MergeCommand;
 import io.ringhold.cli.data.PutCommand;
 import io.ringhold.cli.data.ScanCommand;
+import io.ringhold.cli.data.SetElementCommand;
 import io.ringhold.cli.data.SqlCommand;
 import io.ringhold.cli.data.TtlCommand;
 import io.ringhold.cli.data.TxnCommand;
@@ -119,7 +119,7 @@ public final class Cli {
 
   private void addAllCommands() {
     EVERYDAY.forEach(verb -> commands.addSubcommand(everyday(verb)));
-    MergeCommand.all(console).forEach(commands::addSubcommand);
+    SetElementCommand.all(console).forEach(commands::addSubcommand);
     commands
         .addSubcommand(new ShellCommand(console, new ForShell()))
         .addSubcommand(new WatchCommand(console))

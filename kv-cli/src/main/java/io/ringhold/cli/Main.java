@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// The process behind `./kv`.
+/// The entry point of the `kv` command-line tool.
 public final class Main {
   private Main() {}
 
@@ -18,7 +18,7 @@ public final class Main {
     Thread.setDefaultUncaughtExceptionHandler(
         (_, e) -> console.say("kv: the command may not have finished: " + Failure.reason(e)));
     if (console.environment().getOrDefault("KV_AOT", "").startsWith("-XX:AOTCacheOutput")) {
-      rehearse(console);
+      warmUp(console);
     }
     int exitCode = new Cli(console).run(args);
     NetworkThreads.end();
@@ -34,7 +34,7 @@ public final class Main {
   }
 
   /// The AOT cache holds only what its one training run has loaded.
-  private static void rehearse(Console console) {
+  private static void warmUp(Console console) {
     Console silent = console.with(console.in(), OutputStream.nullOutputStream());
     new Cli(silent).run("get", "greeting");
     new Cli(silent).run("scan", "--limit", "1", "--json");

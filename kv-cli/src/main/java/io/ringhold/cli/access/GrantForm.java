@@ -44,7 +44,7 @@ final class GrantForm {
   static Json json(Role role) {
     return Json.object()
         .with("role", role.name())
-        .with("grants", new Json.Array(role.grants().stream().map(GrantForm::json).toList()));
+        .with("grants", Json.array(role.grants(), GrantForm::json));
   }
 
   /// A keyspace and its keys are named only where they matter.

@@ -1,21 +1,16 @@
 package io.ringhold.cli.access;
 
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(name = "list", header = "Lists the users, their roles and their limits.")
-final class UserListCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final Connection connection;
+final class UserListCommand extends ClientCommand {
 
   UserListCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override

@@ -4,14 +4,13 @@ import io.ringhold.backup.Backup;
 import io.ringhold.backup.BackupRate;
 import io.ringhold.backup.Retention;
 import io.ringhold.cli.display.Interruption;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.Sizes;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,9 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "create",
     header = "Backs up the whole cluster. Copies only the tables that the repository lacks.")
-final class BackupCreateCommand implements Callable<Integer> {
-  private final Console console;
-
+final class BackupCreateCommand extends ClientCommand {
   @Option(
       names = "--rate",
       paramLabel = "SIZE",
@@ -37,11 +34,9 @@ final class BackupCreateCommand implements Callable<Integer> {
   private @Nullable Integer keep;
 
   @Mixin private final RepositoryOption location = new RepositoryOption();
-  @Mixin private final Connection connection;
 
   BackupCreateCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -49,24 +44,23 @@ final class BackupCreateCommand implements Callable<Integer> {
     if (keep != null && keep < 1) {
       throw Failure.usage("--keep must be 1 or more");
     }
-    BackupRate pace =
+    BackupRate rateLimit =
         rate == null ? new BackupRate.Adaptive() : new BackupRate.Fixed(Sizes.bytes(rate));
     try (var repository = location.open(console);
         var client = connection.open();
-        var steps = new Steps(console);
+        var steps = new StepPrinter(console);
         var _ =
             Interruption.then(
                 () -> console.say("kv: interrupted; run the command again to continue"))) {
-      var backup = Backup.create(client.options(), repository, pace, steps);
-      console.line(
-          connection.json()
-              ? BackupCommand.json(backup).toString()
-              : "backup %s has the data of %s: %s, %s uploaded"
-                  .formatted(
-                      backup.id(),
-                      backup.takenAt(),
-                      Units.bytes(backup.bytes()),
-                      Units.bytes(backup.uploadedBytes())));
+      var backup = Backup.create(client.options(), repository, rateLimit, steps);
+      printResult(
+          BackupCommand.json(backup),
+          "backup %s has the data of %s: %s, %s uploaded"
+              .formatted(
+                  backup.id(),
+                  backup.takenAt(),
+                  Units.bytes(backup.bytes()),
+                  Units.bytes(backup.uploadedBytes())));
       // The backup has all that the cluster has, so this is no failure.
       var _ =
           BackupCommand.warnOfUnfinishedRestores(

@@ -1,14 +1,13 @@
 package io.ringhold.cli.backup;
 
 import io.ringhold.backup.LogShipper;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,9 +17,7 @@ import picocli.CommandLine.Option;
     name = "follow",
     header = "Copies all changes to the repository, until Ctrl-C.",
     description = "Start it before a backup. You can then restore any moment after that backup.")
-final class BackupFollowCommand implements Callable<Integer> {
-  private final Console console;
-
+final class BackupFollowCommand extends ClientCommand {
   @Option(
       names = "--every",
       paramLabel = "TIME",
@@ -28,11 +25,9 @@ final class BackupFollowCommand implements Callable<Integer> {
   private Duration every = Duration.ofSeconds(5);
 
   @Mixin private final RepositoryOption location = new RepositoryOption();
-  @Mixin private final Connection connection;
 
   BackupFollowCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -52,15 +47,13 @@ final class BackupFollowCommand implements Callable<Integer> {
     try {
       LogShipper.Shipped shipped = shipper.ship();
       long behindMs = Math.max(0, Duration.between(shipped.until(), Instant.now()).toMillis());
-      console.line(
-          connection.json()
-              ? Json.object()
-                  .with("until", shipped.until().toString())
-                  .with("changes", shipped.changes())
-                  .with("behind_ms", behindMs)
-                  .toString()
-              : "stored until %s, %d ms ago; new changes: %s"
-                  .formatted(shipped.until(), behindMs, Units.count(shipped.changes())));
+      printResult(
+          Json.object()
+              .with("until", shipped.until().toString())
+              .with("changes", shipped.changes())
+              .with("behind_ms", behindMs),
+          "stored until %s, %d ms ago; new changes: %s"
+              .formatted(shipped.until(), behindMs, Units.count(shipped.changes())));
       console.flush();
       return shipped.more();
     } catch (IOException e) {

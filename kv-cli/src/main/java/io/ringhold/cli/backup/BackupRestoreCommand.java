@@ -3,13 +3,12 @@ package io.ringhold.cli.backup;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Restore;
 import io.ringhold.cli.display.Interruption;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,9 +18,7 @@ import picocli.CommandLine.Option;
     name = "restore",
     header = "Writes the data of a moment to a cluster of any size.",
     description = "It first checks all that it needs, as kv backup verify does.")
-final class BackupRestoreCommand implements Callable<Integer> {
-  private final Console console;
-
+final class BackupRestoreCommand extends ClientCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
@@ -46,11 +43,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
   @Mixin private final MomentOption moment = new MomentOption();
 
   @Mixin private final RepositoryOption location = new RepositoryOption();
-  @Mixin private final Connection connection;
 
   BackupRestoreCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -61,7 +56,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     var selection = new Restore.Selection(keyspace, into, prefix, replaces);
     try (var repository = location.open(console);
         var client = connection.open();
-        var steps = new Steps(console)) {
+        var steps = new StepPrinter(console)) {
       var _ = client.clusterMap(); // fails before the long download
       try (var replay = moment.replay(repository, selection, steps);
           var _ =
@@ -72,11 +67,10 @@ final class BackupRestoreCommand implements Callable<Integer> {
         int exitCode = BackupCommand.warnOfMoment(console, replay);
         long keys = Restore.run(replay, selection, client, steps, BackupCommand.warnings(console));
         warnOfAvailableKeyspaces(replay);
-        console.line(
-            connection.json()
-                ? BackupCommand.json(replay).with("keys", keys).toString()
-                : "restored the data of %s from backup %s; keys: %s"
-                    .formatted(replay.at(), replay.backupId(), Units.count(keys)));
+        printResult(
+            BackupCommand.json(replay).with("keys", keys),
+            "restored the data of %s from backup %s; keys: %s"
+                .formatted(replay.at(), replay.backupId(), Units.count(keys)));
         return keyspace == null
             ? Math.max(exitCode, BackupCommand.warnOfLeftOut(console, replay))
             : exitCode;

@@ -26,7 +26,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (var repository = location.open(console);
-        var steps = new Steps(console);
+        var steps = new StepPrinter(console);
         var replay = moment.replay(repository, Restore.Selection.ALL, steps)) {
       console.line(
           output.json()

@@ -39,7 +39,7 @@ final class MomentOption {
           "Needs room for two shards, and for the log since the backup (default: ${DEFAULT-VALUE}).")
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
-  Replay replay(Repository repository, Restore.Selection selection, Steps steps)
+  Replay replay(Repository repository, Restore.Selection selection, StepPrinter steps)
       throws IOException {
     var moment =
         to != null && SEGMENT.matcher(to).matches()

@@ -5,7 +5,7 @@ import io.ringhold.cli.csv.FormatOption;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Meter;
 import io.ringhold.cli.display.Progress;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
 import io.ringhold.cli.options.ReadLevelOption;
@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -49,13 +48,12 @@ import picocli.CommandLine.Parameters;
       "only when it is complete, but a device or a pipe is written to directly. FILE is",
       "compressed if its name ends in .gz."
     })
-public final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand extends ClientCommand {
   private static final byte[] NEWLINE = {'\n'};
 
   /// The quote is never closed, so this is neither JSON nor a row of a table.
   private static final String INCOMPLETE = "\"INCOMPLETE: kv export --snapshot failed here\n";
 
-  private final Console console;
   private long leased;
   private List<String> leftOut = List.of();
 
@@ -79,11 +77,9 @@ public final class ExportCommand implements Callable<Integer> {
   @Mixin private final ReadLevelOption level = new ReadLevelOption();
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public ExportCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override

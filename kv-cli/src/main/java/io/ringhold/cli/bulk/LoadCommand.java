@@ -1,11 +1,11 @@
 package io.ringhold.cli.bulk;
 
-import io.ringhold.cli.bulk.Loader.Trouble;
+import io.ringhold.cli.bulk.Loader.LoadError;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Meter;
 import io.ringhold.cli.display.Progress;
 import io.ringhold.cli.forms.FormOptions;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.InputFile;
 import io.ringhold.cli.records.RecordForm;
@@ -18,7 +18,6 @@ import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,10 +44,9 @@ import picocli.CommandLine.Parameters;
       "the load waits for the next one. You can load the same file again: it writes the same",
       "values."
     })
-public final class LoadCommand implements Callable<Integer> {
+public final class LoadCommand extends ClientCommand {
   private static final int SHOWN_MAX = 10;
 
-  private final Console console;
   private final InstantSource clock;
 
   @Parameters(paramLabel = "FILE", description = "The file, or - for stdin.")
@@ -69,50 +67,47 @@ public final class LoadCommand implements Callable<Integer> {
 
   @Mixin private final FormOptions form = new FormOptions();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public LoadCommand(Console console, InstantSource clock) {
+    super(console);
     this.clock = clock;
-    this.console = console;
-    connection = new Connection(console);
   }
 
   @Override
   public Integer call() throws InterruptedException {
     try (var in = InputFile.openUnpacked(file, console.in())) {
-      var reading = new Reading(in, form, clock);
+      var reader = new RecordReader(in, form, clock);
       if (dryRun) {
-        rehearse(reading);
+        dryRun(reader);
       } else {
-        store(in, reading);
+        store(in, reader);
       }
     }
     return ExitCode.OK;
   }
 
-  private void rehearse(Reading reading) throws InterruptedException {
+  private void dryRun(RecordReader reader) throws InterruptedException {
     Failure malformed =
-        reading.into((_, record) -> {
-          if (reading.records() < SHOWN_MAX) {
+        reader.into((_, record) -> {
+          if (reader.records() < SHOWN_MAX) {
             console.line(RecordForm.of(record.key(), record.value(), record.expiresAt()));
           }
           return true;
         });
     console.flush();
-    sayNotices(reading);
+    sayNotices(reader);
     if (malformed != null) {
       throw Failure.usage(malformed.getMessage() + "; nothing was stored");
     }
     console.say(
         connection.json()
-            ? reading
-                .withSkipped(Json.object().with("dry_run", true).with("records", reading.records()))
+            ? reader
+                .withSkipped(Json.object().with("dry_run", true).with("records", reader.records()))
                 .toString()
-            : "would load %s records%s"
-                .formatted(Units.count(reading.records()), reading.skipped()));
+            : "would load %s records%s".formatted(Units.count(reader.records()), reader.skipped()));
   }
 
-  private void store(InputFile in, Reading reading) throws InterruptedException {
+  private void store(InputFile in, RecordReader reader) throws InterruptedException {
     ClusterMap map;
     // With the usual timeout: where there is no cluster at all, the user learns it soon.
     try (var client = connection.open()) {
@@ -124,36 +119,36 @@ public final class LoadCommand implements Callable<Integer> {
             connection.json()
                 ? null
                 : Progress.start(
-                    console, "load", stored, () -> fractionStored(in, reading, stored));
+                    console, "load", stored, () -> fractionStored(in, reader, stored));
         var _ = Interruption.then(() -> interrupted(progress, stored))) {
-      load(in, reading, new Loader(client, keyspace.name(), map, stored, clock), stored);
+      load(in, reader, new Loader(client, keyspace.name(), map, stored, clock), stored);
     } finally {
-      sayNotices(reading);
+      sayNotices(reader);
     }
-    summarize(reading, stored);
+    summarize(reader, stored);
   }
 
   /// How much of the file is stored. Like [InputFile#fractionRead], but without the records that
-  /// still wait in a lane.
-  private static double fractionStored(InputFile in, Reading reading, Meter stored) {
-    return in.fractionRead() * stored.done() / Math.max(1, reading.records());
+  /// still wait in a queue.
+  private static double fractionStored(InputFile in, RecordReader reader, Meter stored) {
+    return in.fractionRead() * stored.done() / Math.max(1, reader.records());
   }
 
-  private void load(InputFile in, Reading reading, Loader loader, Meter stored)
+  private void load(InputFile in, RecordReader reader, Loader loader, Meter stored)
       throws InterruptedException {
-    Failure malformed = reading.into(loader::add);
-    Trouble trouble = loader.finish();
+    Failure malformed = reader.into(loader::add);
+    LoadError error = loader.finish();
     String count = Units.count(stored.done());
-    if (trouble != null && trouble.line() > 0) {
+    if (error != null && error.line() > 0) {
       throw Failure.refused(
           "%s line %d was refused: %s; the other %s records read so far are stored; correct the line and load the file again, which is safe"
-              .formatted(in.name(), trouble.line(), sentence(trouble.cause()), count));
+              .formatted(in.name(), error.line(), sentence(error.cause()), count));
     }
-    if (trouble != null) {
+    if (error != null) {
       throw Failure.of(
-          ExitCode.of(trouble.cause().kind()),
+          ExitCode.of(error.cause().kind()),
           "gave up after %s: %s; %s records are stored; load the file again when the cluster answers, which is safe"
-              .formatted(Units.duration(retryFor), sentence(trouble.cause()), count));
+              .formatted(Units.duration(retryFor), sentence(error.cause()), count));
     }
     if (malformed != null && stored.done() == 0) {
       throw Failure.usage(malformed.getMessage() + "; nothing was stored");
@@ -165,9 +160,9 @@ public final class LoadCommand implements Callable<Integer> {
     }
   }
 
-  private void sayNotices(Reading reading) {
+  private void sayNotices(RecordReader reader) {
     if (!connection.json()) {
-      reading.notices().forEach(notice -> console.say("kv: " + notice));
+      reader.notices().forEach(notice -> console.say("kv: " + notice));
     }
   }
 
@@ -185,10 +180,10 @@ public final class LoadCommand implements Callable<Integer> {
             .formatted(Units.count(stored.done())));
   }
 
-  private void summarize(Reading reading, Meter stored) {
+  private void summarize(RecordReader reader, Meter stored) {
     if (connection.json()) {
       console.line(
-          reading
+          reader
               .withSkipped(Json.object().with("records", stored.done()))
               .with("millis", stored.elapsed().toMillis())
               .with("records_per_second", stored.perSecond())
@@ -201,7 +196,7 @@ public final class LoadCommand implements Callable<Integer> {
                   Units.duration(stored.elapsed()),
                   Units.count(stored.perSecond()),
                   Units.duration(stored.longestPause()),
-                  reading.skipped()));
+                  reader.skipped()));
     }
   }
 }

@@ -17,20 +17,20 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the records of `kv load` as fast as the cluster takes them, in parallel lanes. A lane is
-/// a queue of batches for one shard. If there are only a few shards, each has several lanes.
+/// Writes the records of `kv load` as fast as the cluster takes them, through parallel queues. Each
+/// queue holds batches for one shard. If there are only a few shards, each has several queues.
 ///
-/// One batch of a lane is under way at a time, so that of two records with the same key the later
+/// One batch of a queue is under way at a time, so that of two records with the same key the later
 /// one wins. A batch is retried under one request id for as long as the client's deadline allows,
-/// so a lost leader only pauses its lanes.
+/// so a lost leader only pauses its queues.
 ///
 /// An AVAILABLE keyspace has no batches. Each record is added there to what its key holds.
 final class Loader {
   private static final int ATTEMPTS = 5;
   private static final BulkWriter.Limits LIMITS = new BulkWriter.Limits(1, 2, 250, 1 << 20);
 
-  /// With fewer lanes, a shard is idle between two batches. More are no faster.
-  private static final int LANES_MIN = 8;
+  /// With fewer queues, a shard is idle between two batches. More are no faster.
+  private static final int QUEUES_MIN = 8;
 
   /// A record and the line of the file that it stands in.
   private record Numbered(long line, RecordForm.Parsed record) {}
@@ -38,16 +38,16 @@ final class Loader {
   /// Why the load ended early.
   ///
   /// @param line of the record that was refused; 0 when the cluster did not answer
-  record Trouble(long line, KvException cause) {}
+  record LoadError(long line, KvException cause) {}
 
   private final KvClient client;
   private final String keyspace;
   private final ClusterMap map;
   private final Meter stored;
   private final InstantSource clock;
-  private final int lanesOfShard;
-  private final BulkWriter<Numbered> lanes;
-  private volatile @Nullable Trouble trouble;
+  private final int queuesOfShard;
+  private final BulkWriter<Numbered> queues;
+  private volatile @Nullable LoadError error;
 
   Loader(KvClient client, String keyspace, ClusterMap map, Meter stored, InstantSource clock) {
     this.clock = clock;
@@ -56,33 +56,34 @@ final class Loader {
     this.map = map;
     this.stored = stored;
     int shards = map.shards().size();
-    lanesOfShard = Math.ceilDiv(LANES_MIN, shards);
-    lanes = new BulkWriter<>(shards * lanesOfShard, LIMITS, this::store, this::giveUp);
+    queuesOfShard = Math.ceilDiv(QUEUES_MIN, shards);
+    queues = new BulkWriter<>(shards * queuesOfShard, LIMITS, this::store, this::giveUp);
   }
 
-  /// Waits for a place in the lane. Returns false when there is [#trouble] and no further record
+  /// Waits for a place in the queue. Returns false when there is an [#error] and no further record
   /// will be taken.
   boolean add(long line, RecordForm.Parsed record) throws InterruptedException {
     byte[] key = record.key();
-    int lane = map.shardOf(key) * lanesOfShard + Math.floorMod(Arrays.hashCode(key), lanesOfShard);
-    return trouble == null
-        && lanes.add(lane, new Numbered(line, record), (long) key.length + record.value().length);
+    int queue =
+        map.shardOf(key) * queuesOfShard + Math.floorMod(Arrays.hashCode(key), queuesOfShard);
+    return error == null
+        && queues.add(queue, new Numbered(line, record), (long) key.length + record.value().length);
   }
 
   /// Waits until all that was added is stored, or given up.
-  @Nullable Trouble finish() throws InterruptedException {
-    lanes.finish();
-    return trouble;
+  @Nullable LoadError finish() throws InterruptedException {
+    queues.finish();
+    return error;
   }
 
   private synchronized void report(long line, KvException cause) {
-    Trouble first = trouble;
+    LoadError first = error;
     if (first == null || (first.line() > 0 && line > 0 && line < first.line())) {
-      trouble = new Trouble(line, cause);
+      error = new LoadError(line, cause);
     }
   }
 
-  /// Only when the cluster does not answer. After a refusal the lanes still store their records.
+  /// Only when the cluster does not answer. After a refusal the queues still store their records.
   private void giveUp(Throwable e) {
     report(
         0,
@@ -120,7 +121,7 @@ final class Loader {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       batch.forEach(numbered -> threads.execute(() -> storeAvailable(numbered)));
     }
-    if (trouble instanceof Trouble(var line, var cause) && line == 0) {
+    if (error instanceof LoadError(var line, var cause) && line == 0) {
       throw cause;
     }
   }

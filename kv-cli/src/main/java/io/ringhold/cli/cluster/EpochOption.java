@@ -16,8 +16,7 @@ final class EpochOption {
       names = "--epoch",
       paramLabel = "N",
       description = {
-        "Change nothing if the cluster has changed since epoch N. nodes, moves and health print"
-            + " the",
+        "Change nothing if the cluster has changed since epoch N. nodes, moves and health print the",
         "epoch (default: the current one)."
       })
   private @Nullable Long epoch;

@@ -2,7 +2,7 @@ package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.moves.MoveForm;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterHealth.Level;
 import io.ringhold.client.ClusterHealth.Replica;
@@ -10,13 +10,10 @@ import io.ringhold.client.ClusterHealth.Shard;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
-import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "health",
@@ -27,13 +24,10 @@ import picocli.CommandLine.Mixin;
       "Exits 0 when all shards are whole, 1 when a shard is at risk (it works, but one more",
       "failure would stop it), 3 when a shard takes no writes or when nobody knows."
     })
-public final class HealthCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final Connection connection;
+public final class HealthCommand extends ClientCommand {
 
   public HealthCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Command(
@@ -137,14 +131,12 @@ public final class HealthCommand implements Callable<Integer> {
   }
 
   private static Json json(ClusterHealth health) {
-    List<Json> nodes = health.nodes().stream().map(HealthCommand::json).toList();
-    List<Json> shards = health.shards().stream().map(HealthCommand::json).toList();
     return Json.object()
         .with("level", health.level().name().toLowerCase(Locale.ROOT))
         .with("epoch", health.epoch())
         .with("map_confirmed", health.mapConfirmed())
-        .with("nodes", new Json.Array(nodes))
-        .with("shards", new Json.Array(shards))
+        .with("nodes", Json.array(health.nodes(), HealthCommand::json))
+        .with("shards", Json.array(health.shards(), HealthCommand::json))
         .with("advice", Json.texts(health.advice()));
   }
 
@@ -162,25 +154,21 @@ public final class HealthCommand implements Callable<Integer> {
   }
 
   private static Json json(Shard shard) {
-    List<Json> replicas =
-        shard.replicas().stream()
-            .<Json>map(replica ->
+    Json replicas =
+        Json.array(
+            shard.replicas(),
+            replica ->
                 Json.object()
                     .with("node", replica.node())
                     .with("voter", replica.voter())
                     .with("answers", replica.answers())
-                    .with(
-                        "lag",
-                        replica.lag() < 0
-                            ? new Json.Null()
-                            : new Json.Numeral(Long.toString(replica.lag())))
-                    .with("problem", replica.problem()))
-            .toList();
+                    .with("lag", replica.lag() < 0 ? new Json.Null() : Json.number(replica.lag()))
+                    .with("problem", replica.problem()));
     return Json.object()
         .with("shard", MoveForm.shardJson(shard.shard()))
         .with("level", shard.level().name().toLowerCase(Locale.ROOT))
         .with("leader", shard.leader().isEmpty() ? new Json.Null() : new Json.Text(shard.leader()))
         .with("why", shard.why())
-        .with("replicas", new Json.Array(replicas));
+        .with("replicas", replicas);
   }
 }

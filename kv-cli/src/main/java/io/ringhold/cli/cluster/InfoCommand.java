@@ -1,7 +1,7 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvException;
@@ -14,16 +14,13 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
-/// `kv info`: shows the nodes as gossip sees them, and their replicas of AVAILABLE keyspaces.
 @Command(
     name = "info",
     header = "Shows the nodes as gossip sees them, and their AVAILABLE replicas.",
@@ -32,13 +29,10 @@ import picocli.CommandLine.Mixin;
       "no AVAILABLE keyspace. STALENESS is the longest time since a replica of the node completed a",
       "comparison with all others."
     })
-public final class InfoCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final Connection connection;
+public final class InfoCommand extends ClientCommand {
 
   public InfoCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override

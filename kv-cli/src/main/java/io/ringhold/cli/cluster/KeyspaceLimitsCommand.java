@@ -1,12 +1,11 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Keyspace;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,21 +15,17 @@ import picocli.CommandLine.Parameters;
     name = "limits",
     header = "Shows or changes the limits of a keyspace.",
     description = "Without options it only shows them. What is stored already stays readable.")
-final class KeyspaceLimitsCommand implements Callable<Integer> {
-  private final Console console;
-
+final class KeyspaceLimitsCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The keyspace.")
   private String name = "";
 
   @Mixin private final KeyspaceCommand.LimitOptions limits = new KeyspaceCommand.LimitOptions();
 
   @Mixin private final EpochOption epoch;
-  @Mixin private final Connection connection;
 
   KeyspaceLimitsCommand(Console console) {
-    this.console = console;
+    super(console);
     epoch = new EpochOption(console);
-    connection = new Connection(console);
   }
 
   @Override
@@ -41,11 +36,7 @@ final class KeyspaceLimitsCommand implements Callable<Integer> {
           limits.isEmpty()
               ? existing(admin.cluster().known())
               : epoch.change(admin, on -> admin.limitKeyspace(name, limits.limits(), on));
-      if (connection.json()) {
-        console.line(KeyspaceCommand.json(now));
-      } else {
-        console.line(KeyspaceCommand.line(now));
-      }
+      printResult(KeyspaceCommand.json(now), KeyspaceCommand.line(now));
     }
     return ExitCode.OK;
   }

@@ -1,24 +1,19 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.Keyspace;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Units;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(name = "list", header = "Lists the keyspaces and their limits.")
-final class KeyspaceListCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final Connection connection;
+final class KeyspaceListCommand extends ClientCommand {
 
   KeyspaceListCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override

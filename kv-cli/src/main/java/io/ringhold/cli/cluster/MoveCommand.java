@@ -1,6 +1,6 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.Sizes;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
@@ -9,7 +9,6 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -61,9 +60,7 @@ public final class MoveCommand {
   }
 
   @Command(name = "limit", header = "Limits how many moves run at once, and how fast.")
-  private static final class Limit implements Callable<Integer> {
-    private final Console console;
-
+  private static final class Limit extends ClientCommand {
     @Option(
         names = "--concurrent",
         paramLabel = "N",
@@ -82,12 +79,10 @@ public final class MoveCommand {
     private @Nullable String rate;
 
     @Mixin private final EpochOption epoch;
-    @Mixin private final Connection connection;
 
     Limit(Console console) {
-      this.console = console;
+      super(console);
       epoch = new EpochOption(console);
-      connection = new Connection(console);
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.ringhold.cli.display.Table;
 import io.ringhold.cli.moves.Drain;
 import io.ringhold.cli.moves.MoveForm;
 import io.ringhold.cli.moves.MoveSpeed;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;
@@ -16,12 +16,9 @@ import io.ringhold.tooling.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `kv moves`: lists the unfinished and the latest moves of replicas between nodes.
@@ -29,11 +26,10 @@ import picocli.CommandLine.Option;
     name = "moves",
     header = "Shows the open moves, and those that ended last.",
     description = "ETA is when the copy ends, at the speed that this command measures.")
-public final class MovesCommand implements Callable<Integer> {
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+public final class MovesCommand extends ClientCommand {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
-  private final Console console;
   private final MoveSpeed speed = new MoveSpeed();
 
   @Option(
@@ -41,11 +37,8 @@ public final class MovesCommand implements Callable<Integer> {
       description = "Show each change until all moves and splits have ended.")
   private boolean watch;
 
-  @Mixin private final Connection connection;
-
   public MovesCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -54,20 +47,20 @@ public final class MovesCommand implements Callable<Integer> {
       if (watch) {
         watch(client.admin());
       } else {
-        show(look(client.admin()));
+        show(sample(client.admin()));
       }
     }
     return ExitCode.OK;
   }
 
-  // Twice where something is copied, since one look tells no speed.
-  private ClusterState look(KvAdmin admin) throws InterruptedException {
+  // Twice where something is copied, since one sample tells no speed.
+  private ClusterState sample(KvAdmin admin) throws InterruptedException {
     ClusterState state = admin.cluster().known();
-    speed.look(state, _ -> true, System.nanoTime());
+    speed.sample(state, _ -> true, System.nanoTime());
     if (state.unfinishedMoves().stream().anyMatch(m -> m.phase() == Move.Phase.COPYING)) {
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
       state = admin.cluster().known();
-      speed.look(state, _ -> true, System.nanoTime());
+      speed.sample(state, _ -> true, System.nanoTime());
     }
     return state;
   }
@@ -80,7 +73,7 @@ public final class MovesCommand implements Callable<Integer> {
             when state.unfinishedMoves().isEmpty() && whyUnsettled(admin) instanceof String why ->
             console.say(why);
         case Answer.Known<ClusterState>(var state) -> {
-          speed.look(state, _ -> true, System.nanoTime());
+          speed.sample(state, _ -> true, System.nanoTime());
           if (console.outIsTerminal() && !connection.json()) {
             console.write(CLEAR_SCREEN.getBytes(StandardCharsets.US_ASCII));
             show(state);
@@ -94,7 +87,7 @@ public final class MovesCommand implements Callable<Integer> {
         }
         case Answer.Unknown<ClusterState>(_, var why) -> console.say(unknown(why));
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -173,14 +166,12 @@ public final class MovesCommand implements Callable<Integer> {
   }
 
   private Json json(ClusterState state) {
-    List<Json> moves =
-        state.moves().stream().map(move -> MoveForm.json(move, speed.left(move))).toList();
     return Json.object()
         .with("epoch", state.epoch())
         .with("unfinished", state.unfinishedMoves().size())
         .with("paused", state.movesPaused())
         .with("at_once", state.movesAtOnce())
         .with("bytes_per_second", state.bytesPerSecond())
-        .with("moves", new Json.Array(moves));
+        .with("moves", Json.array(state.moves(), move -> MoveForm.json(move, speed.left(move))));
   }
 }

@@ -1,11 +1,10 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.moves.Drain;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,13 +14,10 @@ import picocli.CommandLine.Parameters;
     name = "drain",
     header = "Moves all replicas off a node, so that it can be removed.",
     description = {
-      "Waits until the node holds no replica. Ctrl-C stops the waiting, not the drain. To cancel"
-          + " the",
+      "Waits until the node holds no replica. Ctrl-C stops the waiting, not the drain. To cancel the",
       "drain, use node undrain."
     })
-final class NodeDrainCommand implements Callable<Integer> {
-  private final Console console;
-
+final class NodeDrainCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The node.")
   private String node = "";
 
@@ -29,12 +25,10 @@ final class NodeDrainCommand implements Callable<Integer> {
   private boolean noWait;
 
   @Mixin private final EpochOption epoch;
-  @Mixin private final Connection connection;
 
   NodeDrainCommand(Console console) {
-    this.console = console;
+    super(console);
     epoch = new EpochOption(console);
-    connection = new Connection(console);
   }
 
   @Override

@@ -7,13 +7,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `kv node maintain`: takes a node out of service without moving its replicas.
 @Command(
     name = "maintain",
     header = "Takes a node out of service without moving its replicas.",
     description = {
-      "The node keeps its replicas and votes, but leads no shard and is not ready, so clients use"
-          + " the",
+      "The node keeps its replicas and votes, but leads no shard and is not ready, so clients use the",
       "other nodes. Its liveness probe does not restart it. On Kubernetes use spec.maintenance",
       "instead, because the operator reverts this command."
     })

@@ -11,8 +11,7 @@ import picocli.CommandLine.Parameters;
     name = "replace",
     header = "Rebuilds the replicas of a lost disk on a new disk or on another node.",
     description = {
-      "To use a new disk, start the node on the empty disk first. The cluster never accepts the"
-          + " old",
+      "To use a new disk, start the node on the empty disk first. The cluster never accepts the old",
       "disk again."
     })
 final class NodeReplaceCommand extends ChangeCommand<Long> {

@@ -10,8 +10,7 @@ import picocli.CommandLine.Parameters;
     name = "undrain",
     header = "Cancels the drain of a node.",
     description = {
-      "Moves that still copy are cancelled. Replicas that have left the node come back with the"
-          + " next",
+      "Moves that still copy are cancelled. Replicas that have left the node come back with the next",
       "rebalance."
     })
 final class NodeUndrainCommand extends ChangeCommand<Long> {

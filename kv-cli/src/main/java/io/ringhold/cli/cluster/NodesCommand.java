@@ -1,7 +1,7 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterState;
@@ -10,14 +10,11 @@ import io.ringhold.client.ClusterState.MemberState;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "nodes",
@@ -26,13 +23,10 @@ import picocli.CommandLine.Mixin;
       "A majority of the meta group confirms the answer. Without one, exits 3; use status then.",
       "REPLICAS is how many the node should hold, LEADS how many shards it leads now."
     })
-public final class NodesCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final Connection connection;
+public final class NodesCommand extends ClientCommand {
 
   public NodesCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -110,10 +104,8 @@ public final class NodesCommand implements Callable<Integer> {
   }
 
   private static Json json(ClusterState state, Map<String, ClusterHealth.Node> health) {
-    List<Json> nodes =
-        state.members().stream()
-            .<Json>map(member -> json(member, state, health.get(member.storeId())))
-            .toList();
+    Json nodes =
+        Json.array(state.members(), member -> json(member, state, health.get(member.storeId())));
     return Json.object()
         .with("cluster", state.cluster())
         .with("cluster_id", state.clusterId())
@@ -123,7 +115,7 @@ public final class NodesCommand implements Callable<Integer> {
         .with("meta_leader", state.metaLeader())
         .with("meta_voters", Json.texts(state.metaVoters()))
         .with("unfinished_moves", state.unfinishedMoves().size())
-        .with("nodes", new Json.Array(nodes));
+        .with("nodes", nodes);
   }
 
   private static Json json(Member member, ClusterState state, ClusterHealth.@Nullable Node health) {

@@ -1,14 +1,13 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.moves.MoveForm;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
 import io.ringhold.client.RebalanceReport;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +20,7 @@ import picocli.CommandLine.Option;
       "Once their numbers are even, it splits a hot shard, or evens out bytes and load.",
       "Starts the moves and returns. To follow them, use moves --watch."
     })
-public final class RebalanceCommand implements Callable<Integer> {
+public final class RebalanceCommand extends ClientCommand {
   private static final class Instead {
     @Option(names = "--dry-run", description = "Only show the moves.")
     boolean dryRun;
@@ -35,18 +34,14 @@ public final class RebalanceCommand implements Callable<Integer> {
     boolean resume;
   }
 
-  private final Console console;
-
   @ArgGroup(exclusive = true)
   private Instead instead = new Instead();
 
   @Mixin private final EpochOption epoch;
-  @Mixin private final Connection connection;
 
   public RebalanceCommand(Console console) {
-    this.console = console;
+    super(console);
     epoch = new EpochOption(console);
-    connection = new Connection(console);
   }
 
   @Override
@@ -54,9 +49,9 @@ public final class RebalanceCommand implements Callable<Integer> {
     try (var client = connection.open()) {
       var admin = client.admin();
       if (instead.pause) {
-        said("moves are paused", epoch.change(admin, admin::pauseMoves));
+        printPauseState("moves are paused", epoch.change(admin, admin::pauseMoves));
       } else if (instead.resume) {
-        said("moves are resumed", epoch.change(admin, admin::resumeMoves));
+        printPauseState("moves are resumed", epoch.change(admin, admin::resumeMoves));
       } else {
         plan(admin);
       }
@@ -110,11 +105,9 @@ public final class RebalanceCommand implements Callable<Integer> {
                 .formatted(changes, plan.epoch(), console.command()));
   }
 
-  private void said(String what, long made) {
-    if (connection.json()) {
-      console.line(Json.object().with("paused", instead.pause).with("epoch", made));
-    } else {
-      console.line("%s (epoch %d)".formatted(what, made));
-    }
+  private void printPauseState(String what, long made) {
+    printResult(
+        Json.object().with("paused", instead.pause).with("epoch", made),
+        "%s (epoch %d)".formatted(what, made));
   }
 }

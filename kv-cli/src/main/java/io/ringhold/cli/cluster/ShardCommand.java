@@ -1,7 +1,7 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.moves.MoveForm;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
@@ -9,14 +9,12 @@ import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.json.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `kv shard`: the subcommands that move a replica, transfer a leadership or split a shard.
 @Command(
     name = "shard",
     header = "Moves one replica or one leadership, or splits a shard. To see them, use shards.",
@@ -48,9 +46,7 @@ public final class ShardCommand {
         "Begins the move and returns; see: moves --watch.",
         "The next rebalance may move it back."
       })
-  private static final class MoveReplica implements Callable<Integer> {
-    private final Console console;
-
+  private static final class MoveReplica extends ClientCommand {
     @Parameters(paramLabel = "SHARD", description = "The shard, or meta for the meta group.")
     private String shard = "";
 
@@ -69,12 +65,10 @@ public final class ShardCommand {
     private String to = "";
 
     @Mixin private final EpochOption epoch;
-    @Mixin private final Connection connection;
 
     MoveReplica(Console console) {
-      this.console = console;
+      super(console);
       epoch = new EpochOption(console);
-      connection = new Connection(console);
     }
 
     @Override
@@ -131,20 +125,15 @@ public final class ShardCommand {
       name = "transfer",
       header = "Makes a node the leader of a shard.",
       description = "Waits until the node leads.")
-  private static final class Transfer implements Callable<Integer> {
-    private final Console console;
-
+  private static final class Transfer extends ClientCommand {
     @Parameters(paramLabel = "SHARD", description = "The shard, or meta for the meta group.")
     private String shard = "";
 
     @Option(names = "--to", paramLabel = "NAME", required = true, description = "The new leader.")
     private String to = "";
 
-    @Mixin private final Connection connection;
-
     Transfer(Console console) {
-      this.console = console;
-      connection = new Connection(console);
+      super(console);
     }
 
     @Override
@@ -152,12 +141,9 @@ public final class ShardCommand {
       int number = shard(shard);
       try (var client = connection.open()) {
         String leader = client.admin().transferLeader(number, to);
-        if (connection.json()) {
-          console.line(
-              Json.object().with("shard", MoveForm.shardJson(number)).with("leader", leader));
-        } else {
-          console.line("%s leads shard %s".formatted(leader, MoveForm.shard(number)));
-        }
+        printResult(
+            Json.object().with("shard", MoveForm.shardJson(number)).with("leader", leader),
+            "%s leads shard %s".formatted(leader, MoveForm.shard(number)));
       }
       return ExitCode.OK;
     }

@@ -1,7 +1,7 @@
 package io.ringhold.cli.data;
 
 import io.ringhold.cli.options.Arguments;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.EncodingOption;
 import io.ringhold.cli.records.InputFile;
@@ -13,7 +13,6 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.json.Json;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,9 +33,7 @@ import picocli.CommandLine.Parameters;
       "The keys can be in any shards. Keys with the same {tag} are faster.",
       "Nothing is applied when a line is malformed or a condition does not hold."
     })
-public final class BatchCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class BatchCommand extends ClientCommand {
   @Parameters(paramLabel = "FILE", description = "The file, also in gzip, or - for stdin.")
   private String file = "";
 
@@ -48,12 +45,10 @@ public final class BatchCommand implements Callable<Integer> {
   @Mixin private final EncodingOption encoding = new EncodingOption();
   @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public BatchCommand(Console console) {
-    this.console = console;
+    super(console);
     fence = new FenceOption(console.environment());
-    connection = new Connection(console);
   }
 
   @Override
@@ -86,7 +81,7 @@ public final class BatchCommand implements Callable<Integer> {
 
   private static Json json(BatchResult result) {
     return Json.object()
-        .with("receipts", Answers.receipts(result.receipts()))
-        .with("versions", Answers.versions(result.versions()));
+        .with("receipts", Json.array(result.receipts(), Arguments::json))
+        .with("versions", Json.array(result.versions(), Json::number));
   }
 }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The operations of a file for `batch`: one after the other, in an array, or as the body that the
-/// HTTP API takes.
+/// Parses the input file of `kv batch`. Its operations follow each other, or stand in an array or
+/// in the body that the HTTP API takes.
 ///
 /// @param scope null unless the file names one
 record BatchFile(List<Mutation> operations, @Nullable Scope scope) {

@@ -1,6 +1,6 @@
 package io.ringhold.cli.data;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
 import io.ringhold.cli.options.SnapshotOption;
@@ -12,7 +12,6 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,20 +20,16 @@ import picocli.CommandLine.Parameters;
     name = "count",
     header = "Counts keys.",
     description = "Counts all keys, those of a range, or those of the named keys that exist.")
-public final class CountCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class CountCommand extends ClientCommand {
   @Parameters(paramLabel = "KEY", description = "STRONG: count only these keys.")
   private List<String> keys = List.of();
 
   @Mixin private final RangeOption range = new RangeOption();
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public CountCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -47,14 +42,13 @@ public final class CountCommand implements Callable<Integer> {
     }
     try (var client = connection.open()) {
       long count = keys.isEmpty() ? inRange(client) : existing(client);
-      console.line(
-          connection.json() ? Json.object().with("count", count).toString() : Long.toString(count));
+      printResult(Json.object().with("count", count), Long.toString(count));
     }
     return ExitCode.OK;
   }
 
   private long inRange(KvClient client) {
-    var work = new RangeWork(console, connection.json(), client, keyspace.name(), range);
+    var work = new RangeOperations(console, connection.json(), client, keyspace.name(), range);
     return work.count(snapshot.isGiven());
   }
 

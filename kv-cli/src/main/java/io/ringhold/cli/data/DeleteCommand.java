@@ -1,6 +1,6 @@
 package io.ringhold.cli.data;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
 import io.ringhold.cli.records.RecordForm;
@@ -14,7 +14,6 @@ import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,9 +29,7 @@ import picocli.CommandLine.Parameters;
       "keyspace and is not atomic. If it stops, run it again.",
       "  kv del --prefix sess_ --dry-run"
     })
-public final class DeleteCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class DeleteCommand extends ClientCommand {
   @Parameters(paramLabel = "KEY", description = "The keys.")
   private List<String> keys = List.of();
 
@@ -49,12 +46,10 @@ public final class DeleteCommand implements Callable<Integer> {
   @Mixin private final ConditionOption condition = new ConditionOption();
   @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public DeleteCommand(Console console) {
-    this.console = console;
+    super(console);
     fence = new FenceOption(console.environment());
-    connection = new Connection(console);
   }
 
   @Override
@@ -65,9 +60,10 @@ public final class DeleteCommand implements Callable<Integer> {
     List<byte[]> named = keys.stream().distinct().map(Utf8::bytes).toList();
     try (var client = connection.open()) {
       return switch (keys.size()) {
-        case 0 -> Modes.strongOnly("deletion of a range", () -> deleteRange(fence.on(client)));
+        case 0 ->
+            KeyspaceModes.strongOnly("deletion of a range", () -> deleteRange(fence.on(client)));
         case 1 ->
-            Modes.either(
+            KeyspaceModes.either(
                 condition.isGiven() || fence.isGiven(),
                 () -> delete(fence.on(client), named.getFirst()),
                 update.areGiven(),
@@ -91,9 +87,9 @@ public final class DeleteCommand implements Callable<Integer> {
   }
 
   private int deleteRange(KvClient client) {
-    var work = new RangeWork(console, connection.json(), client, keyspace.name(), range);
+    var work = new RangeOperations(console, connection.json(), client, keyspace.name(), range);
     if (dryRun) {
-      work.rehearseDelete();
+      work.dryRunDelete();
     } else {
       work.delete();
     }
@@ -106,18 +102,18 @@ public final class DeleteCommand implements Callable<Integer> {
       if (connection.json()) {
         console.line(RecordForm.of(named.get(i)).with("existed", existed.get(i)));
       } else if (!existed.get(i)) {
-        console.say(Answers.notFound(named.get(i)));
+        console.say(ResultFormat.notFound(named.get(i)));
       }
     }
     if (!connection.json()) {
-      console.line("deleted " + Answers.keys(Collections.frequency(existed, true)));
+      console.line("deleted " + ResultFormat.keys(Collections.frequency(existed, true)));
     }
     return existed.contains(false) ? ExitCode.REFUSED : ExitCode.OK;
   }
 
   private int update(KvClient client, byte[] key) {
     Siblings left = update.on(client, keyspace).delete(key, update.context());
-    return Modes.written(
+    return KeyspaceModes.written(
         console,
         connection,
         left,
@@ -130,14 +126,14 @@ public final class DeleteCommand implements Callable<Integer> {
     Deleted deleted = condition.write(key, only -> client.delete(keyspace.name(), key, only));
     if (connection.json()) {
       console.line(
-          Answers.json(
+          ResultFormat.json(
               Json.object().with("existed", deleted.existed()),
               deleted.version(),
               deleted.receipt()));
     } else if (deleted.existed()) {
-      console.line(Answers.text(deleted.version(), deleted.receipt()));
+      console.line(ResultFormat.text(deleted.version(), deleted.receipt()));
     } else {
-      console.say(Answers.notFound(key) + " (nothing to delete)");
+      console.say(ResultFormat.notFound(key) + " (nothing to delete)");
     }
     return deleted.existed() ? ExitCode.OK : ExitCode.REFUSED;
   }

@@ -1,7 +1,7 @@
 package io.ringhold.cli.data;
 
 import io.ringhold.cli.options.Arguments;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.ReadLevelOption;
 import io.ringhold.cli.records.RecordForm;
@@ -14,7 +14,6 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,9 +27,7 @@ import picocli.CommandLine.Parameters;
       "Of several keys it prints lines as scan does, in the given order. Exits 1 if one is missing.",
       "Several siblings, or elements of a set, get a line each; --json also shows their context."
     })
-public final class GetCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class GetCommand extends ClientCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY", description = "The keys.")
   private List<String> keys = List.of();
 
@@ -45,18 +42,16 @@ public final class GetCommand implements Callable<Integer> {
 
   @Mixin private final ReadLevelOption level = new ReadLevelOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public GetCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
   public Integer call() {
     List<byte[]> asked = keys.stream().map(Utf8::bytes).toList();
     try (var client = connection.open()) {
-      return Modes.either(
+      return KeyspaceModes.either(
           level.isGiven(), () -> get(client, asked), r != 0, () -> getSiblings(client, asked));
     }
   }
@@ -67,7 +62,7 @@ public final class GetCommand implements Callable<Integer> {
       Siblings found = client.available(keyspace.name()).withQuorums(r, 0).get(key);
       if (connection.json()) {
         console.line(
-            Modes.json(RecordForm.of(key), found).with("found", !found.values().isEmpty()));
+            KeyspaceModes.json(RecordForm.of(key), found).with("found", !found.values().isEmpty()));
       } else {
         print(key, found.values());
       }
@@ -96,7 +91,7 @@ public final class GetCommand implements Callable<Integer> {
 
   private void print(byte[] key, List<byte[]> values) {
     if (values.isEmpty()) {
-      console.say(Answers.notFound(key));
+      console.say(ResultFormat.notFound(key));
     } else if (keys.size() > 1) {
       values.forEach(value -> console.line(ScanCommand.line(key, value)));
     } else if (values.size() > 1) {

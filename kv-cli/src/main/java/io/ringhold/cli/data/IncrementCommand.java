@@ -1,6 +1,6 @@
 package io.ringhold.cli.data;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.client.Incremented;
 import io.ringhold.client.KvClient;
@@ -11,7 +11,6 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,9 +23,7 @@ import picocli.CommandLine.Parameters;
       "STRONG: the value is a whole number as text, and a missing key counts as 0. The increment is",
       "applied once, and keeps the time to live. AVAILABLE: the keyspace must hold counters."
     })
-public final class IncrementCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class IncrementCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";
 
@@ -47,18 +44,16 @@ public final class IncrementCommand implements Callable<Integer> {
   @Mixin private final ConditionOption condition = new ConditionOption();
   @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public IncrementCommand(Console console) {
-    this.console = console;
+    super(console);
     fence = new FenceOption(console.environment());
-    connection = new Connection(console);
   }
 
   @Override
   public Integer call() {
     try (var client = connection.open()) {
-      return Modes.either(
+      return KeyspaceModes.either(
           needsStrong(),
           () -> increment(fence.on(client)),
           update.areGiven(),
@@ -82,7 +77,8 @@ public final class IncrementCommand implements Callable<Integer> {
             only -> client.increment(keyspace.name(), Utf8.bytes(key), by, only, ttl));
     if (connection.json()) {
       console.line(
-          Answers.json(Json.object().with("value", sum.number()), sum.version(), sum.receipt()));
+          ResultFormat.json(
+              Json.object().with("value", sum.number()), sum.version(), sum.receipt()));
     } else {
       console.line(Long.toString(sum.number()));
     }
@@ -91,7 +87,7 @@ public final class IncrementCommand implements Callable<Integer> {
 
   private int update(KvClient client) {
     Siblings now = update.on(client, keyspace).increment(Utf8.bytes(key), by);
-    return Modes.written(
+    return KeyspaceModes.written(
         console, connection, now, now.context().isEmpty() ? "OK" : Long.toString(now.count()));
   }
 }

@@ -7,7 +7,7 @@ import io.ringhold.cli.lock.CallerEnvironment;
 import io.ringhold.cli.lock.Keeper;
 import io.ringhold.cli.lock.Keeper.Ending;
 import io.ringhold.cli.lock.Launch;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.Lease;
@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,9 +37,7 @@ import picocli.CommandLine.Parameters;
       "If the lock is lost, kv kills the command and exits 4.",
       "No process that the command starts outlives the lock."
     })
-public final class LockCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class LockCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "The key that stands for the lock.")
   private String name = "";
 
@@ -70,11 +67,9 @@ public final class LockCommand implements Callable<Integer> {
   private String holder;
 
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public LockCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
     holder =
         console.environment().getOrDefault("HOSTNAME", "process")
             + " "

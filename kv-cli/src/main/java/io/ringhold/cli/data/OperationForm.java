@@ -10,8 +10,8 @@ import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/// A line of a file for `batch`, such as `{"put":{...}}`. It has the members of an operation of the
-/// HTTP API, with keys and values as in [RecordForm].
+/// Parses one operation of `kv batch`, such as `{"put":{...}}`. It has the members of an operation
+/// of the HTTP API, with keys and values as in [RecordForm].
 final class OperationForm {
   private static final String[] VERBS = {"put", "delete", "increment", "expire", "persist"};
 

@@ -1,7 +1,7 @@
 package io.ringhold.cli.data;
 
 import io.ringhold.api.text.Encoding;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.InputFile;
 import io.ringhold.client.AvailableKeyspace;
@@ -14,7 +14,6 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,9 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "put", header = "Writes one key.")
-public final class PutCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class PutCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";
 
@@ -58,12 +55,10 @@ public final class PutCommand implements Callable<Integer> {
   @Mixin private final ConditionOption condition = new ConditionOption();
   @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public PutCommand(Console console) {
-    this.console = console;
+    super(console);
     fence = new FenceOption(console.environment());
-    connection = new Connection(console);
   }
 
   @Override
@@ -73,7 +68,7 @@ public final class PutCommand implements Callable<Integer> {
     }
     byte[] bytes = bytes();
     try (var client = connection.open()) {
-      return Modes.either(
+      return KeyspaceModes.either(
           condition.isGiven() || fence.isGiven() || !ttl.isZero() || keepsTtl,
           () -> put(fence.on(client), bytes),
           update.areGiven() || replaces,
@@ -90,7 +85,7 @@ public final class PutCommand implements Callable<Integer> {
             ? available.replace(Utf8.bytes(key), bytes)
             : available.put(Utf8.bytes(key), bytes, update.context());
     int values = now.values().size();
-    return Modes.written(
+    return KeyspaceModes.written(
         console,
         connection,
         now,
@@ -109,9 +104,9 @@ public final class PutCommand implements Callable<Integer> {
                     ? client.putKeepingTtl(keyspace.name(), Utf8.bytes(key), bytes, only)
                     : client.put(keyspace.name(), Utf8.bytes(key), bytes, only, ttl));
     if (connection.json()) {
-      console.line(Answers.json(Json.object(), written.version(), written.receipt()));
+      console.line(ResultFormat.json(Json.object(), written.version(), written.receipt()));
     } else {
-      console.line(Answers.text(written.version(), written.receipt()));
+      console.line(ResultFormat.text(written.version(), written.receipt()));
     }
     return ExitCode.OK;
   }

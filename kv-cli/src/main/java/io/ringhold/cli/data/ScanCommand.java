@@ -1,6 +1,6 @@
 package io.ringhold.cli.data;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
 import io.ringhold.cli.options.ReadLevelOption;
@@ -17,7 +17,6 @@ import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,9 +29,7 @@ import picocli.CommandLine.Option;
       "Control characters, and bytes that are not text, appear as \\xNN; --json shows every byte.",
       "To get the next page, give the last key of this one to --after (to --to with --reverse)."
     })
-public final class ScanCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class ScanCommand extends ClientCommand {
   @Option(names = "--after", paramLabel = "KEY", description = "Start after this key.")
   private String after = "";
 
@@ -52,11 +49,9 @@ public final class ScanCommand implements Callable<Integer> {
   @Mixin private final ReadLevelOption level = new ReadLevelOption();
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public ScanCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -101,7 +96,7 @@ public final class ScanCommand implements Callable<Integer> {
   static Json.Struct json(Entry entry) {
     Json.Struct record = RecordForm.of(entry.key(), entry.value()).with("version", entry.version());
     if (!entry.siblings().isEmpty()) {
-      record.with("siblings", Modes.values(entry.siblings()));
+      record.with("siblings", KeyspaceModes.values(entry.siblings()));
     }
     Instant expiresAt = entry.expiresAt();
     return expiresAt == null ? record : record.with("expires_at_ms", expiresAt.toEpochMilli());

@@ -3,8 +3,8 @@ package io.ringhold.cli.data;
 import io.ringhold.cli.csv.FormatOption;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.display.Width;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.display.TerminalWidth;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.SnapshotOption;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
@@ -22,7 +22,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,8 +42,7 @@ import picocli.CommandLine.Parameters;
       "  kv sql \"SELECT section, COUNT(*) FROM default GROUP BY section\"",
       "  kv sql 'SELECT * FROM default WHERE name = ? AND age > ?' --text \"$name\" --number 30"
     })
-public final class SqlCommand implements Callable<Integer> {
-  private final Console console;
+public final class SqlCommand extends ClientCommand {
   private boolean hasCut;
   private long read;
   private long changed;
@@ -79,11 +77,9 @@ public final class SqlCommand implements Callable<Integer> {
 
   @Mixin private final FormatOption format = new FormatOption();
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
-  @Mixin private final Connection connection;
 
   public SqlCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -107,10 +103,7 @@ public final class SqlCommand implements Callable<Integer> {
       throw e.reason().equals("INVALID_SQL") ? Failure.usage(String.valueOf(e.getMessage())) : e;
     }
     if (summary.columns().isEmpty()) {
-      console.line(
-          connection.json()
-              ? Json.object().with("changed", changed).toString()
-              : "OK, changed " + rows(changed));
+      printResult(Json.object().with("changed", changed), "OK, changed " + rows(changed));
     } else if (csv == null && !connection.json()) {
       String cut = hasCut ? "; cells with … are cut: select one column, or use kv sql --wide" : "";
       console.line("(%s; %s read%s)".formatted(rows(rows), Units.count(read), cut));
@@ -166,7 +159,7 @@ public final class SqlCommand implements Callable<Integer> {
       for (List<@Nullable Object> row : page.rows()) {
         whole.add(IntStream.range(0, row.size()).mapToObj(i -> text(row.get(i))).toList());
       }
-      List<List<String>> lines = wide ? whole : Width.fit(whole, Width.of(console));
+      List<List<String>> lines = wide ? whole : TerminalWidth.fit(whole, TerminalWidth.of(console));
       hasCut |= !lines.equals(whole);
       var table = new Table(lines.getFirst().toArray(String[]::new));
       lines.stream().skip(1).forEach(line -> table.line(line.toArray()));

@@ -1,7 +1,7 @@
 package io.ringhold.cli.data;
 
 import io.ringhold.cli.options.Arguments;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.Written;
@@ -12,7 +12,6 @@ import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,9 +24,7 @@ import picocli.CommandLine.Parameters;
       "With only a KEY it prints the time that is left, such as 1h29m58.2s, or none.",
       "A change keeps the value and gives it a new version. Exits 1 when the key does not exist."
     })
-public final class TtlCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class TtlCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";
 
@@ -44,12 +41,10 @@ public final class TtlCommand implements Callable<Integer> {
   @Mixin private final ConditionOption condition = new ConditionOption();
   @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public TtlCommand(Console console) {
-    this.console = console;
+    super(console);
     fence = new FenceOption(console.environment());
-    connection = new Connection(console);
   }
 
   @Override
@@ -61,7 +56,7 @@ public final class TtlCommand implements Callable<Integer> {
     if (!changes && (condition.isGiven() || fence.isGiven())) {
       throw Failure.usage("a condition or a fence needs a TIME or --clear");
     }
-    return Modes.strongOnly("times to live", () -> ask(changes));
+    return KeyspaceModes.strongOnly("times to live", () -> ask(changes));
   }
 
   private int ask(boolean changes) {
@@ -80,8 +75,8 @@ public final class TtlCommand implements Callable<Integer> {
 
   private String changed(Written written) {
     return connection.json()
-        ? Answers.json(json(true), written.version(), written.receipt()).toString()
-        : Answers.text(written.version(), written.receipt());
+        ? ResultFormat.json(json(true), written.version(), written.receipt()).toString()
+        : ResultFormat.text(written.version(), written.receipt());
   }
 
   private String left(Duration left) {
@@ -95,7 +90,7 @@ public final class TtlCommand implements Callable<Integer> {
     if (connection.json()) {
       console.line(json(false));
     } else {
-      console.say(Answers.notFound(Utf8.bytes(key)));
+      console.say(ResultFormat.notFound(Utf8.bytes(key)));
     }
   }
 

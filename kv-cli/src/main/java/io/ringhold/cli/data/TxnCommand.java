@@ -2,7 +2,7 @@ package io.ringhold.cli.data;
 
 import io.ringhold.cli.data.TxnForm.Item;
 import io.ringhold.cli.options.Arguments;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.EncodingOption;
 import io.ringhold.cli.records.InputFile;
@@ -17,7 +17,6 @@ import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
@@ -39,9 +38,7 @@ import picocli.CommandLine.Parameters;
       "Each key may have a \"keyspace\" beside it. Reads see the state before the writes.",
       "Nothing is applied when the file is malformed or a check does not hold."
     })
-public final class TxnCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class TxnCommand extends ClientCommand {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
@@ -51,11 +48,9 @@ public final class TxnCommand implements Callable<Integer> {
 
   @Mixin private final EncodingOption encoding = new EncodingOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public TxnCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -127,9 +122,8 @@ public final class TxnCommand implements Callable<Integer> {
     return Json.object()
         .with("transaction", result.transaction())
         .with("reads", new Json.Array(reads))
-        .with("versions", Answers.versions(result.versions()))
-        .with(
-            "existed", new Json.Array(result.existed().stream().<Json>map(Json.Flag::new).toList()))
-        .with("receipts", Answers.receipts(result.receipts()));
+        .with("versions", Json.array(result.versions(), Json::number))
+        .with("existed", Json.array(result.existed(), Json.Flag::new))
+        .with("receipts", Json.array(result.receipts(), Arguments::json));
   }
 }

@@ -8,7 +8,7 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.json.Json;
 import java.util.Set;
 
-/// A file for `txn`: one JSON object in [TxnForm].
+/// Reads the input file of `kv txn`, which must hold exactly one JSON object.
 final class TxnFile {
   private TxnFile() {}
 

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A transaction as the HTTP API takes it: `{"checks":[...],"reads":[...],"writes":[...]}`, with
-/// keys and values as in [RecordForm].
+/// Parses a transaction in the JSON of the HTTP API, with its `checks`, `reads` and `writes`. Keys
+/// and values are as in [RecordForm].
 final class TxnForm {
   private static final List<String> PLACE = List.of("keyspace", "key", "key_base64");
   private static final List<String> CHECKS =

@@ -1,7 +1,7 @@
 package io.ringhold.cli.data;
 
 import io.ringhold.cli.display.Interruption;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
 import io.ringhold.cli.records.RecordForm;
@@ -14,7 +14,6 @@ import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,9 +27,7 @@ import picocli.CommandLine.Parameters;
       "Each line is put or del, the key and the value, with tabs between them.",
       "At the end kv prints the position from which you can continue."
     })
-public final class WatchCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class WatchCommand extends ClientCommand {
   @Parameters(arity = "0..1", paramLabel = "KEY", description = "Only this key.")
   private @Nullable String key;
 
@@ -51,11 +48,9 @@ public final class WatchCommand implements Callable<Integer> {
 
   @Mixin private final RangeOption keys = new RangeOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public WatchCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override

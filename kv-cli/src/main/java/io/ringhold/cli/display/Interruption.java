@@ -1,6 +1,6 @@
 package io.ringhold.cli.display;
 
-/// Prints a last message when Ctrl-C (or SIGTERM) ends the process during a task.
+/// A shutdown hook that runs if Ctrl-C or SIGTERM ends the process before the hook is closed.
 public final class Interruption implements AutoCloseable {
   private final Thread hook;
 

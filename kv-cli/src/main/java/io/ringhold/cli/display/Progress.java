@@ -66,20 +66,14 @@ public final class Progress implements AutoCloseable {
   /// `load: 21,010 records (33 %), 6,120/s, 7 s left`
   String line() {
     double done = Math.min(fraction.getAsDouble(), 1);
-    var line =
-        new StringBuilder(verb).append(": ").append(Units.count(meter.done())).append(" records");
-    if (done >= 0) {
-      line.append(" (").append(Units.percent(done)).append(')');
-    }
-    line.append(", ").append(Units.count(meter.perSecond())).append("/s");
+    String percent = done >= 0 ? " (" + Units.percent(done) + ")" : "";
+    String line =
+        "%s: %s records%s, %s/s"
+            .formatted(verb, Units.count(meter.done()), percent, Units.count(meter.perSecond()));
     if (isSilent()) {
-      return line.append(", waiting for an answer for ")
-          .append(Units.duration(meter.sinceLast()))
-          .toString();
+      return line + ", waiting for an answer for " + Units.duration(meter.sinceLast());
     }
-    return done > 0
-        ? line.append(", ").append(Units.duration(left(done))).append(" left").toString()
-        : line.toString();
+    return done > 0 ? line + ", " + Units.duration(left(done)) + " left" : line;
   }
 
   private boolean isSilent() {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Lines of cells in columns that are as wide as their widest cell.
+/// Prints rows as a text table with aligned columns.
 public final class Table {
   private final List<List<String>> lines = new ArrayList<>();
 

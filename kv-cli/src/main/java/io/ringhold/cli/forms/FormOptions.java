@@ -74,7 +74,7 @@ public final class FormOptions {
 
   public Source open(InputFile file, InstantSource clock, Notices notices)
       throws MalformedException {
-    var rows = new RowForm(key == null ? null : KeyTemplate.of(key), value, notices);
+    var rows = new RowMapper(key == null ? null : KeyTemplate.of(key), value, notices);
     InputText text = encoding.text(file);
     String form = format.toLowerCase(Locale.ROOT);
     boolean isTable =
@@ -110,7 +110,7 @@ public final class FormOptions {
     return new JsonSource(json(text, form.equals("map"), rows), rows, clock, notices);
   }
 
-  private JsonFile json(InputText text, boolean isMap, RowForm rows) {
+  private JsonFile json(InputText text, boolean isMap, RowMapper rows) {
     if (rowsPath != null) {
       return JsonFile.ofRowsAt(rowsPath, text);
     }

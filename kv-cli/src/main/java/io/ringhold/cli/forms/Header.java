@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The row that names the columns of a table. It is the first that has the columns of the key,
+/// Detects the header of a CSV or TSV file. It is the first row that has the columns of the key,
 /// which also tells the separator and where a title ends.
 ///
 /// @param line 0 if the file has none

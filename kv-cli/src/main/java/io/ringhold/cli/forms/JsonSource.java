@@ -24,12 +24,12 @@ final class JsonSource implements Source {
   }
 
   private final JsonFile file;
-  private final RowForm rows;
+  private final RowMapper rows;
   private final InstantSource clock;
   private final Notices notices;
   private @Nullable Form form;
 
-  JsonSource(JsonFile file, RowForm rows, InstantSource clock, Notices notices) {
+  JsonSource(JsonFile file, RowMapper rows, InstantSource clock, Notices notices) {
     this.file = file;
     this.rows = rows;
     this.clock = clock;
@@ -49,7 +49,8 @@ final class JsonSource implements Source {
       case JsonFile.Pair(var name, var value) -> {
         notices.add("read as a map, in which each name is a key");
         yield renamed(
-            OwnForm.parse(Json.object().with("key", name).with("value", value), clock.instant()));
+            RecordParser.parse(
+                Json.object().with("key", name).with("value", value), clock.instant()));
       }
       case JsonFile.Envelope(var object) -> {
         if (object.get("cursor") != null || new Json.Flag(true).equals(object.get("more"))) {
@@ -66,20 +67,20 @@ final class JsonSource implements Source {
     if (form == null) {
       form = formOf(lower);
     }
-    if (form == Form.OWN && OwnForm.isLeased(lower)) {
+    if (form == Form.OWN && RecordParser.isLeased(lower)) {
       notices.countLeased();
       return List.of();
     }
     return switch (form) {
       case OWN -> {
-        List<Parsed> records = OwnForm.parse(lower, clock.instant());
+        List<Parsed> records = RecordParser.parse(lower, clock.instant());
         if (lower.get("version") != null) {
           notices.add("the member version is not stored; each key gets a new version");
         }
         yield renamed(records);
       }
-      case ETCD -> renamed(ForeignForm.etcd(lower, notices));
-      case CONSUL -> renamed(ForeignForm.consul(lower, notices));
+      case ETCD -> renamed(EtcdConsulParser.etcd(lower, notices));
+      case CONSUL -> renamed(EtcdConsulParser.consul(lower, notices));
       case ROWS ->
           List.of(
               rows.parse(
@@ -94,13 +95,13 @@ final class JsonSource implements Source {
     if (!rows.fitsRecords()) {
       return Form.ROWS;
     }
-    if (ForeignForm.isOfEtcd(first)) {
+    if (EtcdConsulParser.isOfEtcd(first)) {
       return Form.ETCD;
     }
-    if (ForeignForm.isOfConsul(first)) {
+    if (EtcdConsulParser.isOfConsul(first)) {
       return Form.CONSUL;
     }
-    if (OwnForm.fits(first)) {
+    if (RecordParser.fits(first)) {
       return Form.OWN;
     }
     if (rows.isAskedFor()) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// How a key is made of columns: `id`, `user/{id}`, or with the braces of a tag `{{{id}}}/name`.
+/// Builds a key from a row for `kv load --key`: `id`, `user/{id}`, or with a tag `{{{id}}}/name`.
 ///
 /// @param literals what is before, between and behind the columns
 record KeyTemplate(List<String> literals, List<String> columns) {

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds columns and members as people name them: the exact name, or else the only one that differs
-/// in case.
+/// Looks up a CSV column or JSON member by name. Without an exact match, it takes the only name
+/// that differs in case.
 final class Names {
   private static final int SHOWN_MAX = 12;
   private static final int SHOWN_CHARS_MAX = 40;

@@ -21,7 +21,7 @@ final class TableSource implements Source {
   private final InputText text;
   private final CsvInput table;
   private final Header header;
-  private final RowForm rows;
+  private final RowMapper rows;
   private final ColumnTypes types;
   private final InstantSource clock;
   private final Notices notices;
@@ -30,7 +30,7 @@ final class TableSource implements Source {
   TableSource(
       InputText text,
       Header header,
-      RowForm rows,
+      RowMapper rows,
       ColumnTypes types,
       InstantSource clock,
       Notices notices)
@@ -100,7 +100,7 @@ final class TableSource implements Source {
         }
       }
     });
-    return rows.renamed(OwnForm.parse(record, clock.instant()).getFirst());
+    return rows.renamed(RecordParser.parse(record, clock.instant()).getFirst());
   }
 
   /// Some programs put every cell in quotes, so `""` is a text only in a column of texts.

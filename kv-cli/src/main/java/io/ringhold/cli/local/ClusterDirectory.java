@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -92,8 +91,6 @@ record ClusterDirectory(Path path) {
     try {
       Files.createDirectories(path);
       write(cluster);
-    } catch (FileSystemException e) {
-      throw Failure.usage("cannot create a cluster in " + path + ": " + Failure.reason(e));
     } catch (IOException e) {
       throw Failure.usage("cannot create a cluster in " + path + ": " + Failure.reason(e));
     }

@@ -8,13 +8,10 @@ import io.ringhold.tooling.connection.EpochRetry;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
-import io.ringhold.tooling.console.JsonOption;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -24,20 +21,15 @@ import picocli.CommandLine.Option;
       "Waits until the moves have ended. Ctrl-C stops the waiting, not the moves. The node keeps",
       "running after this command."
     })
-final class LocalAddCommand implements Callable<Integer> {
-  private final Console console;
-
+final class LocalAddCommand extends LocalSubcommand {
   @Option(names = "--no-rebalance", description = "Move no shards to the new node.")
   private boolean noRebalance;
 
   @Option(names = "--no-wait", description = "Return as soon as the moves are planned.")
   private boolean noWait;
 
-  @Mixin private final DataOption data = new DataOption();
-  @Mixin private final JsonOption output = new JsonOption();
-
   LocalAddCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
@@ -49,9 +41,7 @@ final class LocalAddCommand implements Callable<Integer> {
         rebalance(client.admin());
       }
     }
-    if (output.json()) {
-      console.line(LocalPsCommand.json(directory, directory.read()));
-    }
+    printResult(directory);
     return ExitCode.OK;
   }
 
@@ -96,12 +86,5 @@ final class LocalAddCommand implements Callable<Integer> {
               ours);
     }
     say("the moves have ended");
-  }
-
-  private void say(String text) {
-    if (!output.json()) {
-      console.line(text);
-      console.flush();
-    }
   }
 }

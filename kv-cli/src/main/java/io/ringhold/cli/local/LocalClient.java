@@ -11,7 +11,7 @@ import java.time.Duration;
 /// Connects to the running nodes of a local cluster.
 final class LocalClient {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
-  private static final Duration GLANCE = Duration.ofSeconds(2);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   private LocalClient() {}
 
@@ -21,7 +21,7 @@ final class LocalClient {
 
   /// Whether the others know of an empty disk that waits under the name of this node.
   static boolean hasWaiting(Cluster cluster, Cluster.Node node) {
-    try (var client = open(cluster.without(node.number()), GLANCE)) {
+    try (var client = open(cluster.without(node.number()), PROBE_TIMEOUT)) {
       return client.admin().cluster() instanceof Answer.Known<ClusterState>(var state)
           && state.members().stream()
               .anyMatch(m -> m.state() == MemberState.WAITING && m.node().equals(node.name()));

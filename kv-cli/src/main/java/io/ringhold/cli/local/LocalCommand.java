@@ -4,7 +4,6 @@ import io.ringhold.tooling.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/// `kv local`: the subcommands that run a cluster on this machine, one process for each node.
 @Command(
     name = "local",
     header = "Runs a cluster on this machine, one process for each node.",

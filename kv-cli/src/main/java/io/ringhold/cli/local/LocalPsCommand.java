@@ -3,22 +3,15 @@ package io.ringhold.cli.local;
 import io.ringhold.cli.display.Table;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
-import io.ringhold.tooling.console.JsonOption;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
-import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(name = "ps", header = "Shows the nodes' processes.")
-final class LocalPsCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final DataOption data = new DataOption();
-  @Mixin private final JsonOption output = new JsonOption();
+final class LocalPsCommand extends LocalSubcommand {
 
   LocalPsCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
@@ -65,12 +58,10 @@ final class LocalPsCommand implements Callable<Integer> {
   }
 
   static Json json(ClusterDirectory directory, Cluster cluster) {
-    List<Json> nodes =
-        cluster.nodes().stream().<Json>map(node -> json(directory, cluster, node)).toList();
     return Json.object()
         .with("data", directory.path().toString())
         .with("endpoints", Json.texts(cluster.endpoints()))
-        .with("nodes", new Json.Array(nodes));
+        .with("nodes", Json.array(cluster.nodes(), node -> json(directory, cluster, node)));
   }
 
   private static Json json(ClusterDirectory directory, Cluster cluster, Cluster.Node node) {

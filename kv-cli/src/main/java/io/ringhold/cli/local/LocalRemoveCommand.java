@@ -5,10 +5,7 @@ import io.ringhold.client.KvAdmin;
 import io.ringhold.tooling.connection.EpochRetry;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
-import io.ringhold.tooling.console.JsonOption;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -16,20 +13,15 @@ import picocli.CommandLine.Parameters;
     name = "remove",
     header = "Moves all replicas off a node, removes it from the cluster and stops it.",
     description = "Its directory stays, but the cluster never accepts that data again.")
-final class LocalRemoveCommand implements Callable<Integer> {
-  private final Console console;
-
+final class LocalRemoveCommand extends LocalSubcommand {
   @Parameters(paramLabel = "N", description = "The number of the node, such as 2.")
   private String name = "";
 
   @Option(names = "--wipe", description = "Also delete its data.")
   private boolean wipe;
 
-  @Mixin private final DataOption data = new DataOption();
-  @Mixin private final JsonOption output = new JsonOption();
-
   LocalRemoveCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
@@ -45,15 +37,12 @@ final class LocalRemoveCommand implements Callable<Integer> {
     if (wipe) {
       directory.wipe(node);
     }
-    if (output.json()) {
-      console.line(LocalPsCommand.json(directory, directory.read()));
-    } else {
-      console.line(
-          "%s is stopped; %s"
-              .formatted(
-                  node.name(),
-                  wipe ? "its data is deleted" : "its data stays in " + directory.dataOf(node)));
-    }
+    printResult(
+        directory,
+        "%s is stopped; %s"
+            .formatted(
+                node.name(),
+                wipe ? "its data is deleted" : "its data stays in " + directory.dataOf(node)));
     return ExitCode.OK;
   }
 
@@ -70,12 +59,5 @@ final class LocalRemoveCommand implements Callable<Integer> {
     drain.await(output.json());
     EpochRetry.change(admin, epoch -> admin.removeNode(node, epoch));
     say(node + " is removed from the cluster");
-  }
-
-  private void say(String text) {
-    if (!output.json()) {
-      console.line(text);
-      console.flush();
-    }
   }
 }

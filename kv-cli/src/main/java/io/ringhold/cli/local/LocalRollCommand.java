@@ -8,19 +8,15 @@ import io.ringhold.client.KvAdmin;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
-import io.ringhold.tooling.console.JsonOption;
 import io.ringhold.tooling.console.Units;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `kv local roll`: makes a rolling restart of a cluster on this machine.
 @Command(
     name = "roll",
     header = "Restarts the nodes one by one, while clients keep working.",
@@ -28,10 +24,8 @@ import picocli.CommandLine.Option;
       "Each node hands its leaderships over before it stops. The next node follows when all shards",
       "are whole again. If that does not happen, the other nodes are not restarted."
     })
-final class LocalRollCommand implements Callable<Integer> {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
-
-  private final Console console;
+final class LocalRollCommand extends LocalSubcommand {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Option(
       names = "--build",
@@ -47,11 +41,8 @@ final class LocalRollCommand implements Callable<Integer> {
           "How long to wait for whole shards after each node (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ofMinutes(5);
 
-  @Mixin private final DataOption data = new DataOption();
-  @Mixin private final JsonOption output = new JsonOption();
-
   LocalRollCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
@@ -79,23 +70,18 @@ final class LocalRollCommand implements Callable<Integer> {
         awaitWhole(admin, node);
       }
     }
-    if (output.json()) {
-      console.line(LocalPsCommand.json(directory, directory.read()));
-    } else {
-      console.line("all %d nodes were restarted".formatted(cluster.nodes().size()));
-    }
+    printResult(directory, "all %d nodes were restarted".formatted(cluster.nodes().size()));
     return ExitCode.OK;
   }
 
   private static void requireAllRunning(Cluster cluster) {
-    cluster.nodes().stream()
-        .filter(node -> !node.isRunning())
-        .findFirst()
-        .ifPresent(node -> {
-          throw Failure.refused(
-              "no node was restarted: %s is not running; start it first with: kv local start %d"
-                  .formatted(node.name(), node.number()));
-        });
+    for (Cluster.Node node : cluster.nodes()) {
+      if (!node.isRunning()) {
+        throw Failure.refused(
+            "no node was restarted: %s is not running; start it first with: kv local start %d"
+                .formatted(node.name(), node.number()));
+      }
+    }
   }
 
   private void restart(Cluster.Node node, ClusterDirectory directory, Servers servers)
@@ -133,7 +119,7 @@ final class LocalRollCommand implements Callable<Integer> {
             "the cluster is not whole %s after %s was restarted, so the other nodes were not restarted: %s"
                 .formatted(Units.duration(timeout), node.name(), trouble));
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
       trouble = trouble(admin.health());
     }
   }
@@ -152,12 +138,5 @@ final class LocalRollCommand implements Callable<Integer> {
                   .limit(3)
                   .collect(Collectors.joining("; ", "not all shards are whole (", ")"));
     };
-  }
-
-  private void say(String text) {
-    if (!output.json()) {
-      console.line(text);
-      console.flush();
-    }
   }
 }

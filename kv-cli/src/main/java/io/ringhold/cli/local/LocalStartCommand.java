@@ -2,11 +2,8 @@ package io.ringhold.cli.local;
 
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
-import io.ringhold.tooling.console.JsonOption;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `kv local start`: starts stopped nodes of a cluster on this machine.
@@ -18,20 +15,15 @@ import picocli.CommandLine.Parameters;
       "until then this command only waits until the nodes run. A node with an empty disk is ready",
       "only after node replace."
     })
-final class LocalStartCommand implements Callable<Integer> {
-  private final Console console;
-
+final class LocalStartCommand extends LocalSubcommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
       description = "Numbers of nodes, such as 2 (default: all that are not running).")
   private List<String> nodes = List.of();
 
-  @Mixin private final DataOption data = new DataOption();
-  @Mixin private final JsonOption output = new JsonOption();
-
   LocalStartCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
@@ -48,9 +40,7 @@ final class LocalStartCommand implements Callable<Integer> {
     var servers = new Servers(directory, console);
     numbers.forEach(servers::start);
     servers.awaitReady(numbers, (node, health) -> say(node.name() + " " + became(node, health)));
-    if (output.json()) {
-      console.line(LocalPsCommand.json(directory, directory.read()));
-    }
+    printResult(directory);
     return ExitCode.OK;
   }
 
@@ -62,12 +52,5 @@ final class LocalStartCommand implements Callable<Integer> {
               .formatted(console.command(), node.name());
       case LIVE, SILENT -> "is running, but a majority of the nodes is not yet";
     };
-  }
-
-  private void say(String text) {
-    if (!output.json()) {
-      console.line(text);
-      console.flush();
-    }
   }
 }

@@ -2,11 +2,8 @@ package io.ringhold.cli.local;
 
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
-import io.ringhold.tooling.console.JsonOption;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -15,20 +12,15 @@ import picocli.CommandLine.Parameters;
     name = "stop",
     header = "Stops nodes.",
     description = "A node hands its leaderships over before it stops, unless --kill is given.")
-final class LocalStopCommand implements Callable<Integer> {
-  private final Console console;
-
+final class LocalStopCommand extends LocalSubcommand {
   @Parameters(paramLabel = "N", arity = "1..*", description = "Numbers of nodes, such as 2.")
   private List<String> nodes = List.of();
 
   @Option(names = "--kill", description = "Stop at once with SIGKILL, like a crash.")
   private boolean kill;
 
-  @Mixin private final DataOption data = new DataOption();
-  @Mixin private final JsonOption output = new JsonOption();
-
   LocalStopCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
@@ -43,9 +35,7 @@ final class LocalStopCommand implements Callable<Integer> {
             "node-" + number + (stopped ? kill ? " killed" : " stopped" : " was not running"));
       }
     }
-    if (output.json()) {
-      console.line(LocalPsCommand.json(directory, directory.read()));
-    }
+    printResult(directory);
     return ExitCode.OK;
   }
 }

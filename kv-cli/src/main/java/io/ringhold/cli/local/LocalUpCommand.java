@@ -4,15 +4,12 @@ import io.ringhold.cli.display.Interruption;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
-import io.ringhold.tooling.console.JsonOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -24,12 +21,10 @@ import picocli.CommandLine.Option;
       "Node i listens on P+i (gRPC), P+100+i (Raft), P+200+i (HTTP) and P+300+i (health and",
       "metrics), where P is the base port."
     })
-final class LocalUpCommand implements Callable<Integer> {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(300);
+final class LocalUpCommand extends LocalSubcommand {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
   private static final int NODES = 3;
   private static final int BASE_PORT = 7400;
-
-  private final Console console;
 
   @Option(
       names = "--nodes",
@@ -48,11 +43,8 @@ final class LocalUpCommand implements Callable<Integer> {
       description = "Return when the cluster is ready. Stop it later with local down.")
   private boolean detach;
 
-  @Mixin private final DataOption data = new DataOption();
-  @Mixin private final JsonOption output = new JsonOption();
-
   LocalUpCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
@@ -114,11 +106,8 @@ final class LocalUpCommand implements Callable<Integer> {
   private void start(Cluster cluster, ClusterDirectory directory, Servers servers)
       throws InterruptedException {
     say(
-        "starting "
-            + cluster.nodes().size()
-            + " nodes in "
-            + directory.path()
-            + " (logs: node-*/log/server.log)");
+        "starting %s nodes in %s (logs: node-*/log/server.log)"
+            .formatted(cluster.nodes().size(), directory.path()));
     List<Integer> numbers = cluster.nodes().stream().map(Cluster.Node::number).toList();
     try {
       numbers.forEach(servers::start);
@@ -172,10 +161,10 @@ final class LocalUpCommand implements Callable<Integer> {
         } else if (!node.isRunning() && running.remove(node.number()) && !servers.isStopping()) {
           say(
               node.name()
-                  + (node.isCrashed() ? " died: " + servers.lastWords(node) : " was stopped"));
+                  + (node.isCrashed() ? " died: " + servers.exitReason(node) : " was stopped"));
         }
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
     if (servers.isStopping()) {
       Thread.currentThread().join(); // until the end of the process, which is under way
@@ -221,12 +210,5 @@ final class LocalUpCommand implements Callable<Integer> {
     console.line("  " + kv + " local add              # adds a node");
     console.line("");
     console.line((detach ? kv + " local down" : "Ctrl-C") + " stops the cluster; its data stays.");
-  }
-
-  private void say(String text) {
-    if (!output.json()) {
-      console.line(text);
-      console.flush();
-    }
   }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
 record NodeProcess(long pid, long startedAtMillis, String started) {
   private static final long TOLERANCE_MILLIS = 2_000;
 
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /// Where `/proc/PID/stat` has the state and the time of the start, behind the program's name.
   private static final int STATE = 0;
@@ -89,7 +89,7 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
       if (System.nanoTime() > deadline) {
         return false;
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
     return true;
   }

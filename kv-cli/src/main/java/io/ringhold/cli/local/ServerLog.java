@@ -15,19 +15,19 @@ record ServerLog(Path file, long from) {
   private static final int LINE_LENGTH_MAX = 200;
 
   /// A server that cannot start says why in a line that begins so.
-  private static final String VERDICT = "ringhold: ";
+  private static final String REASON_PREFIX = "ringhold: ";
 
   static ServerLog fromNowOn(Path file) throws IOException {
     return new ServerLog(file, Files.exists(file) ? Files.size(file) : 0);
   }
 
   /// The reason that the server gave for its end, or the last line of its log.
-  String lastWords() {
+  String exitReason() {
     List<String> lines =
         tail().lines().filter(line -> !line.isBlank() && !belongsToStackTrace(line)).toList();
     return lines.reversed().stream()
-        .filter(line -> line.startsWith(VERDICT))
-        .map(line -> line.substring(VERDICT.length()))
+        .filter(line -> line.startsWith(REASON_PREFIX))
+        .map(line -> line.substring(REASON_PREFIX.length()))
         .findFirst()
         .orElse(lines.isEmpty() ? "it wrote nothing" : shortened(lines.getLast().strip()));
   }

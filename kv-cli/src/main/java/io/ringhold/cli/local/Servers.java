@@ -30,7 +30,7 @@ final class Servers {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PORT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final ClusterDirectory directory;
   private final Path home;
@@ -76,7 +76,7 @@ final class Servers {
     Path log = directory.logOf(node);
     try {
       Files.createDirectories(log.getParent());
-      ServerLog words = ServerLog.fromNowOn(log);
+      ServerLog serverLog = ServerLog.fromNowOn(log);
       var builder =
           new ProcessBuilder(command(server))
               .directory(server.app().toFile())
@@ -85,7 +85,7 @@ final class Servers {
               .redirectOutput(Redirect.appendTo(log.toFile()));
       builder.environment().putAll(environment(cluster, node));
       Process process = builder.start();
-      children.put(node.number(), new Child(process, words));
+      children.put(node.number(), new Child(process, serverLog));
       return NodeProcess.of(process.toHandle());
     } catch (IOException e) {
       throw Failure.refused("cannot start " + node.name() + ": " + Failure.reason(e));
@@ -147,7 +147,7 @@ final class Servers {
         } else if (node.stopped()) {
           throw Failure.unavailable(node.name() + " was stopped before it was ready");
         } else if (!node.isRunning()) {
-          throw Failure.unavailable(node.name() + " did not start: " + lastWords(node));
+          throw Failure.unavailable(node.name() + " did not start: " + exitReason(node));
         }
       }
       if (System.nanoTime() > deadline) {
@@ -158,7 +158,7 @@ final class Servers {
                     START_TIMEOUT.toSeconds(),
                     directory.logOf(cluster.node(waiting.getFirst()))));
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -170,14 +170,14 @@ final class Servers {
   }
 
   /// How a dead node ended, as far as this process can know.
-  String lastWords(Cluster.Node node) throws InterruptedException {
+  String exitReason(Cluster.Node node) throws InterruptedException {
     Child child = children.get(node.number());
     if (child == null || !child.process().waitFor(1, TimeUnit.SECONDS)) {
       ServerLog log = new ServerLog(directory.logOf(node), 0);
-      return "%s (log: %s)".formatted(log.lastWords(), log.file());
+      return "%s (log: %s)".formatted(log.exitReason(), log.file());
     }
     return "%s (exit code %d, log: %s)"
-        .formatted(child.log().lastWords(), child.process().exitValue(), child.log().file());
+        .formatted(child.log().exitReason(), child.process().exitValue(), child.log().file());
   }
 
   /// Ends one node, by SIGTERM or by SIGKILL, and writes down that this was on purpose. Returns
@@ -262,7 +262,7 @@ final class Servers {
             "%s is not stopped: a program still listens on its port %d. To see which one: ss -ltnp 'sport = :%d'"
                 .formatted(node.name(), port.getAsInt(), port.getAsInt()));
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -277,7 +277,7 @@ final class Servers {
 
   private static boolean isListening(String host, int port) {
     try (var socket = new Socket()) {
-      socket.connect(new InetSocketAddress(host, port), (int) LOOK_AGAIN.toMillis());
+      socket.connect(new InetSocketAddress(host, port), (int) POLL_INTERVAL.toMillis());
       return true;
     } catch (ConnectException _) {
       return false;

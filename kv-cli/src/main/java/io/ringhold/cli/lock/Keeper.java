@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 
 /// Starts and controls the [KeeperProcess] that supervises the user's command for `kv lock`.
 public final class Keeper implements AutoCloseable {
-  private static final Duration PULSE = Duration.ofMillis(50);
-  private static final int PULSES_PER_LOOK = 20;
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(50);
+  private static final int HEARTBEATS_PER_REFRESH = 20;
 
   /// With room for our names: the path of a socket has at most 104 bytes.
   private static final int DIRECTORY_CHARACTERS_MAX = 60;
@@ -109,8 +109,8 @@ public final class Keeper implements AutoCloseable {
   ///
   /// @param held for how long the lock is still held
   public Ending run(Launch launch, Supplier<Duration> held) throws InterruptedException {
-    var family = new Family(process.toHandle());
-    Thread pulse = Thread.ofPlatform().daemon().start(() -> pulse(launch, held, family));
+    var tree = new ProcessTree(process.toHandle());
+    Thread heartbeat = Thread.ofPlatform().daemon().start(() -> heartbeat(launch, held, tree));
     try {
       var in = new DataInputStream(Channels.newInputStream(channel));
       String failure = in.readUTF();
@@ -120,25 +120,25 @@ public final class Keeper implements AutoCloseable {
       int exitCode = in.readInt();
       return in.readBoolean() ? new Ending.LockLost() : new Ending.Exited(exitCode);
     } catch (IOException _) {
-      pulse.join();
-      family.kill();
+      heartbeat.join();
+      tree.kill();
       return new Ending.Abandoned();
     }
   }
 
-  private void pulse(Launch launch, Supplier<Duration> held, Family family) {
+  private void heartbeat(Launch launch, Supplier<Duration> held, ProcessTree tree) {
     var out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
     try {
       launch.writeTo(out);
-      for (long pulses = 0; ; pulses++) {
+      for (long sent = 0; ; sent++) {
         out.writeLong(held.get().toNanos());
         if (terminating) {
           out.writeLong(KeeperProcess.TERMINATE);
         }
         out.flush();
-        Thread.sleep(PULSE);
-        if (pulses % PULSES_PER_LOOK == 0) {
-          family.look(); // for the case that the keeper dies
+        Thread.sleep(HEARTBEAT_INTERVAL);
+        if (sent % HEARTBEATS_PER_REFRESH == 0) {
+          tree.refresh(); // for the case that the keeper dies
         }
       }
     } catch (IOException | InterruptedException _) {

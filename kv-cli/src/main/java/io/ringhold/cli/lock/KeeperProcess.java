@@ -27,8 +27,8 @@ final class KeeperProcess {
 
   private final Posix posix = new Posix();
   private final boolean adopts = posix.adoptOrphans();
-  private final Family family = new Family(ProcessHandle.current());
-  private final Semaphore news = new Semaphore(0);
+  private final ProcessTree tree = new ProcessTree(ProcessHandle.current());
+  private final Semaphore wakeup = new Semaphore(0);
   private volatile long heldUntil;
   private volatile boolean terminating;
   private OptionalInt exitCode = OptionalInt.empty();
@@ -57,9 +57,9 @@ final class KeeperProcess {
 
   private void serve(DataInputStream in, DataOutputStream out)
       throws IOException, InterruptedException {
-    posix.rehearse();
+    posix.warmUp();
     Launch launch = Launch.readFrom(in);
-    obey(in.readLong());
+    handle(in.readLong());
     Thread.ofPlatform().daemon().start(() -> listen(in));
     int command;
     try {
@@ -70,7 +70,7 @@ final class KeeperProcess {
     }
     // The command stays in the job of kv, with its terminal. A kill of that job must spare us.
     posix.leaveSession();
-    boolean lost = keep(command, launch.grace());
+    boolean lost = supervise(command, launch.grace());
     out.writeUTF("");
     out.writeInt(exitCode.orElseThrow());
     out.writeBoolean(lost);
@@ -79,55 +79,55 @@ final class KeeperProcess {
   private void listen(DataInputStream in) {
     try {
       while (true) {
-        obey(in.readLong());
+        handle(in.readLong());
       }
     } catch (IOException _) {
-      obey(0);
+      handle(0);
     }
   }
 
-  private void obey(long order) {
-    if (order == TERMINATE) {
+  private void handle(long message) {
+    if (message == TERMINATE) {
       terminating = true;
     } else {
-      heldUntil = System.nanoTime() + order;
+      heldUntil = System.nanoTime() + message;
     }
-    if (order <= 0) {
-      news.release();
+    if (message <= 0) {
+      wakeup.release();
     }
   }
 
   /// Returns when all are gone, and whether that is because the lock was lost.
-  private boolean keep(int command, Duration grace) throws InterruptedException {
+  private boolean supervise(int command, Duration grace) throws InterruptedException {
     boolean lost = false;
     long startedAt = System.nanoTime();
-    while (collect(command) || !family.isGone()) {
+    while (reap(command) || !tree.isGone()) {
       long now = System.nanoTime();
       lost |= now - heldUntil >= 0;
       if (lost || (exitCode.isPresent() && !terminating && now - endedAt > grace.toNanos())) {
-        family.kill();
+        tree.kill();
       } else if (terminating || exitCode.isPresent()) {
-        family.terminate();
+        tree.terminate();
       } else if (!adopts) {
-        family.look();
+        tree.refresh();
       }
       // The end of a short command is noticed soon, and a long one costs little.
       long pause = Math.clamp((now - startedAt) / 8, 1_000_000, PAUSE_MAX.toNanos());
       var _ =
-          news.tryAcquire(lost ? pause : Math.min(pause, heldUntil - now), TimeUnit.NANOSECONDS);
+          wakeup.tryAcquire(lost ? pause : Math.min(pause, heldUntil - now), TimeUnit.NANOSECONDS);
     }
     return lost;
   }
 
   /// Returns whether children are left. Where orphans are adopted, no descendant is without them.
-  private boolean collect(int command) {
-    Children children = posix.collect();
+  private boolean reap(int command) {
+    Children children = posix.reap();
     while (children instanceof Children.OneEnded(var pid, var code)) {
       if (pid == command && exitCode.isEmpty()) {
         exitCode = OptionalInt.of(code);
         endedAt = System.nanoTime();
       }
-      children = posix.collect();
+      children = posix.reap();
     }
     return children instanceof Children.Running;
   }

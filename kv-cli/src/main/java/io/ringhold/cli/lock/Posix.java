@@ -118,10 +118,10 @@ final class Posix {
 
   /// The JVM generates code at the first call of each signature. These calls have no effect, and
   /// let it do that before the lock is held.
-  void rehearse() {
+  void warmUp() {
     var _ = spawn(arena.allocate(JAVA_INT), List.of(new byte[0]), List.of()); // no such program
     call(link("getpid", FunctionDescriptor.of(JAVA_INT))); // the signature of setsid
-    var _ = collect();
+    var _ = reap();
   }
 
   /// After it, no signal to the process group or from the terminal reaches this process.
@@ -130,7 +130,7 @@ final class Posix {
   }
 
   /// Collects one child that has ended, without waiting.
-  Children collect() {
+  Children reap() {
     int pid = call(waitpid, -1, status, WNOHANG);
     if (pid <= 0) {
       return pid == 0 ? new Children.Running() : new Children.None();

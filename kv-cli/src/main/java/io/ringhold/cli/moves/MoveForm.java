@@ -5,7 +5,6 @@ import io.ringhold.client.Move;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +20,7 @@ public final class MoveForm {
 
   /// The same for programs: a number, or the text `meta`.
   public static Json shardJson(int shard) {
-    return shard == ClusterState.META
-        ? new Json.Text("meta")
-        : new Json.Numeral(Integer.toString(shard));
+    return shard == ClusterState.META ? new Json.Text("meta") : Json.number(shard);
   }
 
   public static String phase(Move move) {
@@ -35,14 +32,10 @@ public final class MoveForm {
     if (move.from() != null && move.from().equals(move.to())) {
       return "shard %s to the new disk of %s".formatted(shard(move.shard()), move.to());
     }
-    var way = new StringBuilder("shard " + shard(move.shard()));
-    if (move.from() != null) {
-      way.append(" from ").append(move.from());
-    }
-    if (move.to() != null) {
-      way.append(" to ").append(move.to());
-    }
-    return way.toString();
+    return "shard "
+        + shard(move.shard())
+        + (move.from() == null ? "" : " from " + move.from())
+        + (move.to() == null ? "" : " to " + move.to());
   }
 
   /// `12.0 MiB of 26.5 MiB (45 %)`; empty while nothing is known.
@@ -87,19 +80,16 @@ public final class MoveForm {
         .with("bytes_done", move.bytesDone())
         .with("bytes_total", move.bytesTotal())
         .with(
-            "eta_millis",
-            left.<Json>map(time -> new Json.Numeral(Long.toString(time.toMillis())))
-                .orElseGet(Json.Null::new))
+            "eta_millis", left.map(Duration::toMillis).map(Json::number).orElseGet(Json.Null::new))
         .with("planned_at_millis", move.plannedAtMillis())
         .with("ended_at_millis", move.endedAtMillis());
   }
 
   public static Json.Struct json(Move.Plan plan) {
-    List<Json> moves = plan.moves().stream().map(move -> json(move, Optional.empty())).toList();
     return Json.object()
         .with("epoch", plan.epoch())
         .with("splits", plan.splits())
-        .with("moves", new Json.Array(moves));
+        .with("moves", Json.array(plan.moves(), move -> json(move, Optional.empty())));
   }
 
   private static Json nullable(@Nullable String text) {

@@ -11,27 +11,26 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The speed of moves, measured by looking at them more than once. There is no estimate before the
-/// second look.
+/// Estimates the remaining time of replica moves from at least two samples of their progress.
 public final class MoveSpeed {
-  private record Look(long nanoTime, long bytesDone) {}
+  private record Sample(long nanoTime, long bytesDone) {}
 
-  private final Map<Long, Look> firstLooks = new HashMap<>();
+  private final Map<Long, Sample> firstSamples = new HashMap<>();
   private final Set<Long> seen = new HashSet<>();
   private long startedAt = -1;
   private double fractionAtStart;
   private long now;
 
-  /// Takes a look.
+  /// Records the progress of the moves.
   ///
   /// @param mine which moves count
-  public void look(ClusterState state, Predicate<Move> mine, long nanoTime) {
+  public void sample(ClusterState state, Predicate<Move> mine, long nanoTime) {
     now = nanoTime;
     for (Move move : state.unfinishedMoves()) {
       if (mine.test(move)) {
         seen.add(move.id());
         if (move.phase() == Move.Phase.COPYING) {
-          firstLooks.putIfAbsent(move.id(), new Look(nanoTime, move.bytesDone()));
+          firstSamples.putIfAbsent(move.id(), new Sample(nanoTime, move.bytesDone()));
         }
       }
     }
@@ -43,7 +42,7 @@ public final class MoveSpeed {
 
   /// When a move will have been copied.
   public Optional<Duration> left(Move move) {
-    Look first = firstLooks.get(move.id());
+    Sample first = firstSamples.get(move.id());
     if (first == null || move.phase() != Move.Phase.COPYING || move.bytesTotal() <= 0) {
       return Optional.empty();
     }

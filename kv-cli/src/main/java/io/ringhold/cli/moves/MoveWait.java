@@ -5,6 +5,7 @@ import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
 import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Ticker;
 import io.ringhold.tooling.console.Units;
 import java.time.Duration;
 import java.util.Comparator;
@@ -13,9 +14,8 @@ import java.util.function.Predicate;
 /// Waits until moves are over, and tells on stderr how far they are: a line that is redrawn on a
 /// terminal, a new line every few seconds elsewhere.
 public final class MoveWait {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration LINE = Duration.ofSeconds(2);
-  private static final String CLEAR_LINE = "\r\033[K";
 
   private final Console console;
   private final KvAdmin admin;
@@ -47,13 +47,13 @@ public final class MoveWait {
             clear();
             return state;
           }
-          speed.look(state, mine, System.nanoTime());
+          speed.sample(state, mine, System.nanoTime());
           tell(text(state, mine));
         }
         case Answer.Unknown<ClusterState>(_, var why) ->
             tell("%s: progress unknown (%s); waiting".formatted(what, why));
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -90,7 +90,7 @@ public final class MoveWait {
       return;
     }
     if (console.errIsTerminal()) {
-      console.err().print(CLEAR_LINE + text);
+      console.err().print(Ticker.CLEAR_LINE + text);
       console.err().flush();
     } else if (!text.equals(told) && System.nanoTime() - toldAt > LINE.toNanos()) {
       console.say(text);
@@ -101,7 +101,7 @@ public final class MoveWait {
 
   private void clear() {
     if (!quiet && console.errIsTerminal()) {
-      console.err().print(CLEAR_LINE);
+      console.err().print(Ticker.CLEAR_LINE);
       console.err().flush();
     }
   }

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/// Converts arguments to values.
+/// Parses and formats the durations, counts and receipts in command-line arguments.
 public final class Arguments {
   private static final Pattern AFTER_A_UNIT = Pattern.compile("(?<=[a-zA-Z])\\h*(?=\\d)");
   private static final Duration DURATION_MAX = Duration.ofDays(999_999_999);

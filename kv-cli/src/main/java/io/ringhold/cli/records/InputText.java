@@ -11,8 +11,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The characters of a file. None is ever replaced: all text before a wrong byte is delivered, and
-/// then a failure names its line.
+/// Decodes an input file strictly. No character is ever replaced: all text before an invalid byte
+/// is delivered, and then a failure names its line.
 public final class InputText extends Reader {
   /// Protects the memory from a file without line ends, or with a quote that is never closed.
   private static final int RECORD_CHARS_MAX = 16 << 20;

@@ -1,6 +1,6 @@
 package io.ringhold.cli.records;
 
-/// A line of a file is not what it should be. The message goes behind the names of file and line.
+/// Reports invalid content in an input file. The caller adds the file name and line number.
 public final class MalformedException extends Exception {
   private static final long serialVersionUID = 1L;
 

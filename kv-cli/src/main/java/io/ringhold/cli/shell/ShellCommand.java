@@ -2,6 +2,7 @@ package io.ringhold.cli.shell;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.client.Keyspace;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,20 +29,17 @@ import picocli.CommandLine.Spec;
       "From a pipe or a file it runs line by line, and stops at the first one that fails.",
       "The options below apply to every line."
     })
-public final class ShellCommand implements Callable<Integer> {
+public final class ShellCommand extends ClientCommand {
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Console console;
   private final Commands commands;
 
   @Spec private @Nullable CommandSpec spec;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public ShellCommand(Console console, Commands commands) {
-    this.console = console;
+    super(console);
     this.commands = commands;
-    connection = new Connection(console);
   }
 
   @Override

@@ -24,7 +24,7 @@ import org.jline.utils.AttributedStyle;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Completion, colours and hints while a line is typed.
+/// Provides tab completion, syntax highlighting and hints in `kv shell`.
 record Suggestions(CommandSpec root, Connection connection, Session session)
     implements Completer, Highlighter {
   private static final int KEYS_MAX = 200;

@@ -39,17 +39,16 @@ public record ClusterView(ClusterMap map, List<Answer> answers) {
     }
   }
 
-  interface Question<T, R> {
+  interface Request<T, R> {
     R ask(T of) throws Exception;
   }
 
-  /// The answers in the order of the questions; the question must not throw.
-  static <T, R> List<R> inParallel(List<T> all, Question<T, R> question)
-      throws InterruptedException {
+  /// Returns the responses in the order of `all`. The request must not throw.
+  static <T, R> List<R> inParallel(List<T> all, Request<T, R> request) throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Callable<R>> asking =
-          all.stream().<Callable<R>>map(one -> () -> question.ask(one)).toList();
-      return threads.invokeAll(asking).stream().map(Future::resultNow).toList();
+      List<Callable<R>> calls =
+          all.stream().<Callable<R>>map(one -> () -> request.ask(one)).toList();
+      return threads.invokeAll(calls).stream().map(Future::resultNow).toList();
     }
   }
 

@@ -1,7 +1,7 @@
 package io.ringhold.cli.status;
 
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.ClusterMap.Shard;
 import io.ringhold.client.Digest;
@@ -14,12 +14,9 @@ import io.ringhold.tooling.json.Json;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
-/// `kv digest`: compares hashes to check that all replicas of each shard hold the same data.
 @Command(
     name = "digest",
     header = "Checks that all replicas of each shard hold the same data.",
@@ -27,7 +24,7 @@ import picocli.CommandLine.Mixin;
       "Each replica hashes its keys, values, versions and sessions at the same log index.",
       "Exits 1 when replicas differ, 3 when a replica cannot be asked and no others differ."
     })
-public final class DigestCommand implements Callable<Integer> {
+public final class DigestCommand extends ClientCommand {
   /// One replica's answer.
   sealed interface Answer {
     String node();
@@ -58,12 +55,8 @@ public final class DigestCommand implements Callable<Integer> {
     }
   }
 
-  private final Console console;
-  @Mixin private final Connection connection;
-
   public DigestCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -150,32 +143,22 @@ public final class DigestCommand implements Callable<Integer> {
             .mapToLong(s -> s.digests().stream().mapToLong(Digest::entries).findFirst().orElse(0))
             .sum();
     if (different > 0) {
-      return "DIFFERENT: the replicas of "
-          + different
-          + " of "
-          + shards.size()
-          + " shards hold different data";
+      return "DIFFERENT: the replicas of %s of %s shards hold different data"
+          .formatted(different, shards.size());
     }
     return incomplete > 0
-        ? "incomplete: of "
-            + incomplete
-            + " of "
-            + shards.size()
-            + " shards not all replicas could be asked; the others are equal"
-        : "equal: all replicas of all "
-            + shards.size()
-            + " shards, "
-            + Units.count(entries)
-            + " entries";
+        ? "incomplete: of %s of %s shards not all replicas could be asked; the others are equal"
+            .formatted(incomplete, shards.size())
+        : "equal: all replicas of all %s shards, %s entries"
+            .formatted(shards.size(), Units.count(entries));
   }
 
   private static Json json(ShardDigest shard) {
-    List<Json> replicas = shard.answers().stream().<Json>map(DigestCommand::json).toList();
     return Json.object()
         .with("shard", shard.shard())
         .with("index", shard.index())
         .with("verdict", shard.verdict().toLowerCase(java.util.Locale.ROOT))
-        .with("replicas", new Json.Array(replicas));
+        .with("replicas", Json.array(shard.answers(), DigestCommand::json));
   }
 
   private static Json json(Answer answer) {

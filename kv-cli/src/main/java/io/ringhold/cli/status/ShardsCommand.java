@@ -1,7 +1,7 @@
 package io.ringhold.cli.status;
 
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterMap.Shard;
 import io.ringhold.client.KvClient;
@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "shards",
@@ -31,13 +29,10 @@ import picocli.CommandLine.Mixin;
       "REQ/S is an estimate for the last minute. Lines below the table say which shards are hot, and what follows.",
       "node? means that the node does not answer."
     })
-public final class ShardsCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final Connection connection;
+public final class ShardsCommand extends ClientCommand {
 
   public ShardsCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -137,10 +132,10 @@ public final class ShardsCommand implements Callable<Integer> {
   }
 
   private static Json json(Shard shard, ClusterView view, @Nullable ShardLoad load) {
-    List<Json> replicas =
-        view.replicas(shard.shard()).entrySet().stream()
-            .<Json>map(replica -> json(replica.getKey(), replica.getValue()))
-            .toList();
+    Json replicas =
+        Json.array(
+            view.replicas(shard.shard()).entrySet(),
+            replica -> json(replica.getKey(), replica.getValue()));
     return Json.object()
         .with("shard", shard.shard())
         .with(
@@ -149,7 +144,7 @@ public final class ShardsCommand implements Callable<Integer> {
                 .<Json>map(leader -> new Json.Text(leader.getKey()))
                 .orElseGet(Json.Null::new))
         .with("placed_on", Json.texts(shard.replicas()))
-        .with("replicas", new Json.Array(replicas))
+        .with("replicas", replicas)
         .with("load", load == null ? new Json.Null() : json(load));
   }
 

@@ -1,7 +1,7 @@
 package io.ringhold.cli.status;
 
 import io.ringhold.cli.display.Table;
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.status.ClusterView.Answer;
 import io.ringhold.client.Contents;
 import io.ringhold.client.KvClient;
@@ -13,24 +13,18 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "status",
     header = "Shows the nodes of the cluster, and how much it holds.",
     description = "Exits 3 when no node answers.")
-public final class StatusCommand implements Callable<Integer> {
-  private final Console console;
-  @Mixin private final Connection connection;
+public final class StatusCommand extends ClientCommand {
 
   public StatusCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override
@@ -147,11 +141,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static Json json(Contents contents) {
-    List<Json> keyspaces =
-        contents.keyspaces().entrySet().stream()
-            .<Json>map(one -> json(one.getValue()).with("keyspace", one.getKey()))
-            .toList();
-    return json(contents.total()).with("keyspaces", new Json.Array(keyspaces));
+    Json keyspaces =
+        Json.array(
+            contents.keyspaces().entrySet(),
+            one -> json(one.getValue()).with("keyspace", one.getKey()));
+    return json(contents.total()).with("keyspaces", keyspaces);
   }
 
   private static Json.Struct json(Contents.Amount amount) {
@@ -163,13 +157,12 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static Json.Struct json(ClusterView view) {
-    List<Json> nodes = view.answers().stream().<Json>map(StatusCommand::json).toList();
     return Json.object()
         .with("cluster", view.map().cluster())
         .with("epoch", view.map().epoch())
         .with("shards", view.map().shards().size())
         .with("shards_with_leader", view.shardsWithLeader())
-        .with("nodes", new Json.Array(nodes));
+        .with("nodes", Json.array(view.answers(), StatusCommand::json));
   }
 
   private static Json json(Answer answer) {

@@ -1,6 +1,6 @@
 package io.ringhold.cli.status;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.ClusterMap;
@@ -15,29 +15,23 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `kv where`: shows the shard of a key and the nodes that hold it.
 @Command(
     name = "where",
     header = "Shows the shard of a key and the nodes that hold it.",
     description = "The key does not have to exist.")
-public final class WhereCommand implements Callable<Integer> {
-  private final Console console;
-
+public final class WhereCommand extends ClientCommand {
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
 
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
   public WhereCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+    super(console);
   }
 
   @Override

@@ -22,7 +22,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `kv store`: opens a local store without a cluster, and runs commands from stdin on it.
 @Command(
     name = "store",
     header = "Opens a store on this machine, without a cluster, and runs commands on it.",

@@ -154,13 +154,7 @@ final class StoreShell {
   }
 
   private void say(String reason, String why) {
-    if (json) {
-      console.say(
-          Json.object()
-              .with("error", Json.object().with("reason", reason).with("message", why))
-              .toString());
-    } else {
-      console.say("kv: " + why);
-    }
+    var error = Json.object().with("reason", reason).with("message", why);
+    console.say(json ? Json.object().with("error", error).toString() : "kv: " + why);
   }
 }

@@ -15,36 +15,31 @@ import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `kv table dump` and `kv table check`, which print and verify an SSTable file.
+@Command(name = "table", header = "Reads a table file of the storage engine.")
 public final class TableCommand {
   private TableCommand() {}
 
-  @Command(name = "table", header = "Reads a table file of the storage engine.")
-  private static final class Group {}
-
   public static CommandLine of(Console console) {
-    return new CommandLine(new Group())
+    return new CommandLine(new TableCommand())
         .addSubcommand(new DumpCommand(console))
         .addSubcommand(new CheckCommand(console));
   }
 
-  private interface Taker {
-    void take(EntryCursor entry);
-  }
-
   /// Reads every block, and so verifies every checksum.
-  private static TableInfo read(Path file, Taker taker) throws IOException {
+  private static TableInfo read(Path file, Consumer<EntryCursor> visitor) throws IOException {
     var table = Table.of(new DiskFileSystem(), file);
     table.retain();
     try {
       var entries = table.cursorPastCache(Span.all());
       while (entries.next()) {
-        taker.take(entries);
+        visitor.accept(entries);
       }
       return table.info();
     } finally {

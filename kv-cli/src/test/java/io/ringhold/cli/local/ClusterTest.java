@@ -219,12 +219,12 @@ class ClusterTest {
     Path log = path.resolve("server.log");
     Files.writeString(log, "ringhold: the verdict of an earlier run\n");
     ServerLog words = ServerLog.fromNowOn(log);
-    assertThat(words.lastWords()).isEqualTo("it wrote nothing");
+    assertThat(words.exitReason()).isEqualTo("it wrote nothing");
 
     Files.writeString(
         log, "starting\nringhold: the disk is full\nbye\n\n", StandardOpenOption.APPEND);
 
-    assertThat(words.lastWords()).isEqualTo("the disk is full");
+    assertThat(words.exitReason()).isEqualTo("the disk is full");
   }
 
   private static Process sleeping() throws IOException {

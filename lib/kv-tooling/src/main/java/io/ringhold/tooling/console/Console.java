@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// What a command knows about its environment. Output is always UTF-8, whatever the locale is.
+/// Holds the standard streams and environment variables of a command. Output is always UTF-8.
 ///
 /// @param out results, buffered; commands that run for long flush it
 /// @param err progress and errors

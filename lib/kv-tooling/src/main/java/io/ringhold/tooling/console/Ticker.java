@@ -3,7 +3,7 @@ package io.ringhold.tooling.console;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// Shows a changing line on stderr: redrawn in place on a terminal, one below the other elsewhere.
+/// Prints a progress line on stderr at intervals. On a terminal it is redrawn in place.
 public final class Ticker implements AutoCloseable {
   public static final String CLEAR_LINE = "\r\033[K";
 

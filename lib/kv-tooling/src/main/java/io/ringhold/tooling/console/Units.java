@@ -3,7 +3,7 @@ package io.ringhold.tooling.console;
 import java.time.Duration;
 import java.util.Locale;
 
-/// Formats numbers for people.
+/// Formats counts, byte sizes, percentages and durations as readable text.
 public final class Units {
   private static final String[] BINARY = {"KiB", "MiB", "GiB", "TiB"};
 

@@ -7,6 +7,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between bytes and text without replacing anything: otherwise two keys could look the
@@ -41,7 +42,7 @@ public final class Utf8 {
         return visible.toString();
       }
       for (int i = 0; i < result.length(); i++) {
-        hex(in.get() & 0xff, visible);
+        hex(in.get(), visible);
       }
       decoder.reset();
       out.clear();
@@ -53,7 +54,7 @@ public final class Utf8 {
       char c = text.charAt(i);
       if (Character.isISOControl(c)) {
         for (byte b : bytes(String.valueOf(c))) {
-          hex(b & 0xff, visible);
+          hex(b, visible);
         }
       } else {
         visible.append(c);
@@ -61,10 +62,7 @@ public final class Utf8 {
     }
   }
 
-  private static void hex(int octet, StringBuilder visible) {
-    visible
-        .append("\\x")
-        .append(Character.forDigit(octet >> 4, 16))
-        .append(Character.forDigit(octet & 15, 16));
+  private static void hex(byte octet, StringBuilder visible) {
+    HexFormat.of().toHexDigits(visible.append("\\x"), octet);
   }
 }

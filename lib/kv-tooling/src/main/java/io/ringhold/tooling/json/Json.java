@@ -1,9 +1,11 @@
 package io.ringhold.tooling.json;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON value, read strictly and written in exactly one way.
@@ -43,7 +45,15 @@ public sealed interface Json {
   }
 
   static Array texts(List<String> texts) {
-    return new Array(texts.stream().<Json>map(Text::new).toList());
+    return array(texts, Text::new);
+  }
+
+  static <T> Array array(Collection<T> items, Function<T, Json> toJson) {
+    return new Array(items.stream().map(toJson).toList());
+  }
+
+  static Json number(long number) {
+    return new Numeral(Long.toString(number));
   }
 
   record Array(List<Json> elements) implements Json {
@@ -73,7 +83,7 @@ public sealed interface Json {
     }
 
     public Struct with(String name, long number) {
-      return with(name, new Numeral(Long.toString(number)));
+      return with(name, number(number));
     }
 
     public Struct with(String name, boolean flag) {

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 
-/// JSON that may be too long for the memory. The caller steps into the outer arrays and objects,
-/// and takes whole values from them. Several values may follow each other.
+/// Pull parser for JSON that may not fit into memory. The caller steps into the outer arrays and
+/// objects, and takes whole values from them. Several values may follow each other.
 public final class JsonStream {
   /// Where a step has arrived.
   public enum At {

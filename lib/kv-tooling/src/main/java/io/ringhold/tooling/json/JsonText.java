@@ -21,7 +21,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 
-/// [Json] from text and to text, with Jackson. Refuses to read what RFC 8259 leaves open: doubled
+/// Parses and serializes [Json] with Jackson. Refuses to read what RFC 8259 leaves open: duplicate
 /// names and halves of surrogate pairs.
 final class JsonText {
   static final JsonFactory STRICT =

@@ -13,12 +13,12 @@ import java.util.List;
 
 /// Parses a [RecordForm] for `kv load`, also with the members that `get`, `scan`, `watch`, `SELECT
 /// *` and the HTTP API add to it.
-final class OwnForm {
+final class RecordParser {
   private static final List<String> OF_GET = List.of("found", "receipt", "context");
   private static final List<String> OF_WATCH =
       List.of("deleted", "written_at_ms", "old_value", "old_value_base64", "old_value_unknown");
 
-  private OwnForm() {}
+  private RecordParser() {}
 
   static boolean fits(Json.Struct object) {
     return isPosition(object)

@@ -5,23 +5,13 @@ import io.ringhold.client.Receipt;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
-import java.util.List;
 
 /// Formats output that the data commands share: versions, receipts, key counts and "not found".
-final class Answers {
-  private Answers() {}
+final class ResultFormat {
+  private ResultFormat() {}
 
   static Json.Struct json(Json.Struct answer, long version, Receipt receipt) {
     return answer.with("version", version).with("receipt", Arguments.json(receipt));
-  }
-
-  static Json receipts(List<Receipt> receipts) {
-    return new Json.Array(receipts.stream().<Json>map(Arguments::json).toList());
-  }
-
-  static Json versions(List<Long> versions) {
-    return new Json.Array(
-        versions.stream().<Json>map(version -> new Json.Numeral(Long.toString(version))).toList());
   }
 
   static String text(long version, Receipt receipt) {

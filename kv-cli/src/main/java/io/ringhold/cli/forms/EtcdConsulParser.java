@@ -7,9 +7,9 @@ import io.ringhold.tooling.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An entry as etcd or Consul export it, with its names in lower case. Keys that a lease or a
-/// session holds are left out, because nobody would ever release them here.
-final class ForeignForm {
+/// Parses an entry of an etcd or Consul export, with its names in lower case. Keys that a lease or
+/// a session holds are left out, because nobody would ever release them here.
+final class EtcdConsulParser {
   private static final List<String> OF_CONSUL =
       List.of(
           "key",
@@ -22,7 +22,7 @@ final class ForeignForm {
           "createindex",
           "modifyindex");
 
-  private ForeignForm() {}
+  private EtcdConsulParser() {}
 
   static boolean isOfEtcd(Json.Struct entry) {
     return isEmptyAnswer(entry) || (entry.get("key") != null && entry.get("mod_revision") != null);

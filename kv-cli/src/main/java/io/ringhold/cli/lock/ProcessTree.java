@@ -5,19 +5,19 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /// The descendants of a process. One that was seen once stays a member when it loses its parent.
-final class Family {
+final class ProcessTree {
   private final ProcessHandle root;
   private final Set<ProcessHandle> members = new LinkedHashSet<>(); // parents first
-  private final Set<ProcessHandle> told = new HashSet<>();
+  private final Set<ProcessHandle> signalled = new HashSet<>();
 
-  Family(ProcessHandle root) {
+  ProcessTree(ProcessHandle root) {
     this.root = root;
   }
 
   /// Reads the table of all processes, which takes some milliseconds.
-  void look() {
+  void refresh() {
     members.removeIf(member -> !member.isAlive());
-    told.retainAll(members);
+    signalled.retainAll(members);
     var found = new LinkedHashSet<>(root.descendants().toList());
     for (ProcessHandle member : members) {
       if (found.add(member)) {
@@ -34,20 +34,20 @@ final class Family {
   /// Sends SIGTERM, once to each. What a process starts after that is part of its shutdown, and is
   /// told only when it has lost its parent.
   void terminate() {
-    look();
+    refresh();
     var now = new LinkedHashSet<ProcessHandle>();
     for (ProcessHandle member : members) {
-      if (!told.contains(member)
+      if (!signalled.contains(member)
           && member.parent().filter(members::contains).map(now::contains).orElse(true)) {
         now.add(member);
       }
     }
-    told.addAll(now);
+    signalled.addAll(now);
     now.forEach(ProcessHandle::destroy);
   }
 
   void kill() {
-    look();
+    refresh();
     members.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -1,34 +1,29 @@
 package io.ringhold.cli.data;
 
-import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.ClientCommand;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.Siblings;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.Utf8;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// The commands that change sets, which only AVAILABLE keyspaces have.
-public abstract class MergeCommand implements Callable<Integer> {
-  private final Console console;
-
+/// Base of `kv add` and `kv remove`, which change a set in an AVAILABLE keyspace.
+public abstract class SetElementCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";
 
   @Mixin private final UpdateOptions update = new UpdateOptions();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
-  @Mixin private final Connection connection;
 
-  private MergeCommand(Console console) {
-    this.console = console;
-    connection = new Connection(console);
+  private SetElementCommand(Console console) {
+    super(console);
   }
 
-  public static List<MergeCommand> all(Console console) {
+  public static List<SetElementCommand> all(Console console) {
     return List.of(new Add(console), new Remove(console));
   }
 
@@ -38,7 +33,7 @@ public abstract class MergeCommand implements Callable<Integer> {
   public final Integer call() {
     try (var client = connection.open()) {
       Siblings now = change(update.on(client, keyspace), Utf8.bytes(key), update.context());
-      return Modes.written(
+      return KeyspaceModes.written(
           console,
           connection,
           now,
@@ -47,7 +42,7 @@ public abstract class MergeCommand implements Callable<Integer> {
   }
 
   @Command(name = "add", header = "Adds an element to a set, in an AVAILABLE keyspace.")
-  private static final class Add extends MergeCommand {
+  private static final class Add extends SetElementCommand {
     @Parameters(index = "1", paramLabel = "ELEMENT", description = "The element.")
     private String element = "";
 
@@ -62,7 +57,7 @@ public abstract class MergeCommand implements Callable<Integer> {
   }
 
   @Command(name = "remove", header = "Removes an element from a set, in an AVAILABLE keyspace.")
-  private static final class Remove extends MergeCommand {
+  private static final class Remove extends SetElementCommand {
     @Parameters(index = "1", paramLabel = "ELEMENT", description = "The element.")
     private String element = "";
 

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Counts or deletes the keys of a range, and shows how far it is.
-record RangeWork(
+record RangeOperations(
     Console console, boolean json, KvClient client, String keyspace, RangeOption keys) {
   private static final int SHOWN_MAX = 10;
 
@@ -30,7 +30,7 @@ record RangeWork(
     }
   }
 
-  void rehearseDelete() {
+  void dryRunDelete() {
     List<byte[]> first = new ArrayList<>();
     // With a level, so that an AVAILABLE keyspace refuses this as it would the deletion.
     try (var scan =
@@ -39,12 +39,13 @@ record RangeWork(
     }
     long count = count(/* snapshot= */ false);
     if (json) {
-      var records = new Json.Array(first.stream().<Json>map(RecordForm::of).toList());
+      var records = Json.array(first, RecordForm::of);
       console.line(
           Json.object().with("dry_run", true).with("would_delete", count).with("first", records));
     } else {
       first.forEach(key -> console.line(Utf8.visible(key)));
-      console.line((count > first.size() ? "...\n" : "") + "would delete " + Answers.keys(count));
+      console.line(
+          (count > first.size() ? "...\n" : "") + "would delete " + ResultFormat.keys(count));
     }
   }
 
@@ -61,7 +62,10 @@ record RangeWork(
               .with("millis", deleted.elapsed().toMillis()));
     } else {
       console.line(
-          "deleted " + Answers.keys(deleted.done()) + " in " + Units.duration(deleted.elapsed()));
+          "deleted "
+              + ResultFormat.keys(deleted.done())
+              + " in "
+              + Units.duration(deleted.elapsed()));
     }
   }
 
@@ -83,6 +87,6 @@ record RangeWork(
     }
     console.say(
         "kv: interrupted after deleting at least %s; run the command again to delete the rest"
-            .formatted(Answers.keys(deleted.done())));
+            .formatted(ResultFormat.keys(deleted.done())));
   }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a CSV row or JSON object with any field names into a record, by `--key` and `--value`.
-final class RowForm {
+final class RowMapper {
   /// Enough to notice a column that is not unique, with little memory.
   private static final int KEYS_COMPARED_BYTES_MAX = 1 << 18;
 
@@ -31,7 +31,7 @@ final class RowForm {
   private final Map<ByteBuffer, Long> linesOfKeys = new HashMap<>();
   private long keysComparedBytes;
 
-  RowForm(@Nullable KeyTemplate key, @Nullable String value, Notices notices) {
+  RowMapper(@Nullable KeyTemplate key, @Nullable String value, Notices notices) {
     isAskedFor = key != null || value != null;
     this.key = key == null ? KeyTemplate.of("key") : key;
     this.value = value;

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the input file of `kv load` once, and passes each unexpired record to a sink.
-final class Reading {
+final class RecordReader {
   interface Sink {
     /// Returns whether it takes further records.
     boolean add(long line, Parsed record) throws InterruptedException;
@@ -28,7 +28,7 @@ final class Reading {
   private final AtomicLong records = new AtomicLong();
   private long expired;
 
-  Reading(InputFile in, FormOptions form, InstantSource clock) {
+  RecordReader(InputFile in, FormOptions form, InstantSource clock) {
     this.in = in;
     this.form = form;
     this.clock = clock;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.IntSupplier;
 
 /// Runs the STRONG or the AVAILABLE variant of a command, whichever fits the keyspace's mode.
-final class Modes {
-  private Modes() {}
+final class KeyspaceModes {
+  private KeyspaceModes() {}
 
   /// Tries a STRONG keyspace first, so that those cost no extra request.
   ///
@@ -58,8 +58,7 @@ final class Modes {
   }
 
   static Json values(List<byte[]> values) {
-    return new Json.Array(
-        values.stream().<Json>map(value -> RecordForm.withValue(Json.object(), value)).toList());
+    return Json.array(values, value -> RecordForm.withValue(Json.object(), value));
   }
 
   /// @param line what a person is told

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Fits rows into the width of a terminal.
-public final class Width {
+public final class TerminalWidth {
   public static final int UNLIMITED = Integer.MAX_VALUE;
   private static final int CELL_MIN = 12;
   private static final int GAP = 2;
 
-  private Width() {}
+  private TerminalWidth() {}
 
   /// Of stdout. Programs that read a pipe or a file get everything.
   public static int of(Console console) {
