@@ -47,8 +47,8 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   private static final long TICK_NANOS = Duration.ofMillis(Gossip.TICK_MS).toNanos();
   private static final int TICKS_PER_HEALING = 4;
   private static final long TICKS_PER_RECLAIM = 3_000 / Gossip.TICK_MS;
-  private static final int TASKS_PER_TURN = 4_096;
-  private static final long BYTES_PER_TURN = 2 << 20;
+  private static final int TASKS_PER_BATCH = 4_096;
+  private static final long BYTES_PER_BATCH = 2 << 20;
 
   /// What the throttle charges for a page of anti-entropy besides its bytes.
   private static final long PAGE_COST_BYTES = 16 << 10;
@@ -60,12 +60,12 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   private final ClusterView view;
   private final DiskGuard guard;
   private final AvailableTransport transport;
-  private final CoordinatorMemoryBudget room;
-  private final AvailableStorage disk;
+  private final CoordinatorMemoryBudget budget;
+  private final AvailableStorage storage;
   private final AvailableReplicas replicas;
   private final QuorumCoordinators coordinators = new QuorumCoordinators(ShardPeers::new);
   private final Gossip gossip;
-  private final Map<String, ReplicaRequestBatcher> links = new HashMap<>();
+  private final Map<String, ReplicaRequestBatcher> batchers = new HashMap<>();
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
   private final Deque<Held> held = new ArrayDeque<>();
   private final AtomicBoolean isReporting = new AtomicBoolean();
@@ -83,22 +83,22 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
       ClusterView view,
       DiskGuard guard,
       AvailableTransport transport,
-      CoordinatorMemoryBudget room)
+      CoordinatorMemoryBudget budget)
       throws IOException {
     this.self = self;
     this.view = view;
     this.guard = guard;
     this.transport = transport;
-    this.room = room;
-    disk = new AvailableStorage(root, cause -> execute(() -> fail(cause)));
+    this.budget = budget;
+    storage = new AvailableStorage(root, cause -> execute(() -> fail(cause)));
     replicas =
         new AvailableReplicas(
-            self.storeId(), disk, ShardPeers::new, room, new DiskAdmission(guard::admits));
+            self.storeId(), storage, ShardPeers::new, budget, new DiskAdmission(guard::admits));
     gossip =
         new Gossip(
             self.storeId(),
             bound -> ThreadLocalRandom.current().nextInt(bound),
-            (store, message) -> link(store).tell(message));
+            (store, message) -> batcher(store).tell(message));
   }
 
   void start() {
@@ -126,16 +126,16 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   }
 
   private void run() {
-    try (disk) {
+    try (storage) {
       for (long tickAt = System.nanoTime(); !closed; hasStarted = true) {
-        boolean isIdle = held.isEmpty() && disk.unsyncedBytes() == 0;
+        boolean isIdle = held.isEmpty() && storage.unsyncedBytes() == 0;
         Runnable first = tasks.poll(isIdle ? tickAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
         attempt(this::follow);
         if (System.nanoTime() - tickAt >= 0) {
           tickAt = System.nanoTime() + TICK_NANOS;
           attempt(this::tick);
         }
-        turn(first);
+        runBatch(first);
       }
     } catch (InterruptedException _) {
       // The process ends.
@@ -148,14 +148,17 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  private void turn(@Nullable Runnable first) {
+  private void runBatch(@Nullable Runnable first) {
     int done = 0;
     for (Runnable task = first; task != null; ) {
       attempt(task);
-      task = ++done < TASKS_PER_TURN && disk.unsyncedBytes() < BYTES_PER_TURN ? tasks.poll() : null;
+      task =
+          ++done < TASKS_PER_BATCH && storage.unsyncedBytes() < BYTES_PER_BATCH
+              ? tasks.poll()
+              : null;
     }
     attempt(this::flush); // requests need not wait for the sync
-    attempt(disk::sync);
+    attempt(storage::sync);
     List<Held> synced = List.copyOf(held);
     held.clear();
     synced.forEach(one -> attempt(one.ifSynced()));
@@ -163,7 +166,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   }
 
   private void flush() {
-    links.values().forEach(ReplicaRequestBatcher::flush);
+    batchers.values().forEach(ReplicaRequestBatcher::flush);
   }
 
   private void attempt(Runnable task) {
@@ -186,7 +189,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
 
   /// Calls back from a later task.
   private void afterSync(Runnable ifSynced, Runnable ifFailed) {
-    if (disk.unsyncedBytes() == 0) {
+    if (storage.unsyncedBytes() == 0) {
       execute(ifSynced);
     } else {
       held.add(new Held(ifSynced, ifFailed));
@@ -207,8 +210,8 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
       replicas.heal();
       tellMetaGroup();
     }
-    if (ticks % TICKS_PER_RECLAIM == 0 && disk.isOpen()) {
-      disk.reclaimIf(!guard.admits(DiskUse.GROWS));
+    if (ticks % TICKS_PER_RECLAIM == 0 && storage.isOpen()) {
+      storage.reclaimIf(!guard.admits(DiskUse.GROWS));
     }
     report =
         new AvailableNodeReport(
@@ -222,7 +225,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
 
   private void tellMetaGroup() {
     List<AvailablePlacement.Settled> settled = replicas.settled();
-    long lostThrough = disk.lostThrough();
+    long lostThrough = storage.lostThrough();
     Runnable tell =
         () -> {
           if (isReporting.compareAndSet(false, true)) {
@@ -242,39 +245,41 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return coordinators.of(id, available);
   }
 
-  /// Answers another node: the first of its asks, up to a few MiB of replies.
+  /// Answers another node: the first of its requests, up to a few MiB of replies.
   void serve(
-      List<AvailableShardRequest> asks,
-      List<Gossip.Message> news,
+      List<AvailableShardRequest> requests,
+      List<Gossip.Message> messages,
       CompletableFuture<List<Reply>> answer) {
-    news.forEach(gossip::receive);
+    messages.forEach(gossip::receive);
     List<Reply> replies = new ArrayList<>();
-    for (long bytes = 0; replies.size() < asks.size() && bytes < BYTES_PER_TURN; ) {
-      replies.add(answer(asks.get(replies.size())));
+    for (long bytes = 0; replies.size() < requests.size() && bytes < BYTES_PER_BATCH; ) {
+      replies.add(answer(requests.get(replies.size())));
       bytes += replies.getLast().bytes();
     }
-    Runnable unknown = () -> answer.complete(Collections.nCopies(asks.size(), new Reply.Unknown()));
+    Runnable unknown =
+        () -> answer.complete(Collections.nCopies(requests.size(), new Reply.Unknown()));
     // A failure halfway has dropped the writes of the first half.
-    afterSync(disk.isOpen() ? () -> answer.complete(replies) : unknown, unknown);
+    afterSync(storage.isOpen() ? () -> answer.complete(replies) : unknown, unknown);
   }
 
-  private Reply answer(AvailableShardRequest ask) {
+  private Reply answer(AvailableShardRequest call) {
 
     try {
-      return replicas.answer(ask);
+      return replicas.answer(call);
     } catch (RuntimeException e) {
       fail(e);
       return new Reply.Unknown();
     }
   }
 
-  private ReplicaRequestBatcher link(String storeId) {
-    return links.computeIfAbsent(storeId, _ -> new ReplicaRequestBatcher(storeId, transport, this));
+  private ReplicaRequestBatcher batcher(String storeId) {
+    return batchers.computeIfAbsent(
+        storeId, _ -> new ReplicaRequestBatcher(storeId, transport, this));
   }
 
   /// Delays the request for a page of anti-entropy, so that all pages keep to the speed of moves.
   private void askForPage(
-      ReplicaRequestBatcher link, AvailableShardRequest ask, Consumer<Reply> then) {
+      ReplicaRequestBatcher batcher, AvailableShardRequest call, Consumer<Reply> then) {
     Consumer<Reply> counted =
         reply -> {
           var _ = charge(reply.bytes());
@@ -282,7 +287,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
           then.accept(reply);
         };
     CompletableFuture.delayedExecutor(charge(PAGE_COST_BYTES), TimeUnit.NANOSECONDS, this)
-        .execute(() -> link.ask(ask, 0, counted));
+        .execute(() -> batcher.ask(call, 0, counted));
   }
 
   /// Returns the nanoseconds until the earlier charges are paid.
@@ -304,20 +309,20 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
 
     @Override
     public void ask(Actor replica, long epoch, Request request, Consumer<Reply> then) {
-      var ask = new AvailableShardRequest(shard, epoch, request);
+      var call = new AvailableShardRequest(shard, epoch, request);
       if (!replica.store().equals(self.storeId())) {
-        ReplicaRequestBatcher link = link(replica.store());
+        ReplicaRequestBatcher batcher = batcher(replica.store());
         switch (request) {
-          case Request.GetPage _ -> askForPage(link, ask, then);
-          case Request.GetRange _ -> link.ask(ask, CoordinatorMemoryBudget.PAGE_BYTES, then);
-          case Request.Get(var key) -> link.ask(ask, room.sizesIn(shard).of(key), then);
-          case Request.GetDigest(var key) -> link.ask(ask, room.sizesIn(shard).of(key), then);
-          case Request.Reserve _ -> link.ask(ask, room.sizesIn(shard).largest(), then);
-          default -> link.ask(ask, 0, then);
+          case Request.GetPage _ -> askForPage(batcher, call, then);
+          case Request.GetRange _ -> batcher.ask(call, CoordinatorMemoryBudget.PAGE_BYTES, then);
+          case Request.Get(var key) -> batcher.ask(call, budget.sizesIn(shard).of(key), then);
+          case Request.GetDigest(var key) -> batcher.ask(call, budget.sizesIn(shard).of(key), then);
+          case Request.Reserve _ -> batcher.ask(call, budget.sizesIn(shard).largest(), then);
+          default -> batcher.ask(call, 0, then);
         }
         return;
       }
-      Reply reply = answer(ask);
+      Reply reply = answer(call);
       if (reply instanceof Reply.Ticket) {
         execute(() -> then.accept(reply)); // it says nothing about the disk
       } else {

@@ -37,7 +37,7 @@ import java.util.function.Function;
 public final class AvailableNode implements AutoCloseable {
 
   private final String name;
-  private final CoordinatorMemoryBudget room = new CoordinatorMemoryBudget();
+  private final CoordinatorMemoryBudget budget = new CoordinatorMemoryBudget();
   private final AvailableEventLoop loop;
 
   /// @param root the node's data directory
@@ -45,7 +45,7 @@ public final class AvailableNode implements AutoCloseable {
       Member self, Path root, ClusterView view, DiskGuard guard, AvailableTransport transport)
       throws IOException {
     name = self.name();
-    loop = new AvailableEventLoop(self, root, view, guard, transport, room);
+    loop = new AvailableEventLoop(self, root, view, guard, transport, budget);
   }
 
   public void start() {
@@ -68,7 +68,7 @@ public final class AvailableNode implements AutoCloseable {
         coordinate(
             call,
             call.quorums().w(),
-            change.bytes() + room.sizesIn(call.id()).of(key),
+            change.bytes() + budget.sizesIn(call.id()).of(key),
             (coordinator, then) -> coordinator.write(key, change, call.quorums(), nowMs, then),
             AvailableNode::unavailable,
             new Outcome.Indeterminate("the replicas have not confirmed it in time")));
@@ -81,7 +81,7 @@ public final class AvailableNode implements AutoCloseable {
         coordinate(
             call,
             call.quorums().r(),
-            room.sizesIn(call.id()).of(key),
+            budget.sizesIn(call.id()).of(key),
             (coordinator, then) -> coordinator.read(key, call.quorums(), then),
             AvailableNode::unavailable,
             unavailable("the replicas have not answered in time")));
@@ -92,7 +92,7 @@ public final class AvailableNode implements AutoCloseable {
     return this.<Optional<Reply.Page>>coordinate(
         call,
         call.quorums().r(),
-        CoordinatorMemoryBudget.PAGE_BYTES + room.sizesIn(call.id()).largest(),
+        CoordinatorMemoryBudget.PAGE_BYTES + budget.sizesIn(call.id()).largest(),
         (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
         _ -> Optional.empty(),
         Optional.empty());
@@ -100,7 +100,7 @@ public final class AvailableNode implements AutoCloseable {
 
   private Outcome sized(Call call, Bytes key, Outcome outcome) {
     if (outcome instanceof Outcome.Done(var siblings)) {
-      room.sizesIn(call.id()).saw(key, siblings.bytes());
+      budget.sizesIn(call.id()).saw(key, siblings.bytes());
     }
     return outcome;
   }
@@ -126,7 +126,8 @@ public final class AvailableNode implements AutoCloseable {
       return refused.apply("gossip says that fewer than %d replicas are up".formatted(needed));
     }
     Runnable giveBack =
-        room.take(bytes, call.deadline())
+        budget
+            .take(bytes, call.deadline())
             .orElseThrow(() ->
                 Errors.overloaded(
                     "node %s has too many operations on AVAILABLE keyspaces under way; nothing was done. Send fewer at once, or use more nodes"
@@ -151,15 +152,15 @@ public final class AvailableNode implements AutoCloseable {
     return set.isQuorum(up, needed);
   }
 
-  /// Answers the first of another node's asks; empty if it cannot in time.
+  /// Answers the first of another node's requests; empty if it cannot in time.
   public Optional<List<Reply>> serve(
-      List<AvailableShardRequest> asks, List<Gossip.Message> gossip, Deadline deadline)
+      List<AvailableShardRequest> requests, List<Gossip.Message> gossip, Deadline deadline)
       throws InterruptedException {
     if (!loop.hasStarted()) {
       return Optional.empty();
     }
     var answer = new CompletableFuture<List<Reply>>();
-    return await(() -> loop.serve(asks, gossip, answer), answer, deadline);
+    return await(() -> loop.serve(requests, gossip, answer), answer, deadline);
   }
 
   private <T> Optional<T> await(Runnable task, CompletableFuture<T> answer, Deadline deadline)

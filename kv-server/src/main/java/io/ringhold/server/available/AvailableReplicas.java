@@ -57,9 +57,9 @@ final class AvailableReplicas {
   }
 
   private final String self;
-  private final AvailableStorage disk;
+  private final AvailableStorage storage;
   private final Function<ShardId, Peers> peers;
-  private final CoordinatorMemoryBudget room;
+  private final CoordinatorMemoryBudget budget;
   private final DiskAdmission admission;
   private final Map<ShardId, Open> open = new LinkedHashMap<>();
 
@@ -76,15 +76,15 @@ final class AvailableReplicas {
 
   AvailableReplicas(
       String self,
-      AvailableStorage disk,
+      AvailableStorage storage,
       Function<ShardId, Peers> peers,
-      CoordinatorMemoryBudget room,
+      CoordinatorMemoryBudget budget,
       DiskAdmission admission) {
     this.admission = admission;
     this.self = self;
-    this.disk = disk;
+    this.storage = storage;
     this.peers = peers;
-    this.room = room;
+    this.budget = budget;
   }
 
   /// @param state is on the disk: a replica must never fall back to an older epoch
@@ -93,11 +93,11 @@ final class AvailableReplicas {
     if (followedEpoch == epoch || !pause.isOver()) {
       return;
     }
-    if (!disk.isOpen()) {
-      disk.loss().ifPresent(why -> disk.giveUp(epoch, why));
+    if (!storage.isOpen()) {
+      storage.loss().ifPresent(why -> storage.giveUp(epoch, why));
     }
-    if (!disk.isOpen() && disk.wasCreated()) {
-      disk.open();
+    if (!storage.isOpen() && storage.wasCreated()) {
+      storage.open();
     }
     hasLost = false;
     Set<ShardId> held = new HashSet<>();
@@ -106,7 +106,7 @@ final class AvailableReplicas {
         for (int shard = 0; shard < available.shards().size(); shard++) {
           var id = new ShardId(keyspace.id(), shard);
           Actor actor = available.shards().get(shard).actorOn(self).orElse(null);
-          if (actor != null && actor.incarnation() <= disk.lostThrough()) {
+          if (actor != null && actor.incarnation() <= storage.lostThrough()) {
             hasLost = true;
           } else if (actor != null) {
             held.add(id);
@@ -116,7 +116,7 @@ final class AvailableReplicas {
       }
     }
     List.copyOf(open.keySet()).stream().filter(id -> !held.contains(id)).forEach(this::stop);
-    unswept = disk.isOpen() ? Bytes.EMPTY : null;
+    unswept = storage.isOpen() ? Bytes.EMPTY : null;
     followedEpoch = epoch;
   }
 
@@ -129,10 +129,10 @@ final class AvailableReplicas {
       return;
     }
     stop(id);
-    if (!disk.isOpen()) {
-      disk.open();
+    if (!storage.isOpen()) {
+      storage.open();
     }
-    var rows = new ReplicaRowStore(disk, prefix, room.sizesIn(id));
+    var rows = new ReplicaRowStore(storage, prefix, budget.sizesIn(id));
     long firstTicket = ThreadLocalRandom.current().nextLong();
     var replica =
         new Replica(actor, available.policy(), set, peers.apply(id), rows, TREE_DEPTH, firstTicket);
@@ -146,12 +146,12 @@ final class AvailableReplicas {
   }
 
   /// The reply may leave only after the next sync.
-  Reply answer(AvailableShardRequest ask) {
-    if (!(open.get(ask.shard()) instanceof Open here)) {
+  Reply answer(AvailableShardRequest call) {
+    if (!(open.get(call.shard()) instanceof Open here)) {
       return new Reply.WrongEpoch(0);
     }
-    return admission.admits(here.replica, ask.request())
-        ? here.replica.answer(ask.epoch(), ask.request())
+    return admission.admits(here.replica, call.request())
+        ? here.replica.answer(call.epoch(), call.request())
         : new Reply.Unknown();
   }
 
@@ -196,7 +196,7 @@ final class AvailableReplicas {
     List<Bytes> gone = new ArrayList<>();
     long[] bytes = {0};
     unswept = null;
-    disk.scan(
+    storage.scan(
         new KeyRange(from, null),
         Direction.FORWARD,
         (key, value) -> {
@@ -210,17 +210,17 @@ final class AvailableReplicas {
           bytes[0] += value.length();
           return gone.size() < DELETES_PER_SWEEP && bytes[0] < BYTES_PER_SWEEP;
         });
-    gone.forEach(disk::delete);
+    gone.forEach(storage::delete);
   }
 
   /// Their memory may be ahead of the disk, so all replicas are closed, and opened again later.
   void failed(RuntimeException cause) {
     List.copyOf(open.keySet()).forEach(this::stop);
-    disk.close();
+    storage.close();
     followedEpoch = 0;
     pause = Deadline.in(PAUSE_AFTER_ERROR);
-    if (cause instanceof StorageException.Corruption && epoch > disk.lostThrough()) {
-      disk.giveUp(epoch, String.valueOf(cause.getMessage()));
+    if (cause instanceof StorageException.Corruption && epoch > storage.lostThrough()) {
+      storage.giveUp(epoch, String.valueOf(cause.getMessage()));
     } else {
       LOG.log(
           Level.ERROR,

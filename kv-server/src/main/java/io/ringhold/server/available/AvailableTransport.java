@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends the replica requests, gossip and progress reports of AVAILABLE keyspaces to other nodes.
 public interface AvailableTransport {
-  /// Does not block. Ends within a few seconds, with the replies to the first of the asks, or with
-  /// an error.
+  /// Does not block. Ends within a few seconds, with the replies to the first requests, or with an
+  /// error.
   CompletableFuture<List<Reply>> send(
-      String storeId, List<AvailableShardRequest> asks, List<Gossip.Message> gossip);
+      String storeId, List<AvailableShardRequest> requests, List<Gossip.Message> gossip);
 
   /// Tells the meta group, if it can be reached; see [AvailablePlacement#reported]. Blocks.
   void report(long lostThrough, List<AvailablePlacement.Settled> settled);

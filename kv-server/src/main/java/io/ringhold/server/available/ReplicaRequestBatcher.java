@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Batches AVAILABLE replica requests and gossip to one peer: all that wait share the next RPC.
 final class ReplicaRequestBatcher {
   private static final int CALLS_MAX = 2;
-  private static final int ASKS_PER_CALL = 1_000;
+  private static final int REQUESTS_PER_CALL = 1_000;
   private static final long BYTES_PER_CALL = 1 << 20;
 
   /// A node that is silent must not fill our memory.
@@ -56,7 +56,7 @@ final class ReplicaRequestBatcher {
 
   void flush() {
     while (calls < CALLS_MAX && !(waiting.isEmpty() && gossip.isEmpty())) {
-      List<Waiting> sent = take(ASKS_PER_CALL, BYTES_PER_CALL);
+      List<Waiting> sent = take(REQUESTS_PER_CALL, BYTES_PER_CALL);
       calls++;
       var _ =
           transport
@@ -91,8 +91,8 @@ final class ReplicaRequestBatcher {
     }
   }
 
-  private void fail(List<Waiting> asks) {
-    asks.forEach(one -> deliver(one, new Reply.Unknown()));
+  private void fail(List<Waiting> requests) {
+    requests.forEach(one -> deliver(one, new Reply.Unknown()));
   }
 
   /// As a task of its own: if it throws, the others still get their replies.

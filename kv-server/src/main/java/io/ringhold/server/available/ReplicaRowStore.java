@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param prefix begins all its keys
 /// @param sizes is told how large each row is that is written or scanned
-record ReplicaRowStore(AvailableStorage disk, Bytes prefix, RowSizeEstimator sizes)
+record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator sizes)
     implements Store {
   static final int PREFIX_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
@@ -60,7 +60,7 @@ record ReplicaRowStore(AvailableStorage disk, Bytes prefix, RowSizeEstimator siz
 
   @Override
   public @Nullable Siblings get(Bytes key) {
-    return disk.get(key(SIBLINGS, key)) instanceof Bytes row
+    return storage.get(key(SIBLINGS, key)) instanceof Bytes row
         ? Codec.decode(key, row.array())
         : null;
   }
@@ -68,27 +68,27 @@ record ReplicaRowStore(AvailableStorage disk, Bytes prefix, RowSizeEstimator siz
   @Override
   public void put(int leaf, Bytes key, Siblings siblings) {
     overwrite(key, siblings);
-    disk.put(indexKey(leaf, key), PRESENT);
+    storage.put(indexKey(leaf, key), PRESENT);
   }
 
   @Override
   public void overwrite(Bytes key, Siblings siblings) {
     byte[] row = Codec.encode(key, siblings);
     sizes.saw(key, row.length);
-    disk.put(key(SIBLINGS, key), Bytes.wrap(row));
+    storage.put(key(SIBLINGS, key), Bytes.wrap(row));
   }
 
   @Override
   public void remove(int leaf, Bytes key) {
-    disk.delete(key(SIBLINGS, key));
-    disk.delete(indexKey(leaf, key));
+    storage.delete(key(SIBLINGS, key));
+    storage.delete(indexKey(leaf, key));
   }
 
   @Override
   public List<Bytes> keys(int leaf) {
     Bytes start = indexKey(leaf, Bytes.EMPTY);
     List<Bytes> keys = new ArrayList<>();
-    disk.scan(
+    storage.scan(
         KeyRange.prefix(start), Direction.FORWARD, (key, _) -> keys.add(tail(key, start.length())));
     return keys;
   }
@@ -96,7 +96,7 @@ record ReplicaRowStore(AvailableStorage disk, Bytes prefix, RowSizeEstimator siz
   @Override
   public void scan(Range range, BiPredicate<Bytes, Siblings> visitor) {
     Bytes end = range.keys().to() instanceof Bytes to ? key(SIBLINGS, to) : key(INDEX, Bytes.EMPTY);
-    disk.scan(
+    storage.scan(
         new KeyRange(key(SIBLINGS, range.keys().from()), end),
         range.reverse() ? Direction.REVERSE : Direction.FORWARD,
         (stored, row) -> {
@@ -108,25 +108,25 @@ record ReplicaRowStore(AvailableStorage disk, Bytes prefix, RowSizeEstimator siz
 
   @Override
   public long counter() {
-    return disk.get(key(COUNTER, Bytes.EMPTY)) instanceof Bytes row
+    return storage.get(key(COUNTER, Bytes.EMPTY)) instanceof Bytes row
         ? Longs.fromByteArray(row.array())
         : 0;
   }
 
   @Override
   public void saveCounter(long counter) {
-    disk.put(key(COUNTER, Bytes.EMPTY), Bytes.wrap(Longs.toByteArray(counter)));
+    storage.put(key(COUNTER, Bytes.EMPTY), Bytes.wrap(Longs.toByteArray(counter)));
   }
 
   @Override
   public VersionVector seen() {
-    return disk.get(key(SEEN, Bytes.EMPTY)) instanceof Bytes row
+    return storage.get(key(SEEN, Bytes.EMPTY)) instanceof Bytes row
         ? Codec.decodeVector(row.array())
         : VersionVector.EMPTY;
   }
 
   @Override
   public void saveSeen(VersionVector seen) {
-    disk.put(key(SEEN, Bytes.EMPTY), Bytes.wrap(Codec.encode(seen)));
+    storage.put(key(SEEN, Bytes.EMPTY), Bytes.wrap(Codec.encode(seen)));
   }
 }

@@ -1,4 +1,4 @@
 package io.ringhold.server.available;
 
-/// One shard of one AVAILABLE keyspace.
+/// Identifies one shard of an AVAILABLE keyspace.
 public record ShardId(int keyspaceId, int shard) {}

@@ -311,28 +311,17 @@ public record AdminCommands(ClusterState state, long nowMs) {
   /// no longer be cancelled; and what was to come to it.
   private ClusterState replaced(ClusterState freed, Member lost, Member next) {
     List<Move> more = new ArrayList<>();
+    String reason = "replace " + lost.name();
     for (int shard : RebalancePlanner.projectedShardsOf(freed, lost.storeId())) {
-      more.add(
-          RebalancePlanner.planned(
-              freed.nextId() + more.size(),
-              shard,
-              lost.storeId(),
-              next.storeId(),
-              "replace " + lost.name(),
-              nowMs));
+      long id = freed.nextId() + more.size();
+      more.add(Move.planned(id, shard, lost.storeId(), next.storeId(), reason, nowMs));
     }
     for (Move move : state.moves().open()) {
       if (lost.storeId().equals(move.to())
           && move.canBeCancelled()
           && !RebalancePlanner.projectedShardsOf(freed, next.storeId()).contains(move.shard())) {
-        more.add(
-            RebalancePlanner.planned(
-                freed.nextId() + more.size(),
-                move.shard(),
-                move.from(),
-                next.storeId(),
-                move.reason(),
-                nowMs));
+        long id = freed.nextId() + more.size();
+        more.add(Move.planned(id, move.shard(), move.from(), next.storeId(), move.reason(), nowMs));
       }
     }
     return freed.withPlanned(more).asOneChangeOf(state);

@@ -9,15 +9,15 @@ public final class ClusterChangeSummary {
   private ClusterChangeSummary() {}
 
   public static List<String> between(ClusterState before, ClusterState after) {
-    List<String> news = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
     for (Member member : after.members()) {
       if (!before.has(member.storeId(), member.state())) {
-        news.add("node=" + member.name() + " " + words(member.state()));
+        lines.add("node=" + member.name() + " " + words(member.state()));
       }
     }
-    missingIn(after, before).forEach(name -> news.add("keyspace=" + name + " was dropped"));
-    missingIn(before, after).forEach(name -> news.add("keyspace=" + name + " was created"));
-    return news;
+    missingIn(after, before).forEach(name -> lines.add("keyspace=" + name + " was dropped"));
+    missingIn(before, after).forEach(name -> lines.add("keyspace=" + name + " was created"));
+    return lines;
   }
 
   private static Stream<String> missingIn(ClusterState state, ClusterState other) {

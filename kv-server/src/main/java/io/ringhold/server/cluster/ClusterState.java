@@ -1,5 +1,6 @@
 package io.ringhold.server.cluster;
 
+import io.ringhold.ring.Node;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.AccessPolicy;
 import java.util.ArrayList;
@@ -115,6 +116,11 @@ public record ClusterState(
   /// Those that replicas may be put on.
   public List<Member> active() {
     return members.stream().filter(Member::takesReplicas).toList();
+  }
+
+  /// Returns the [#active] members for the planners, which name them by their store ids.
+  List<Node> activeDisks() {
+    return active().stream().map(Member::asDisk).toList();
   }
 
   /// How many replicas each shard should have now, with the nodes that there are.

@@ -42,7 +42,7 @@ public final class HotShardSplitPolicy {
     this.nowMs = nowMs;
     this.weights = loads.weights();
     this.disks =
-        loads.disks().stream()
+        state.activeDisks().stream()
             .map(node -> new Disk(node, Burden.on(node.name(), state.placement(), weights)))
             .toList();
     this.obstacle = loads.obstacle().orElse(null);
@@ -62,10 +62,10 @@ public final class HotShardSplitPolicy {
   }
 
   private Verdict judge(int shard) {
-    RequestRates demand = loads.shards().get(shard).demand();
-    String hot = String.format(Locale.ROOT, "hot, with %,d requests a second", demand.latest());
+    RequestRates rates = loads.shards().get(shard).demand();
+    String hot = String.format(Locale.ROOT, "hot, with %,d requests a second", rates.latest());
     List<Move> moves = toIdleNodes(shard);
-    String against = against(shard, demand, moves);
+    String against = against(shard, rates, moves);
     if (against != null) {
       return new Verdict(shard, hot + ", but is not split because " + against, null);
     }
@@ -84,9 +84,9 @@ public final class HotShardSplitPolicy {
     return state.splitting(split).withPlanned(moves).asOneChangeOf(state);
   }
 
-  private @Nullable String against(int shard, RequestRates demand, List<Move> moves) {
-    boolean lasts = demand.minutes().stream().allMatch(minute -> minute.requests() >= HOT);
-    if (lasts && demand.border().isEmpty()) {
+  private @Nullable String against(int shard, RequestRates rates, List<Move> moves) {
+    boolean lasts = rates.minutes().stream().allMatch(minute -> minute.requests() >= HOT);
+    if (lasts && rates.border().isEmpty()) {
       return "most of them go to one key or {tag}; use more keys or tags";
     }
     if (disks.size() <= state.replication()) {
@@ -99,7 +99,7 @@ public final class HotShardSplitPolicy {
         instanceof ClusterDecision.Refused(_, var why)) {
       return why;
     }
-    if (!lasts || !divides(state.sharding().arcOf(shard), demand.border().orElseThrow())) {
+    if (!lasts || !divides(state.sharding().arcOf(shard), rates.border().orElseThrow())) {
       return "this load has not lasted for %d minutes".formatted(RequestRates.MINUTES);
     }
     // A shard that a node of about the mean load could lead needs moves at most.
@@ -143,7 +143,7 @@ public final class HotShardSplitPolicy {
 
   /// As many replicas as idle nodes can take, the leader's first.
   private List<Move> toIdleNodes(int shard) {
-    List<Node> nodes = loads.disks();
+    List<Node> nodes = state.activeDisks();
     List<Node> idle = idle(shard);
     List<String> stores = new ArrayList<>(state.storesOf(shard));
     List<Move> moves = new ArrayList<>();
@@ -158,8 +158,7 @@ public final class HotShardSplitPolicy {
           .ifPresent(to -> {
             stores.set(stores.indexOf(from), to);
             moves.add(
-                RebalancePlanner.planned(
-                    state.nextId() + moves.size(), shard, from, to, "hot shard", nowMs));
+                Move.planned(state.nextId() + moves.size(), shard, from, to, "hot shard", nowMs));
           });
     }
     return moves;

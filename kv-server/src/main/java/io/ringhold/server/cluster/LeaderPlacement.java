@@ -12,7 +12,7 @@ final class LeaderPlacement {
 
   /// Once all moves are through: the same replicas, with preferred leaders spread evenly.
   static ClusterState spread(ClusterState state) {
-    List<Node> nodes = state.active().stream().map(Member::asDisk).toList();
+    List<Node> nodes = state.activeDisks();
     if (!state.moves().open().isEmpty() || nodes.isEmpty()) {
       return state;
     }

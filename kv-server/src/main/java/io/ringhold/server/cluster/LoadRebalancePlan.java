@@ -28,7 +28,7 @@ public record LoadRebalancePlan(ClusterState next, String note) {
     }
     ClusterState spread = LeaderPlacement.spread(state);
     List<List<String>> even =
-        WeightPlanner.even(spread.placement(), loads.disks(), loads.weights(), loads.room());
+        WeightPlanner.even(spread.placement(), state.activeDisks(), loads.weights(), loads.room());
     return even.equals(spread.placement())
         ? new LoadRebalancePlan(same, "")
         : new LoadRebalancePlan(
@@ -52,8 +52,7 @@ public record LoadRebalancePlan(ClusterState next, String note) {
       String to = shall.stream().filter(store -> !has.contains(store)).findAny().orElse(null);
       if (to != null) {
         String from = has.get(shall.indexOf(to));
-        Move move =
-            RebalancePlanner.planned(next.nextId(), shard, from, to, "bytes and load", nowMs);
+        Move move = Move.planned(next.nextId(), shard, from, to, "bytes and load", nowMs);
         next = next.withPlanned(List.of(move));
       } else if (!has.equals(shall)) {
         next = next.withStoresOf(shard, shall);

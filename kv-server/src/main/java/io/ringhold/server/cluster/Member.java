@@ -2,7 +2,7 @@ package io.ringhold.server.cluster;
 
 import io.ringhold.ring.Node;
 
-/// One disk of the cluster and the node that runs on it. The disk is the identity; a node that
+/// A node's entry in the cluster document. Its identity is its disk (the store id): a node that
 /// comes back with another disk is another member.
 ///
 /// @param zone what fails together with it; may be empty

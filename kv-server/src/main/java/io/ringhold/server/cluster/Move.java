@@ -28,6 +28,11 @@ public record Move(
     CANCELLED
   }
 
+  static Move planned(
+      long id, int shard, @Nullable String from, @Nullable String to, String reason, long nowMs) {
+    return new Move(id, shard, from, to, Phase.PLANNED, 0, reason, nowMs, 0);
+  }
+
   public boolean isOpen() {
     return phase != Phase.DONE && phase != Phase.CANCELLED;
   }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Plans the replica moves that balance the shards, starting from where the open moves will end.
 final class RebalancePlanner {
@@ -33,7 +32,8 @@ final class RebalancePlanner {
     for (var move : MovePlanner.moves(new Placement(0, will), new Placement(0, shall), there)) {
       int shard = move.shard() + ClusterState.META;
       moves.add(
-          planned(state.nextId() + moves.size(), shard, move.from(), move.to(), reason, nowMs));
+          Move.planned(
+              state.nextId() + moves.size(), shard, move.from(), move.to(), reason, nowMs));
     }
     return moves;
   }
@@ -108,11 +108,6 @@ final class RebalancePlanner {
 
   private static long inZone(List<Member> chosen, Member candidate) {
     return chosen.stream().filter(member -> member.zone().equals(candidate.zone())).count();
-  }
-
-  static Move planned(
-      long id, int shard, @Nullable String from, @Nullable String to, String reason, long nowMs) {
-    return new Move(id, shard, from, to, Move.Phase.PLANNED, 0, reason, nowMs, 0);
   }
 
   /// The placement once all open moves are through, numbered as by [#withMeta].

@@ -21,22 +21,18 @@ public final class RebuildPlanner {
   private RebuildPlanner() {}
 
   public static ClusterDecision rebuild(ClusterState state, String storeId, int shard, long nowMs) {
+    String name = AdminCommands.name(shard);
     if (shard < ClusterState.META || !state.isPlaced(shard, storeId)) {
-      return refused(
-          "NOT_A_REPLICA",
-          "disk %s holds no replica of shard %s",
-          storeId,
-          AdminCommands.name(shard));
+      return refused("NOT_A_REPLICA", "disk %s holds no replica of shard %s", storeId, name);
     }
     if (isUnderWay(state, shard)) {
-      return refused(
-          "MOVE_RUNNING", "shard %s is being rebuilt already", AdminCommands.name(shard));
+      return refused("MOVE_RUNNING", "shard %s is being rebuilt already", name);
     }
     if (state.storesOf(shard).size() == 1) {
       return refused(
           "LAST_REPLICA",
           "shard %s has no other replica than the damaged one on node %s",
-          AdminCommands.name(shard),
+          name,
           state.nameOf(storeId));
     }
     // A disk that drains would give the replica up, and not take it back.
@@ -63,8 +59,8 @@ public final class RebuildPlanner {
         away != null
             ? List.of()
             : List.of(
-                RebalancePlanner.planned(state.nextId(), shard, storeId, null, reason, nowMs),
-                RebalancePlanner.planned(state.nextId() + 1, shard, null, storeId, reason, nowMs));
+                Move.planned(state.nextId(), shard, storeId, null, reason, nowMs),
+                Move.planned(state.nextId() + 1, shard, null, storeId, reason, nowMs));
     List<Move> open = new ArrayList<>(first);
     for (Move move : state.moves().open()) {
       if (move.equals(away)) {

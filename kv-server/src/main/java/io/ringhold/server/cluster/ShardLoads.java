@@ -1,6 +1,5 @@
 package io.ringhold.server.cluster;
 
-import io.ringhold.ring.Node;
 import io.ringhold.ring.Weight;
 import java.util.List;
 import java.util.Map;
@@ -88,9 +87,5 @@ public record ShardLoads(
 
   List<Weight> weights() {
     return shards.stream().map(Shard::weight).toList();
-  }
-
-  List<Node> disks() {
-    return state.active().stream().map(Member::asDisk).toList();
   }
 }

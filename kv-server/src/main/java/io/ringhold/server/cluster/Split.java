@@ -66,7 +66,7 @@ public record Split(int shard, long border, boolean spreads) {
   }
 
   private static int wanted(ClusterState state) {
-    return shardsFor(state.active().stream().map(Member::asDisk).toList(), state.replication());
+    return shardsFor(state.activeDisks(), state.replication());
   }
 
   /// Into how many parts an arc must be cut, so that none is wider than one of `shards` equal arcs.

@@ -8,15 +8,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// Limits how long a move waits for its new voter to catch up, because the leader cannot tell a
-/// slow replica from a partitioned or damaged one. Only the mover's thread may use it.
+/// slow replica from a partitioned or damaged one. It is not thread-safe.
 final class CatchUpTimeouts {
   private record Lag(long move, long sinceNanos) {}
 
-  private final Duration patience;
+  private final Duration timeout;
   private final Map<Integer, Lag> byShard = new HashMap<>();
 
-  CatchUpTimeouts(Duration patience) {
-    this.patience = patience;
+  CatchUpTimeouts(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /// How the replica stands that the move brings.
@@ -30,7 +30,7 @@ final class CatchUpTimeouts {
             move.shard(),
             new Lag(move.id(), nowNanos),
             (known, now) -> known.move() == now.move() ? known : now);
-    return nowNanos - lag.sinceNanos() < patience.toNanos()
+    return nowNanos - lag.sinceNanos() < timeout.toNanos()
         ? new Replica.Open()
         : new Replica.Failed("it does not catch up");
   }

@@ -24,10 +24,7 @@ import java.util.stream.Collectors;
 /// if it names their disk. There is one founder, so there is one roster; a node whose disk is not
 /// in it was wiped or is foreign, and comes in by [ClusterJoin] or not at all.
 public record ClusterBootstrap(
-    ClusterBootstrap.Plan plan,
-    DataDirectory data,
-    ClusterBootstrap.Introductions introductions,
-    ClusterInfo clusterInfo) {
+    Plan plan, DataDirectory data, Introductions introductions, ClusterInfo clusterInfo) {
   private static final Logger LOG = System.getLogger(ClusterBootstrap.class.getName());
   private static final Duration ASK_AGAIN = Duration.ofMillis(200);
   private static final int ASKS_PER_REPORT = 50;
@@ -80,7 +77,7 @@ public record ClusterBootstrap(
     Optional<InitialCluster> known = InitialCluster.read(data.root());
     for (long asked = 0; known.isEmpty(); asked++) {
       Map<ConfiguredMember, Introduction> heard = ask();
-      known = rosterAmong(heard);
+      known = heard.values().stream().flatMap(other -> other.roster().stream()).findFirst();
       if (known.isEmpty()) {
         if (heard.values().stream().anyMatch(Introduction::founded)) {
           // Those that founded it have gone, or lost their disks; it must not be founded twice.
@@ -97,7 +94,12 @@ public record ClusterBootstrap(
         }
       }
     }
-    InitialCluster roster = verified(known.get());
+    InitialCluster roster = known.get();
+    if (!roster.cluster().equals(plan.cluster())) {
+      throw new StartRefused(
+          "the roster is of cluster %s, this node is configured for %s"
+              .formatted(roster.cluster(), plan.cluster()));
+    }
     if (roster.node(plan.node()).filter(me -> me.storeId().equals(data.storeId())).isEmpty()) {
       return Optional.empty();
     }
@@ -117,10 +119,6 @@ public record ClusterBootstrap(
       requireMember(answer.getKey(), answer.getValue());
     }
     return heard;
-  }
-
-  private static Optional<InitialCluster> rosterAmong(Map<ConfiguredMember, Introduction> heard) {
-    return heard.values().stream().flatMap(other -> other.roster().stream()).findFirst();
   }
 
   private List<ConfiguredMember> silent(Map<ConfiguredMember, Introduction> heard) {
@@ -204,15 +202,6 @@ public record ClusterBootstrap(
         plan.shards().orElse(Split.shardsFor(zoned, plan.replication())),
         plan.replication(),
         nodes);
-  }
-
-  private InitialCluster verified(InitialCluster roster) throws StartRefused {
-    if (!roster.cluster().equals(plan.cluster())) {
-      throw new StartRefused(
-          "the roster is of cluster %s, this node is configured for %s"
-              .formatted(roster.cluster(), plan.cluster()));
-    }
-    return roster;
   }
 
   private void requireAsFounded(InitialCluster roster) throws StartRefused {

@@ -31,7 +31,7 @@ public final class ClusterController implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ClusterController.class.getName());
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// Where tests stop a mover, as a kill would.
+  /// Hooks at which tests stop the controller, as a kill would.
   public interface Seam {
     default void before(NextMoveStep step) {}
 
@@ -53,7 +53,7 @@ public final class ClusterController implements AutoCloseable {
   private final KeyspaceQuotas quotas;
   private final BusyLeaderSplitPolicy busyLeaders;
   private final ShardSplitter splitter;
-  private final ReplicaStatusProber silences;
+  private final ReplicaStatusProber prober;
   private final VoterReconciler voters;
   private final WaitReasonLog waits = new WaitReasonLog(line -> LOG.log(Level.INFO, "{0}", line));
 
@@ -73,14 +73,13 @@ public final class ClusterController implements AutoCloseable {
     this.peerCalls = peerCalls;
     this.clock = clock;
     this.busyLeaders = new BusyLeaderSplitPolicy(timing.loadPeriod());
-    var laggards = new CatchUpTimeouts(timing.mendPeriod());
-    this.silences =
-        new ReplicaStatusProber(peerCalls, Thread::startVirtualThread, System::nanoTime);
-    this.voters = new VoterReconciler(peerCalls, silences);
+    var catchUps = new CatchUpTimeouts(timing.mendPeriod());
+    this.prober = new ReplicaStatusProber(peerCalls, Thread::startVirtualThread, System::nanoTime);
+    this.voters = new VoterReconciler(peerCalls, prober);
     this.splitter = new ShardSplitter(meta, peerCalls, busyLeaders, waits, clock, seam);
     this.moves =
         new MoveExecutor(
-            meta, peerCalls, voters, silences, laggards, timing.mendPeriod(), waits, clock, seam);
+            meta, peerCalls, voters, prober, catchUps, timing.mendPeriod(), waits, clock, seam);
     this.quotas = new KeyspaceQuotas(meta, peerCalls, Time.SYSTEM);
     this.threads =
         List.of(
@@ -105,7 +104,7 @@ public final class ClusterController implements AutoCloseable {
   private void run(Round round, Duration period, Predicate<ClusterState> due) {
     try {
       while (!closed) {
-        look(round, due);
+        runOnce(round, due);
         Thread.sleep(period);
       }
     } catch (InterruptedException _) {
@@ -113,11 +112,11 @@ public final class ClusterController implements AutoCloseable {
     }
   }
 
-  private void look(Round round, Predicate<ClusterState> due) throws InterruptedException {
+  private void runOnce(Round round, Predicate<ClusterState> due) throws InterruptedException {
     try {
       boolean leads = meta.isLedHere();
       if (!leads || meta.own().filter(state -> state.moves().open().isEmpty()).isPresent()) {
-        silences.forget();
+        prober.forget();
       }
       if (!leads) {
         waits.keepOnly(Set.of());

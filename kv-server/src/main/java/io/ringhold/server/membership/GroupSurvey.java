@@ -2,7 +2,7 @@ package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.NextMoveStep.Group;
 import io.ringhold.server.cluster.NodeLoad;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,20 +15,18 @@ import java.util.Set;
 /// @param loads by store id; nodes that gave no report are missing
 /// @param hasOlderNodes whether a missing group may be led by a node that cannot give a report
 record GroupSurvey(
-    Map<Integer, NextMoveStep.Group.Led> groups,
-    Map<String, NodeLoad> loads,
-    boolean hasOlderNodes) {
+    Map<Integer, Group.Led> groups, Map<String, NodeLoad> loads, boolean hasOlderNodes) {
   static GroupSurvey of(ClusterState state, ControlPlaneClient peerCalls)
       throws InterruptedException {
     Map<Member, LeaderReport> reports =
         ParallelCalls.ask(state.belonging().toList(), peerCalls::groups);
-    Map<Integer, NextMoveStep.Group.Led> groups = new HashMap<>();
+    Map<Integer, Group.Led> groups = new HashMap<>();
     Map<String, NodeLoad> loads = new HashMap<>();
     reports.forEach((member, report) -> {
       if (report instanceof LeaderReport.Answered(var reported, var load)) {
         loads.put(member.storeId(), load);
         reported.forEach((shard, group) -> {
-          if (ShardLeaderLookup.reportedBy(member, group) instanceof NextMoveStep.Group.Led led) {
+          if (ShardLeaderLookup.reportedBy(member, group) instanceof Group.Led led) {
             groups.put(shard, led);
           }
         });
@@ -39,12 +37,12 @@ record GroupSurvey(
 
   /// Returns the group, or nothing if it may need a repair. Its leader must then be asked again,
   /// because a silent node can have delayed the survey by seconds.
-  Optional<NextMoveStep.Group> withoutRepair(ClusterState state, int shard) {
-    NextMoveStep.Group.Led led = groups.get(shard);
+  Optional<Group> withoutRepair(ClusterState state, int shard) {
+    Group.Led led = groups.get(shard);
     if (led == null) {
       return hasOlderNodes
           ? Optional.empty()
-          : Optional.of(new NextMoveStep.Group.Unknown("no leader has answered"));
+          : Optional.of(new Group.Unknown("no leader has answered"));
     }
     return Set.copyOf(led.voters()).equals(Set.copyOf(state.storesOf(shard)))
         ? Optional.of(led)

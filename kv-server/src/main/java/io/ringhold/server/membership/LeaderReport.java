@@ -39,9 +39,8 @@ public sealed interface LeaderReport {
   }
 
   private static NodeLoad.Shard load(Replica replica) {
-    RequestRates demand = replica.stats().demand();
-    long reads = demand.minutes().isEmpty() ? 0 : demand.minutes().getFirst().reads();
-    return new NodeLoad.Shard(
-        replica.appliedIndex(), replica.lastVersion(), reads, demand.border());
+    RequestRates rates = replica.stats().demand();
+    long reads = rates.minutes().isEmpty() ? 0 : rates.minutes().getFirst().reads();
+    return new NodeLoad.Shard(replica.appliedIndex(), replica.lastVersion(), reads, rates.border());
   }
 }

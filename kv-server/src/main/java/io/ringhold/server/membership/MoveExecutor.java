@@ -3,6 +3,8 @@ package io.ringhold.server.membership;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.NextMoveStep.Group;
+import io.ringhold.server.cluster.NextMoveStep.Observed;
 import io.ringhold.server.cluster.RebuildPlanner;
 import io.ringhold.server.time.Deadline;
 import java.lang.System.Logger;
@@ -19,9 +21,9 @@ record MoveExecutor(
     MetaGroup meta,
     ControlPlaneClient peerCalls,
     VoterReconciler voters,
-    ReplicaStatusProber silences,
-    CatchUpTimeouts laggards,
-    Duration patience,
+    ReplicaStatusProber prober,
+    CatchUpTimeouts catchUps,
+    Duration silenceTimeout,
     WaitReasonLog waits,
     InstantSource clock,
     ClusterController.Seam seam) {
@@ -67,15 +69,15 @@ record MoveExecutor(
               Stream.ofNullable(RebuildPlanner.goesElsewhere(move) ? move.from() : null))
           .forEach(store -> {
             takers.add(store);
-            state.member(store).ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
+            state.member(store).ifPresent(at -> prober.probeAsync(at, move.shard(), state.epoch()));
           });
     }
-    Set<String> silent = new HashSet<>(silences.among(takers));
+    Set<String> silent = new HashSet<>(prober.among(takers));
     // A rebuild gives up a silent disk for good, so one missed answer or a restart must not count.
     for (Move move : state.moves().open()) {
       if (move.to() instanceof String to
           && RebuildPlanner.goesElsewhere(move)
-          && !silences.hasLasted(to, patience)) {
+          && !prober.hasLasted(to, silenceTimeout)) {
         silent.remove(to);
       }
     }
@@ -83,9 +85,9 @@ record MoveExecutor(
   }
 
   private void step(ClusterState state, Move move, Set<String> silent) {
-    NextMoveStep.Observed observed = observe(state, move);
+    Observed observed = observe(state, move);
     // An order to a leader that has been replaced is not waited for: it may never be answered.
-    if (observed.group() instanceof NextMoveStep.Group.Led led
+    if (observed.group() instanceof Group.Led led
         && voters.isChanging(move.shard(), led.leader())) {
       return;
     }
@@ -100,7 +102,7 @@ record MoveExecutor(
       }
       case NextMoveStep.Swap swap -> {
         waits.note(nameOf(move), "the new replica catches up and takes the old one's vote");
-        voters.swapAside(state, swap, problem -> waits.note(nameOf(move), problem));
+        voters.swapAsync(state, swap, problem -> waits.note(nameOf(move), problem));
       }
     }
     seam.after(next);
@@ -133,26 +135,22 @@ record MoveExecutor(
   }
 
   /// Looks at no more than what the move's phase waits for.
-  private NextMoveStep.Observed observe(ClusterState state, Move move) {
+  private Observed observe(ClusterState state, Move move) {
     NextMoveStep.Replica absent = new NextMoveStep.Replica.Absent();
-    NextMoveStep.Group unseen = new NextMoveStep.Group.Unknown("not looked at");
+    Group unseen = new Group.Unknown("not looked at");
     return switch (move.phase()) {
-      case PLANNED, DONE, CANCELLED -> new NextMoveStep.Observed(unseen, absent, absent);
-      case COPYING ->
-          new NextMoveStep.Observed(
-              unseen, absent, silences.replica(state, move.to(), move.shard()));
+      case PLANNED, DONE, CANCELLED -> new Observed(unseen, absent, absent);
+      case COPYING -> new Observed(unseen, absent, prober.replica(state, move.to(), move.shard()));
       case SWAPPING -> {
-        NextMoveStep.Group group = group(state, move);
-        yield new NextMoveStep.Observed(
-            group, absent, laggards.judge(move, group, System.nanoTime()));
+        Group group = group(state, move);
+        yield new Observed(group, absent, catchUps.judge(move, group, System.nanoTime()));
       }
       case CLEANING ->
-          new NextMoveStep.Observed(
-              unseen, silences.replica(state, move.from(), move.shard()), absent);
+          new Observed(unseen, prober.replica(state, move.from(), move.shard()), absent);
     };
   }
 
-  private NextMoveStep.Group group(ClusterState state, Move move) {
+  private Group group(ClusterState state, Move move) {
     List<String> stores =
         Stream.concat(state.storesOf(move.shard()).stream(), Stream.ofNullable(move.to())).toList();
     return ShardLeaderLookup.among(stores, state, move.shard(), peerCalls);

@@ -44,7 +44,7 @@ public final class NodeReconciler implements AutoCloseable {
   private final Consumer<String> refused;
   private final Thread thread;
   private final DroppedKeyspaceSweeper droppedKeyspaces;
-  private final Semaphore look = new Semaphore(0);
+  private final Semaphore wakeups = new Semaphore(0);
   private final Map<Integer, Long> missingSince = new HashMap<>();
   private final ShardCheckSchedule checks = new ShardCheckSchedule();
   private volatile boolean closed;
@@ -79,15 +79,15 @@ public final class NodeReconciler implements AutoCloseable {
 
   /// Somebody goes by a newer document than this node.
   public void lookNow() {
-    look.release();
+    wakeups.release();
   }
 
   private void run() {
     try {
       while (!closed) {
         round();
-        look.tryAcquire(raft.timing().clusterPeriod().toMillis(), TimeUnit.MILLISECONDS);
-        look.drainPermits();
+        wakeups.tryAcquire(raft.timing().clusterPeriod().toMillis(), TimeUnit.MILLISECONDS);
+        wakeups.drainPermits();
       }
     } catch (InterruptedException _) {
       // The node stops.

@@ -11,18 +11,16 @@ import java.util.concurrent.Executors;
 public final class ParallelCalls {
   private ParallelCalls() {}
 
-  /// A question must end within a bounded time.
-  public interface Question<K, A> {
+  /// A call must end within a bounded time.
+  public interface Call<K, A> {
     A ask(K key) throws InterruptedException;
   }
 
   /// Returns the answers in the order of the keys.
-  public static <K, A> Map<K, A> ask(List<K> keys, Question<K, A> question)
-      throws InterruptedException {
+  public static <K, A> Map<K, A> ask(List<K> keys, Call<K, A> call) throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var asked =
-          threads.invokeAll(
-              keys.stream().<Callable<A>>map(key -> () -> question.ask(key)).toList());
+          threads.invokeAll(keys.stream().<Callable<A>>map(key -> () -> call.ask(key)).toList());
       Map<K, A> answers = new LinkedHashMap<>();
       for (int i = 0; i < keys.size(); i++) {
         answers.put(keys.get(i), asked.get(i).get());

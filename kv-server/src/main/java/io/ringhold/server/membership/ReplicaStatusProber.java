@@ -18,14 +18,14 @@ final class ReplicaStatusProber {
 
   private final ControlPlaneClient peerCalls;
   private final LongSupplier nanos;
-  private final Executor aside;
+  private final Executor executor;
   private final Map<String, Silence> silent = new ConcurrentHashMap<>();
   private final Set<String> beingAsked = ConcurrentHashMap.newKeySet();
 
-  ReplicaStatusProber(ControlPlaneClient peerCalls, Executor aside, LongSupplier nanos) {
+  ReplicaStatusProber(ControlPlaneClient peerCalls, Executor executor, LongSupplier nanos) {
     this.nanos = nanos;
     this.peerCalls = peerCalls;
-    this.aside = aside;
+    this.executor = executor;
   }
 
   Replica replica(Member at, int shard, long epoch) {
@@ -33,13 +33,13 @@ final class ReplicaStatusProber {
     if (last == null) {
       return ask(at, shard, epoch);
     }
-    askAside(at, shard, epoch);
+    probeAsync(at, shard, epoch);
     return last.answer();
   }
 
-  void askAside(Member at, int shard, long epoch) {
+  void probeAsync(Member at, int shard, long epoch) {
     if (beingAsked.add(at.storeId())) {
-      aside.execute(() -> {
+      executor.execute(() -> {
         try {
           var _ = ask(at, shard, epoch);
         } finally {

@@ -2,7 +2,7 @@ package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.NextMoveStep.Group;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.ShardGroup;
 import java.util.List;
@@ -15,43 +15,42 @@ public final class ShardLeaderLookup {
   private ShardLeaderLookup() {}
 
   /// Asks the disks that hold the shard.
-  public static NextMoveStep.Group of(ClusterState state, int shard, ControlPlaneClient peerCalls) {
+  public static Group of(ClusterState state, int shard, ControlPlaneClient peerCalls) {
     return among(state.storesOf(shard), state, shard, peerCalls);
   }
 
   /// Asks the disks that may lead a shard, until one of them proves that it does. All at once: else
   /// each silent node would cost every look a whole timeout.
-  static NextMoveStep.Group among(
+  static Group among(
       List<String> stores, ClusterState state, int shard, ControlPlaneClient peerCalls) {
-    var answers = new ExecutorCompletionService<NextMoveStep.Group>(Thread::startVirtualThread);
-    List<Future<NextMoveStep.Group>> asked =
+    var answers = new ExecutorCompletionService<Group>(Thread::startVirtualThread);
+    List<Future<Group>> asked =
         stores.stream()
             .flatMap(store -> state.member(store).stream())
             .map(at -> answers.submit(() -> reportedBy(at, peerCalls.group(at, shard))))
             .toList();
     try {
       for (int left = asked.size(); left > 0; left--) {
-        if (answers.take().get() instanceof NextMoveStep.Group.Led led) {
+        if (answers.take().get() instanceof Group.Led led) {
           return led;
         }
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      return new NextMoveStep.Group.Unknown("the search for the leader was interrupted");
+      return new Group.Unknown("the search for the leader was interrupted");
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     }
     return asked.isEmpty()
-        ? new NextMoveStep.Group.Unknown(
-            "shard %d has no leader that could be reached".formatted(shard))
+        ? new Group.Unknown("shard %d has no leader that could be reached".formatted(shard))
         : asked.getLast().resultNow();
   }
 
-  static NextMoveStep.Group reportedBy(Member at, GroupReport report) {
+  static Group reportedBy(Member at, GroupReport report) {
     return switch (report) {
-      case GroupReport.Unconfirmed(var reason) -> new NextMoveStep.Group.Unknown(reason);
+      case GroupReport.Unconfirmed(var reason) -> new Group.Unknown(reason);
       case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) ->
-          new NextMoveStep.Group.Led(
+          new Group.Led(
               at.storeId(),
               voters.stream().map(ShardGroup::storeIdOf).toList(),
               changing,

@@ -3,6 +3,7 @@ package io.ringhold.server.membership;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextMoveStep;
+import io.ringhold.server.cluster.NextMoveStep.Group;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -23,35 +24,35 @@ final class VoterReconciler {
   private final Set<Order> orders = ConcurrentHashMap.newKeySet();
 
   private final ControlPlaneClient peerCalls;
-  private final ReplicaStatusProber silences;
+  private final ReplicaStatusProber prober;
 
-  VoterReconciler(ControlPlaneClient peerCalls, ReplicaStatusProber silences) {
+  VoterReconciler(ControlPlaneClient peerCalls, ReplicaStatusProber prober) {
     this.peerCalls = peerCalls;
-    this.silences = silences;
+    this.prober = prober;
   }
 
   /// Repairs the voters of all groups, and returns the groups, beginning with the meta group.
-  List<NextMoveStep.Group> repair(ClusterState state, GroupSurvey survey) {
-    List<NextMoveStep.Group> groups = new ArrayList<>();
+  List<Group> repair(ClusterState state, GroupSurvey survey) {
+    List<Group> groups = new ArrayList<>();
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {
       int at = shard;
       groups.add(
           orders.stream().anyMatch(order -> order.shard() == at)
-              ? new NextMoveStep.Group.Unknown("its voters are being changed")
+              ? new Group.Unknown("its voters are being changed")
               : survey.withoutRepair(state, at).orElseGet(() -> mend(state, at)));
     }
     return groups;
   }
 
-  private NextMoveStep.Group mend(ClusterState state, int at) {
-    NextMoveStep.Group group = ShardLeaderLookup.of(state, at, peerCalls);
-    if (group instanceof NextMoveStep.Group.Unknown) {
+  private Group mend(ClusterState state, int at) {
+    Group group = ShardLeaderLookup.of(state, at, peerCalls);
+    if (group instanceof Group.Unknown) {
       // Its leader may be just the replica that the placement does not know.
       List<String> others =
           state.belonging().map(Member::storeId).filter(id -> !state.isPlaced(at, id)).toList();
       group = ShardLeaderLookup.among(others, state, at, peerCalls);
     }
-    switch (NextMoveStep.mend(state, at, group, store -> silences.replica(state, store, at))) {
+    switch (NextMoveStep.mend(state, at, group, store -> prober.replica(state, store, at))) {
       case NextMoveStep.Wait _, NextMoveStep.Write _ -> {}
       case NextMoveStep.PassLeadership pass -> passLeadership(state, pass);
       case NextMoveStep.Swap swap -> {
@@ -60,7 +61,7 @@ final class VoterReconciler {
             "shard={0} its voters are not those of the placement; changing them to {1}",
             at,
             swap.after().stream().map(state::nameOf).collect(Collectors.joining(", ")));
-        swapAside(state, swap, problem -> LOG.log(Level.WARNING, "not mended: {0}", problem));
+        swapAsync(state, swap, problem -> LOG.log(Level.WARNING, "not mended: {0}", problem));
       }
     }
     return group;
@@ -80,7 +81,7 @@ final class VoterReconciler {
   }
 
   /// Blocks until the new replica has caught up, so not on the thread that looks after the others.
-  void swapAside(ClusterState state, NextMoveStep.Swap swap, Consumer<String> onProblem) {
+  void swapAsync(ClusterState state, NextMoveStep.Swap swap, Consumer<String> onProblem) {
     Member leader = state.member(swap.leader()).orElse(null);
     Order order = new Order(swap.shard(), swap.leader());
     if (leader == null || !orders.add(order)) {

@@ -1,4 +1,5 @@
-/// Who belongs to the cluster: the roster that its nodes found it with.
+/// The control plane: it bootstraps or joins the cluster, keeps the cluster document in the meta
+/// group, and reconciles the replicas with that document.
 @NullMarked
 package io.ringhold.server.membership;
 

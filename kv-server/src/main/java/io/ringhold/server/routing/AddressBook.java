@@ -7,7 +7,7 @@ public interface AddressBook {
   /// Where a call goes, and whom it is meant for.
   ///
   /// @param address host:port of the gRPC services
-  /// @param raftAddress host:port of Raft, and of the questions that are answered beside it
+  /// @param raftAddress host:port of Raft, and of the requests that are answered beside it
   /// @param clusterId empty before the cluster is known, like the disk's id
   record Entry(String address, String raftAddress, String clusterId, String storeId) {}
 

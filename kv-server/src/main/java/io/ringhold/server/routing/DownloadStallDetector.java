@@ -5,22 +5,22 @@ import java.util.function.BooleanSupplier;
 /// Decides when a checkpoint download gives up on its source: after two checks in a row at which
 /// that node has neither sent data nor answered a probe.
 final class DownloadStallDetector {
-  private static final int SILENT_LOOKS_MAX = 2;
+  private static final int SILENT_CHECKS_MAX = 2;
 
   private volatile boolean hasReceived;
-  private int silentLooks;
+  private int silentChecks;
 
   /// Any thread may call it.
   void received() {
     hasReceived = true;
   }
 
-  /// Takes the next look. Only one thread may call it.
+  /// Makes the next check. Only one thread may call it.
   boolean hasLastedTooLong(BooleanSupplier probeFails) {
     // A piece may arrive while the probe waits.
     boolean isSilent = !hasReceived && probeFails.getAsBoolean() && !hasReceived;
     hasReceived = false;
-    silentLooks = isSilent ? silentLooks + 1 : 0;
-    return silentLooks >= SILENT_LOOKS_MAX;
+    silentChecks = isSilent ? silentChecks + 1 : 0;
+    return silentChecks >= SILENT_CHECKS_MAX;
   }
 }

@@ -101,7 +101,7 @@ public final class GrpcForwarding implements Forwarding {
         PipelineRequest.One.newBuilder().setGet(ForwardedRequests.get(keyspace, userKey, level));
     CompletableFuture<QueryResult> answer =
         pipeline(node).submit(get, deadline).thenApply(one -> Responses.answer(one.getGet()));
-    return interpreted(answer, e -> ErrorReader.refusal(e).map(QueryResult.Refused::new));
+    return interpreted(answer, GrpcForwarding::refusedRead);
   }
 
   @Override
@@ -115,7 +115,7 @@ public final class GrpcForwarding implements Forwarding {
   public QueryResult scan(
       String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) throws NoAnswer {
     var request = ShardScanMessages.request(shard, page, level);
-    return read(() -> scanShard(node, request, deadline));
+    return ask(() -> scanShard(node, request, deadline), GrpcForwarding::refusedRead);
   }
 
   @Override
@@ -123,14 +123,14 @@ public final class GrpcForwarding implements Forwarding {
       String node, Keyspace keyspace, Command.Write write, long waitMs, Deadline deadline)
       throws NoAnswer {
     var request = ForwardedRequests.acquire(keyspace, write, waitMs);
-    return Responses.outcome(whole(() -> peers.kv(node, deadline).acquireLease(request)));
+    return Responses.outcome(askOrThrow(() -> peers.kv(node, deadline).acquireLease(request)));
   }
 
   @Override
   public Outcome.Written renew(
       String node, Keyspace keyspace, Command.Renew renew, Deadline deadline) throws NoAnswer {
     var request = ForwardedRequests.renew(keyspace, renew);
-    return Responses.outcome(whole(() -> peers.kv(node, deadline).renewLease(request)));
+    return Responses.outcome(askOrThrow(() -> peers.kv(node, deadline).renewLease(request)));
   }
 
   @Override
@@ -138,7 +138,7 @@ public final class GrpcForwarding implements Forwarding {
       throws NoAnswer {
     var request = HistoryMessages.request(query);
     return HistoryMessages.page(
-        whole(() ->
+        askOrThrow(() ->
             inBatch(node, one -> one.setHistory(request), deadline)
                 .map(AskShardsResponse::getHistory)
                 .orElseGet(
@@ -189,13 +189,13 @@ public final class GrpcForwarding implements Forwarding {
   public boolean take(String node, Keyspace keyspace, ContentionRequest turn, Deadline deadline)
       throws NoAnswer {
     var request = ForwardedRequests.turn(keyspace, turn);
-    return !whole(() -> peers.kv(node, deadline).turn(request)).getWaiting();
+    return !askOrThrow(() -> peers.kv(node, deadline).turn(request)).getWaiting();
   }
 
   @Override
   public long timeMs(String node, int shard, Deadline deadline) throws NoAnswer {
     var request = ShardTimeRequest.newBuilder().setShard(shard).build();
-    return whole(() -> peers.peer(node, deadline).shardTime(request)).getAppliedAtMs();
+    return askOrThrow(() -> peers.peer(node, deadline).shardTime(request)).getAppliedAtMs();
   }
 
   @Override
@@ -210,7 +210,7 @@ public final class GrpcForwarding implements Forwarding {
       case PinStep.TakeHash(var hash) -> request.setTakeHash(hash);
       case PinStep.Drop _ -> request.setDrop(true);
     }
-    return whole(() ->
+    return askOrThrow(() ->
             inBatch(node, one -> one.setPin(request), deadline)
                 .map(AskShardsResponse::getPin)
                 .orElseGet(() -> peers.peer(node, deadline).pinShard(request.build())))
@@ -224,7 +224,7 @@ public final class GrpcForwarding implements Forwarding {
         ShardScanMessages.request(shard, page, new ReadLevel.Stale()).toBuilder()
             .setPin(pin)
             .build();
-    return whole(() -> scanShard(node, request, deadline));
+    return askOrThrow(() -> scanShard(node, request, deadline));
   }
 
   private QueryResult.Page scanShard(String node, ScanShardRequest request, Deadline deadline) {
@@ -248,11 +248,11 @@ public final class GrpcForwarding implements Forwarding {
         node, peers.peer(node, deadline), request, new CompletableFuture<>());
   }
 
-  private static QueryResult read(Supplier<QueryResult> call) throws NoAnswer {
-    return ask(call, e -> ErrorReader.refusal(e).map(QueryResult.Refused::new));
+  private static Optional<QueryResult> refusedRead(StatusRuntimeException e) {
+    return ErrorReader.refusal(e).map(QueryResult.Refused::new);
   }
 
-  private static <T> T whole(Supplier<T> call) throws NoAnswer {
+  private static <T> T askOrThrow(Supplier<T> call) throws NoAnswer {
     return ask(call, _ -> Optional.empty());
   }
 

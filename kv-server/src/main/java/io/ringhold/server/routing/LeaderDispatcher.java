@@ -34,32 +34,33 @@ public final class LeaderDispatcher {
   }
 
   public Outcome.Written acquire(
-      Keyspace keyspace, Command.Write write, long waitMs, DispatchContext trip)
+      Keyspace keyspace, Command.Write write, long waitMs, DispatchContext context)
       throws InterruptedException {
     Bytes key = write.operations().getFirst().key();
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(Math.clamp(waitMs, 0, WAIT_MS_MAX));
     Deadline wait =
-        time.after(Duration.ofNanos(Math.min(waitNanos, time.until(trip.deadline()) / 2)));
+        time.after(Duration.ofNanos(Math.min(waitNanos, time.until(context.deadline()) / 2)));
     return shards.onLeader(
-        shards.shardOf(Keyspace.userKey(key)),
-        trip.endsHere(),
+        shards.shardOfStored(key),
+        context.endsHere(),
         replica -> {
           if (shards.noRoom(DiskUse.GROWS) instanceof Refusal noRoom) {
             throw Errors.refused(noRoom);
           }
-          return Errors.written(replica.acquire(write, wait, trip.deadline(), trip.isAbandoned()));
+          return Errors.written(
+              replica.acquire(write, wait, context.deadline(), context.isAbandoned()));
         },
-        (others, node) -> others.acquire(node, keyspace, write, waitMs, trip.deadline()));
+        (others, node) -> others.acquire(node, keyspace, write, waitMs, context.deadline()));
   }
 
   /// A full disk does not refuse it: the holder would lose its lock.
-  public Outcome.Written renew(Keyspace keyspace, Command.Renew renew, DispatchContext trip)
+  public Outcome.Written renew(Keyspace keyspace, Command.Renew renew, DispatchContext context)
       throws InterruptedException {
     return shards.onLeader(
-        shards.shardOf(Keyspace.userKey(renew.lease())),
-        trip.endsHere(),
-        replica -> Errors.written(replica.write(renew, trip.deadline())),
-        (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
+        shards.shardOfStored(renew.lease()),
+        context.endsHere(),
+        replica -> Errors.written(replica.write(renew, context.deadline())),
+        (others, node) -> others.renew(node, keyspace, renew, context.deadline()));
   }
 
   /// Does not block. A full disk never refuses the steps that end an attempt, which free keys.
@@ -67,44 +68,44 @@ public final class LeaderDispatcher {
   /// @param use of the whole transaction, so that no shard prepares a part of one that the others
   ///   will refuse
   public CompletableFuture<Outcome.Replied> transact(
-      int shard, Command.Transact step, DiskUse use, DispatchContext trip) {
-    return switch (shards.routes().forWrite(shard, trip.endsHere())) {
+      int shard, Command.Transact step, DiskUse use, DispatchContext context) {
+    return switch (shards.routes().forWrite(shard, context.endsHere())) {
       case Route.Refused(var refusal) -> CompletableFuture.failedFuture(Errors.refused(refusal));
       case Route.Local(var replica) when step.work() == null || shards.disk().hadRoom() ->
-          replica.transact(step, trip.deadline()).thenApply(Errors::replied);
+          replica.transact(step, context.deadline()).thenApply(Errors::replied);
       case Route.Local(var replica) ->
           BlockingTask.fork(() ->
               Errors.replied(
                   shards.noRoom(use) instanceof Refusal noRoom
                       ? new Outcome.Refused(noRoom)
-                      : replica.write(step, trip.deadline())));
+                      : replica.write(step, context.deadline())));
       case Route.Remote(var node) -> {
-        var sent = shards.others().transact(node, shard, step, use, trip.deadline());
+        var sent = shards.others().transact(node, shard, step, use, context.deadline());
         yield sent.handle((_, _) ->
             shards.onOtherLeader(
-                node, shard, trip.endsHere(), (_, _) -> Forwarding.resultOf(sent)));
+                node, shard, context.endsHere(), (_, _) -> Forwarding.resultOf(sent)));
       }
     };
   }
 
   /// Waits a while in the queue of a key, or leaves it. Returns whether the transaction may go on.
-  public boolean take(Keyspace keyspace, ContentionRequest turn, DispatchContext trip)
+  public boolean take(Keyspace keyspace, ContentionRequest turn, DispatchContext context)
       throws InterruptedException {
-    long nanos = Math.min(TURN_WAIT_MAX.toNanos(), time.until(trip.deadline()) / 2);
+    long nanos = Math.min(TURN_WAIT_MAX.toNanos(), time.until(context.deadline()) / 2);
     return shards.onLeader(
         shards.shardOfStored(turn.key()),
-        trip.endsHere(),
+        context.endsHere(),
         replica -> replica.take(turn).completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).join(),
-        (others, node) -> others.take(node, keyspace, turn, trip.deadline()));
+        (others, node) -> others.take(node, keyspace, turn, context.deadline()));
   }
 
   /// The time of a shard, which stays ahead of the clocks after they were set back.
-  public long timeMs(int shard, DispatchContext trip) throws InterruptedException {
+  public long timeMs(int shard, DispatchContext context) throws InterruptedException {
     return shards.onLeader(
         shard,
-        trip.endsHere(),
+        context.endsHere(),
         ShardReplica::appliedAtMs,
-        (others, node) -> others.timeMs(node, shard, trip.deadline()));
+        (others, node) -> others.timeMs(node, shard, context.deadline()));
   }
 
   /// Returns the node that is taken for the leader of a shard, unless it is this one.
@@ -115,13 +116,13 @@ public final class LeaderDispatcher {
   /// @param here reads it, if this node leads
   public ChangeHistory.Page history(
       ChangeHistory.Query query,
-      DispatchContext trip,
+      DispatchContext context,
       ShardDispatcher.Here<ChangeHistory.Page> here)
       throws InterruptedException {
     return shards.onLeader(
         query.source().shard(),
-        trip.endsHere(),
+        context.endsHere(),
         here,
-        (others, node) -> others.history(node, query, trip.deadline()));
+        (others, node) -> others.history(node, query, context.deadline()));
   }
 }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Lets tasks that work on different shards of one other node share a call to it (ADR 42).
+/// Combines the requests of parallel per-shard tasks to the same node into one RPC (ADR 42).
 ///
 /// Each task runs the ordinary code for one shard. Its first request waits until every other task
 /// has made one too, has left or has ended. Later requests, such as retries, go alone.

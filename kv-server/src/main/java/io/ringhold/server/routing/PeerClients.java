@@ -64,7 +64,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
 
-  /// How long one call of a [SharedRpcStream] accepts new questions.
+  /// How long one call of a [SharedRpcStream] accepts new requests.
   private static final long SHARING_MS = 100;
 
   /// Whom a call is meant for. Whoever answers at that address in its place, another node or
@@ -82,10 +82,10 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   private final Optional<SslContext> tls;
   private final Map<String, PeerConnection> connections = new ConcurrentHashMap<>();
 
-  /// For the questions that reads and elections wait for. They have connections of their own, also
+  /// For the requests that reads and elections wait for. They have connections of their own, also
   /// to a node of an older build: one connection carries a limited number of calls, and writes to a
   /// shard that stands still may use up all of them.
-  private final Map<String, PeerConnection> forQuestions = new ConcurrentHashMap<>();
+  private final Map<String, PeerConnection> priorityConnections = new ConcurrentHashMap<>();
 
   private final Map<String, SharedRpcStream<ConfirmTermsRequest, ConfirmTermsResponse>>
       termStreams = new ConcurrentHashMap<>();
@@ -130,10 +130,6 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     return book.node(name).orElseThrow(() -> unknown("node " + name));
   }
 
-  private AddressBook.Entry entry(String peerId) {
-    return book.store(ShardGroup.storeIdOf(peerId)).orElseThrow(() -> unknown("peer " + peerId));
-  }
-
   private AddressBook.Entry store(String storeId) {
     return book.store(storeId).orElseThrow(() -> unknown("the disk " + storeId));
   }
@@ -157,7 +153,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     return new SharedRpcStream<>(
         answers -> {
           var terms =
-              questionStub(
+              priorityStub(
                   TermsGrpc::newStub,
                   AddressBook.Entry::raftAddress,
                   peerId,
@@ -203,9 +199,9 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   @Override
   public CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
     CandidacyRequest request = CandidacyRequest.newBuilder().setShard(shard).build();
-    Question<CandidacyResponse> question = peer -> peer.candidacy(request);
+    Rpc<CandidacyResponse> rpc = peer -> peer.candidacy(request);
     return unlessUnknown(
-        askAt(AddressBook.Entry::raftAddress, peerId, CALL_TIMEOUT_MS, question)
+        askAt(AddressBook.Entry::raftAddress, peerId, CALL_TIMEOUT_MS, rpc)
             .thenApply(answer ->
                 new ElectionCandidate(
                     peerId,
@@ -216,15 +212,15 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
         () -> RaftPeerClient.super.candidate(peerId, shard));
   }
 
-  private interface Question<A> {
+  private interface Rpc<A> {
     ListenableFuture<A> to(PeerGrpc.PeerFutureStub peer);
   }
 
   /// At the Raft port, where no client is in the way. An older build answers at its gRPC port only.
-  private <A> CompletableFuture<A> ask(String peerId, long timeoutMs, Question<A> question) {
+  private <A> CompletableFuture<A> ask(String peerId, long timeoutMs, Rpc<A> rpc) {
     return unlessUnknown(
-        askAt(AddressBook.Entry::raftAddress, peerId, timeoutMs, question),
-        () -> askAt(AddressBook.Entry::address, peerId, timeoutMs, question));
+        askAt(AddressBook.Entry::raftAddress, peerId, timeoutMs, rpc),
+        () -> askAt(AddressBook.Entry::address, peerId, timeoutMs, rpc));
   }
 
   private static <A> CompletableFuture<A> unlessUnknown(
@@ -236,27 +232,26 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   }
 
   private <A> CompletableFuture<A> askAt(
-      Function<AddressBook.Entry, String> port,
-      String peerId,
-      long timeoutMs,
-      Question<A> question) {
+      Function<AddressBook.Entry, String> port, String peerId, long timeoutMs, Rpc<A> rpc) {
     try {
-      var peer = questionStub(PeerGrpc::newFutureStub, port, peerId, timeoutMs);
-      return completable(detached(() -> question.to(peer)));
+      var peer = priorityStub(PeerGrpc::newFutureStub, port, peerId, timeoutMs);
+      return completable(detached(() -> rpc.to(peer)));
     } catch (StatusRuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private <S extends AbstractStub<S>> S questionStub(
+  private <S extends AbstractStub<S>> S priorityStub(
       Function<Channel, S> service,
       Function<AddressBook.Entry, String> port,
       String peerId,
       long timeoutMs) {
-    AddressBook.Entry to = entry(peerId);
-    PeerConnection connection = forQuestions.computeIfAbsent(port.apply(to), this::peerConnection);
-    // Questions are answered at once, so they are the first to show that the network was cut.
-    if (connection.isDeaf()) {
+    AddressBook.Entry to =
+        book.store(ShardGroup.storeIdOf(peerId)).orElseThrow(() -> unknown("peer " + peerId));
+    PeerConnection connection =
+        priorityConnections.computeIfAbsent(port.apply(to), this::peerConnection);
+    // These RPCs are answered at once, so they are the first to show that the network was cut.
+    if (connection.isUnresponsive()) {
       connections.computeIfAbsent(to.address(), this::peerConnection).renew();
     }
     return addressed(service.apply(connection.channel()), to)
@@ -372,6 +367,6 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   @Override
   public void close() {
     connections.values().forEach(PeerConnection::close);
-    forQuestions.values().forEach(PeerConnection::close);
+    priorityConnections.values().forEach(PeerConnection::close);
   }
 }

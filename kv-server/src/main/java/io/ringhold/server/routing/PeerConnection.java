@@ -38,7 +38,7 @@ final class PeerConnection implements AutoCloseable {
   private final Supplier<ManagedChannel> connecting;
   private final LongSupplier nanoTime;
   private ManagedChannel channel;
-  private Watch watch;
+  private CallMonitor monitor;
   private long triedAt;
 
   /// What a new channel gets to make itself heard. This doubles with each one that does not: on a
@@ -49,7 +49,7 @@ final class PeerConnection implements AutoCloseable {
     this.connecting = connecting;
     this.nanoTime = nanoTime;
     this.channel = connecting.get();
-    this.watch = new Watch();
+    this.monitor = new CallMonitor();
     this.triedAt = nanoTime.getAsLong();
   }
 
@@ -58,35 +58,35 @@ final class PeerConnection implements AutoCloseable {
   /// anew.
   synchronized Channel channel() {
     long now = nanoTime.getAsLong();
-    Long failing = watch.failingSince;
-    if (isDeaf() || (failing != null && now - failing >= FAILING_MAX.toNanos())) {
+    Long failing = monitor.failingSince;
+    if (isUnresponsive() || (failing != null && now - failing >= FAILING_MAX.toNanos())) {
       renew();
     } else if (failing != null && now - triedAt >= BETWEEN_RETRIES.toNanos()) {
       channel.resetConnectBackoff();
       triedAt = now;
     }
-    return ClientInterceptors.intercept(channel, watch);
+    return ClientInterceptors.intercept(channel, monitor);
   }
 
-  /// Whether nothing was heard since the last question that waited in vain was asked.
-  synchronized boolean isDeaf() {
-    return watch.waitedSince - watch.heardAt >= 0
-        && nanoTime.getAsLong() - watch.madeAt >= silentNanos;
+  /// Whether nothing was heard since the last request that waited in vain was sent.
+  synchronized boolean isUnresponsive() {
+    return monitor.waitedSince - monitor.heardAt >= 0
+        && nanoTime.getAsLong() - monitor.madeAt >= silentNanos;
   }
 
   /// Calls under way go on, unless the last one found no connection.
   synchronized void renew() {
-    Runnable endOld = watch.failingSince == null ? channel::shutdown : channel::shutdownNow;
-    boolean heard = watch.heardAt != watch.madeAt;
+    Runnable endOld = monitor.failingSince == null ? channel::shutdown : channel::shutdownNow;
+    boolean heard = monitor.heardAt != monitor.madeAt;
     silentNanos = heard ? SILENT_NANOS_MIN : Math.min(2 * silentNanos, SILENT_NANOS_MAX);
     channel = connecting.get();
-    watch = new Watch();
+    monitor = new CallMonitor();
     // Last: the calls that it fails may be made again at once, on this thread.
     endOld.run();
   }
 
   /// Sees whether the calls of one channel get a connection, and whether anything comes back.
-  private final class Watch implements ClientInterceptor {
+  private final class CallMonitor implements ClientInterceptor {
     /// When the first of the last calls ended that had none; null when the last one had one.
     private volatile @Nullable Long failingSince;
 
@@ -101,9 +101,9 @@ final class PeerConnection implements AutoCloseable {
         private volatile long askedAt = nanoTime.getAsLong();
 
         @Override
-        public void sendMessage(Q question) {
+        public void sendMessage(Q request) {
           askedAt = nanoTime.getAsLong();
-          super.sendMessage(question);
+          super.sendMessage(request);
         }
 
         @Override

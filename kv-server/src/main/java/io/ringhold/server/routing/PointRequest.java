@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A put, delete or get on its way to another node.
+/// A forwarded put, delete or get that waits for the response of another node.
 ///
 /// @param caller is cancelled when the client has gone
 record PointRequest(

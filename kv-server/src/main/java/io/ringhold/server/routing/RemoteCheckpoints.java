@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 /// but is cancelled when its node stops responding.
 public record RemoteCheckpoints(PeerClients peers, String self) implements CheckpointSource {
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(2);
-  private static final Duration LOOK_PERIOD = Duration.ofMillis(500);
+  private static final Duration CHECK_PERIOD = Duration.ofMillis(500);
 
   @Override
   public CheckpointDescriptor open(String node, int shard, UUID group, long indexMin)
@@ -89,13 +89,13 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
   private <T> void each(String node, Supplier<Iterator<T>> call, Taker<T> taker)
       throws IOException, InterruptedException {
     Context.CancellableContext context = Context.current().withCancellation();
-    var silence = new DownloadStallDetector();
-    Thread.startVirtualThread(() -> cancelWhenSilent(context, node, silence));
+    var stalls = new DownloadStallDetector();
+    Thread.startVirtualThread(() -> cancelWhenSilent(context, node, stalls));
     Context before = context.attach();
     try {
       Iterator<T> answers = call.get();
       while (answers.hasNext()) {
-        silence.received();
+        stalls.received();
         taker.take(answers.next());
       }
     } catch (StatusRuntimeException e) {
@@ -112,13 +112,13 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
   /// The keep-alive is too slow: gRPC pings after 10 s at the earliest. A replica takes no entries
   /// while it fetches, and the next leader may need it for a majority.
   private void cancelWhenSilent(
-      Context.CancellableContext call, String node, DownloadStallDetector silence) {
+      Context.CancellableContext call, String node, DownloadStallDetector stalls) {
     do {
-      Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
+      Uninterruptibles.sleepUninterruptibly(CHECK_PERIOD);
       if (call.isCancelled()) {
         return;
       }
-    } while (!silence.hasLastedTooLong(() -> peers.isSilent(node)));
+    } while (!stalls.hasLastedTooLong(() -> peers.isSilent(node)));
     call.cancel(
         Status.UNAVAILABLE
             .withDescription("node %s has stopped answering".formatted(node))

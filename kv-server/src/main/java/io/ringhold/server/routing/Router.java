@@ -18,7 +18,7 @@ public final class Router implements Routes {
   private final RaftNode raft;
 
   /// Leaders of shards that have no replica here, as other nodes named them.
-  private final Map<Integer, String> rumoured = new ConcurrentHashMap<>();
+  private final Map<Integer, String> leaderHints = new ConcurrentHashMap<>();
 
   public Router(String self, ClusterView view, RaftNode raft) {
     this.self = self;
@@ -67,8 +67,8 @@ public final class Router implements Routes {
               "node %s does not serve shard %d%s; at epoch %d its replicas belong on %s. Nothing was done: ask one of them"
                   .formatted(self, shard, problem(shard), view.state().epoch(), nodes(shard))));
     }
-    String rumour = rumoured.get(shard);
-    return new Route.Remote(rumour != null && others.contains(rumour) ? rumour : others.getFirst());
+    String hint = leaderHints.get(shard);
+    return new Route.Remote(hint != null && others.contains(hint) ? hint : others.getFirst());
   }
 
   private String problem(int shard) {
@@ -94,7 +94,7 @@ public final class Router implements Routes {
   @Override
   public void leaderIs(int shard, String node) {
     if (!node.equals(self)) {
-      rumoured.put(shard, node);
+      leaderHints.put(shard, node);
     }
   }
 
@@ -102,7 +102,7 @@ public final class Router implements Routes {
   public void couldNotAnswer(int shard, String node) {
     List<String> others = others(shard);
     if (!others.isEmpty()) {
-      rumoured.put(shard, others.get((others.indexOf(node) + 1) % others.size()));
+      leaderHints.put(shard, others.get((others.indexOf(node) + 1) % others.size()));
     }
   }
 }

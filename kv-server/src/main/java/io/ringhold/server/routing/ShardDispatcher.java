@@ -51,48 +51,48 @@ public record ShardDispatcher(
 
   /// @param write of keys of one shard. When that is split meanwhile, and the keys belong to two,
   ///   nothing is written and the answer is `SHARD_SPLIT`
-  public Outcome write(Keyspace keyspace, Command.Write write, DispatchContext trip)
+  public Outcome write(Keyspace keyspace, Command.Write write, DispatchContext context)
       throws InterruptedException {
     Bytes userKey = Keyspace.userKey(write.operations().getFirst().key());
-    return untilLed(
-        trip,
+    return withRetries(
+        context,
         () -> {
           int shard = shardOf(userKey);
-          return switch (routes.forWrite(shard, trip.endsHere())) {
+          return switch (routes.forWrite(shard, context.endsHere())) {
             case Route.Local(var replica) ->
                 noRoom(DiskUse.of(write)) instanceof Refusal full
                     ? new Outcome.Refused(full)
-                    : replica.write(write, trip.deadline());
+                    : replica.write(write, context.deadline());
             case Route.Remote(var node) ->
                 writeThere(
                     node,
                     shard,
-                    trip,
-                    (_, _) -> others.write(node, keyspace, write, trip.deadline()));
+                    context,
+                    (_, _) -> others.write(node, keyspace, write, context.deadline()));
             case Route.Refused(var refusal) -> new Outcome.Refused(refusal);
           };
         },
-        outcome -> isPassing(outcome) && isOfOneShard(write));
+        outcome -> isTransient(outcome) && isOfOneShard(write));
   }
 
   /// One attempt that does not block. Empty means that nothing was written, and that [#write] has
   /// to wait for something. What [#write] would throw ends the future.
   public CompletableFuture<Optional<Outcome>> offer(
-      Keyspace keyspace, Command.Write write, DispatchContext trip) {
-    int shard = shardOf(Keyspace.userKey(write.operations().getFirst().key()));
-    Route route = routes.forWrite(shard, trip.endsHere());
-    if (route instanceof Route.Remote(var node) && !trip.endsHere()) {
-      var sent = others.offerWrite(node, keyspace, write, trip.deadline());
+      Keyspace keyspace, Command.Write write, DispatchContext context) {
+    int shard = shardOfStored(write.operations().getFirst().key());
+    Route route = routes.forWrite(shard, context.endsHere());
+    if (route instanceof Route.Remote(var node) && !context.endsHere()) {
+      var sent = others.offerWrite(node, keyspace, write, context.deadline());
       return sent.handle((_, _) -> {
-        Outcome outcome = writeThere(node, shard, trip, (_, _) -> Forwarding.resultOf(sent));
+        Outcome outcome = writeThere(node, shard, context, (_, _) -> Forwarding.resultOf(sent));
         // An attempt in the last moment could turn a sure refusal into an unknown outcome.
-        boolean hasTime = time.until(trip.deadline()) > PAUSE.toNanos();
-        return isPassing(outcome) && hasTime ? Optional.empty() : Optional.of(outcome);
+        boolean hasTime = time.until(context.deadline()) > PAUSE.toNanos();
+        return isTransient(outcome) && hasTime ? Optional.empty() : Optional.of(outcome);
       });
     }
     Optional<CompletableFuture<Outcome>> begun =
         route instanceof Route.Local(var replica) && disk.hadRoom()
-            ? replica.offer(write, trip.deadline())
+            ? replica.offer(write, context.deadline())
             : Optional.empty();
     return begun.isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
@@ -104,8 +104,8 @@ public record ShardDispatcher(
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
   /// they have the same tag.
   public boolean isOfOneShard(Command.Write write) {
-    var userKeys = write.operations().stream().map(operation -> Keyspace.userKey(operation.key()));
-    return userKeys.mapToInt(this::shardOf).distinct().count() == 1;
+    return write.operations().stream().mapToInt(op -> shardOfStored(op.key())).distinct().count()
+        == 1;
   }
 
   /// Whether a read of this key would be forwarded.
@@ -116,9 +116,9 @@ public record ShardDispatcher(
   /// Like [#offer], for a read that is forwarded or has the level `leader`. Empty means that [#get]
   /// has to answer.
   public CompletableFuture<Optional<QueryResult>> offerGet(
-      Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext trip) {
+      Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext context) {
     int shard = shardOf(userKey);
-    Route route = routes.forRead(shard, trip.endsHere());
+    Route route = routes.forRead(shard, context.endsHere());
     if (route instanceof Route.Local(var replica) && level instanceof ReadLevel.Leader) {
       var get = new Query.Get(keyspace.storageKey(userKey));
       return CompletableFuture.supplyAsync(
@@ -127,40 +127,43 @@ public record ShardDispatcher(
     if (!(route instanceof Route.Remote(var node))) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    var sent = others.offerGet(node, keyspace, userKey, levelFor(shard, level), trip.deadline());
+    var sent = others.offerGet(node, keyspace, userKey, levelFor(shard, level), context.deadline());
     return sent.handle((_, _) -> {
-      QueryResult answer = readThere(node, shard, level, trip, (_, _) -> Forwarding.resultOf(sent));
+      QueryResult answer =
+          readThere(node, shard, level, context, (_, _) -> Forwarding.resultOf(sent));
       boolean mayChange =
           mayLeaderKnow(answer)
-              || (answer instanceof QueryResult.Refused(var refusal) && isPassing(refusal));
-      return mayChange && time.until(trip.deadline()) > 0 ? Optional.empty() : Optional.of(answer);
+              || (answer instanceof QueryResult.Refused(var refusal) && isTransient(refusal));
+      return mayChange && time.until(context.deadline()) > 0
+          ? Optional.empty()
+          : Optional.of(answer);
     });
   }
 
-  public QueryResult get(Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext trip)
+  public QueryResult get(Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext context)
       throws InterruptedException {
     var query = new Query.Get(keyspace.storageKey(userKey));
     RemoteRead remote =
-        (node, asked) -> others.get(node, keyspace, userKey, asked, trip.deadline());
-    return untilLed(
-        trip,
-        () -> read(shardOf(userKey), query, level, trip, remote),
-        answer -> answer instanceof QueryResult.Refused(var refusal) && isPassing(refusal));
+        (node, asked) -> others.get(node, keyspace, userKey, asked, context.deadline());
+    return withRetries(
+        context,
+        () -> read(shardOf(userKey), query, level, context, remote),
+        answer -> answer instanceof QueryResult.Refused(var refusal) && isTransient(refusal));
   }
 
   /// A page that is refused because the shard was split is not tried again: the scan has to go on
   /// in both halves.
   ///
   /// @param page its range is one of storage keys
-  public QueryResult scan(int shard, Query.Scan page, ReadLevel level, DispatchContext trip)
+  public QueryResult scan(int shard, Query.Scan page, ReadLevel level, DispatchContext context)
       throws InterruptedException {
-    RemoteRead remote = (node, asked) -> others.scan(node, shard, page, asked, trip.deadline());
-    return untilLed(
-        trip,
-        () -> read(shard, page, level, trip, remote),
+    RemoteRead remote = (node, asked) -> others.scan(node, shard, page, asked, context.deadline());
+    return withRetries(
+        context,
+        () -> read(shard, page, level, context, remote),
         answer ->
             answer instanceof QueryResult.Refused(var refusal)
-                && isPassing(refusal)
+                && isTransient(refusal)
                 && refusal.reason() != Refusal.Reason.SHARD_SPLIT);
   }
 
@@ -169,16 +172,16 @@ public record ShardDispatcher(
   }
 
   private QueryResult read(
-      int shard, Query query, ReadLevel level, DispatchContext trip, RemoteRead remote)
+      int shard, Query query, ReadLevel level, DispatchContext context, RemoteRead remote)
       throws InterruptedException {
     ReadLevel asked = levelFor(shard, level);
-    Route route = routes.forRead(shard, trip.endsHere());
-    QueryResult answer = read(route, shard, query, asked, trip, remote);
-    if (trip.endsHere() || !mayLeaderKnow(answer)) {
+    Route route = routes.forRead(shard, context.endsHere());
+    QueryResult answer = read(route, shard, query, asked, context, remote);
+    if (context.endsHere() || !mayLeaderKnow(answer)) {
       return answer;
     }
     Route toLeader = routes.forWrite(shard, false);
-    return toLeader.equals(route) ? answer : read(toLeader, shard, query, asked, trip, remote);
+    return toLeader.equals(route) ? answer : read(toLeader, shard, query, asked, context, remote);
   }
 
   /// A receipt says something about its own shard only: any other one must be fresh.
@@ -196,26 +199,33 @@ public record ShardDispatcher(
   }
 
   private QueryResult read(
-      Route route, int shard, Query query, ReadLevel level, DispatchContext trip, RemoteRead remote)
+      Route route,
+      int shard,
+      Query query,
+      ReadLevel level,
+      DispatchContext context,
+      RemoteRead remote)
       throws InterruptedException {
     NodeBatch.leaveUnlessRemote(route);
     return switch (route) {
-      case Route.Local(var replica) -> replica.read(query, level, trip.cohort(), trip.deadline());
-      case Route.Remote(var node) -> readThere(node, shard, level, trip, remote);
+      case Route.Local(var replica) ->
+          replica.read(query, level, context.cohort(), context.deadline());
+      case Route.Remote(var node) -> readThere(node, shard, level, context, remote);
       case Route.Refused(var refusal) -> new QueryResult.Refused(refusal);
     };
   }
 
   /// Waits out an election, or the end of a split, on the caller's behalf.
-  private <T> T untilLed(DispatchContext trip, BlockingTask<T> attempt, Predicate<T> isPassing)
+  private <T> T withRetries(
+      DispatchContext context, BlockingTask<T> attempt, Predicate<T> isTransient)
       throws InterruptedException {
     long began = time.nanos();
-    long callers = trip.deadline().atNanos() - began - PAUSE.toNanos();
-    long timeout = trip.endsHere() ? 0 : Math.min(ELECTION_MAX.toNanos(), callers);
+    long callers = context.deadline().atNanos() - began - PAUSE.toNanos();
+    long timeout = context.endsHere() ? 0 : Math.min(ELECTION_MAX.toNanos(), callers);
     for (long pause = PAUSE.toNanos(); ; pause = Math.min(2 * pause, PAUSE_MAX.toNanos())) {
       T answer = attempt.make();
-      long left = isPassing.test(answer) ? timeout - (time.nanos() - began) : 0;
-      if (left <= 0 || trip.isAbandoned().getAsBoolean()) {
+      long left = isTransient.test(answer) ? timeout - (time.nanos() - began) : 0;
+      if (left <= 0 || context.isAbandoned().getAsBoolean()) {
         return answer;
       }
       time.pass(Duration.ofNanos(Math.min(pause, left)));
@@ -225,15 +235,15 @@ public record ShardDispatcher(
   /// Only [ShardReplica#write] waits for a lock.
   private static boolean mustWait(Outcome offered) {
     return offered instanceof Outcome.Refused(var refusal)
-        && (isPassing(refusal) || refusal.reason() == Refusal.Reason.LOCKED);
+        && (isTransient(refusal) || refusal.reason() == Refusal.Reason.LOCKED);
   }
 
-  private static boolean isPassing(Outcome outcome) {
-    return outcome instanceof Outcome.Refused(var refusal) && isPassing(refusal);
+  private static boolean isTransient(Outcome outcome) {
+    return outcome instanceof Outcome.Refused(var refusal) && isTransient(refusal);
   }
 
   /// Whether it will soon be otherwise.
-  private static boolean isPassing(Refusal refusal) {
+  private static boolean isTransient(Refusal refusal) {
     return switch (refusal.reason()) {
       case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER -> true;
       case OVERLOADED, DISK_FULL, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE, LOCKED, DEADLINE ->
@@ -261,9 +271,10 @@ public record ShardDispatcher(
     }
   }
 
-  private Outcome writeThere(String node, int shard, DispatchContext trip, There<Outcome> write) {
+  private Outcome writeThere(
+      String node, int shard, DispatchContext context, There<Outcome> write) {
     try {
-      return ask(node, shard, trip.endsHere(), write);
+      return ask(node, shard, context.endsHere(), write);
     } catch (Forwarding.NoAnswer e) {
       return e.neverSent()
           ? new Outcome.Refused(unreachable(shard, node))
@@ -274,9 +285,9 @@ public record ShardDispatcher(
   }
 
   private QueryResult readThere(
-      String node, int shard, ReadLevel level, DispatchContext trip, RemoteRead remote) {
+      String node, int shard, ReadLevel level, DispatchContext context, RemoteRead remote) {
     try {
-      return ask(node, shard, trip.endsHere(), (_, _) -> remote.from(node, level));
+      return ask(node, shard, context.endsHere(), (_, _) -> remote.from(node, level));
     } catch (Forwarding.NoAnswer _) {
       return new QueryResult.Refused(unreachable(shard, node));
     }

@@ -14,28 +14,28 @@ import org.jspecify.annotations.Nullable;
 /// order. A stream accepts requests only briefly, so its deadline serves as theirs.
 final class SharedRpcStream<Q, A> {
   private final Function<StreamObserver<A>, StreamObserver<Q>> calling;
-  private final Executor afterAMoment;
+  private final Executor delayed;
 
-  /// Guards all state. With a lock, two answers that each lead to a question to the other's node
+  /// Guards all state. With a lock, two answers that each lead to a request to the other's node
   /// could deadlock.
-  private final Executor inTurn = MoreExecutors.newSequentialExecutor(Runnable::run);
+  private final Executor sequential = MoreExecutors.newSequentialExecutor(Runnable::run);
 
   private @Nullable Call current;
 
-  SharedRpcStream(Function<StreamObserver<A>, StreamObserver<Q>> calling, Executor afterAMoment) {
+  SharedRpcStream(Function<StreamObserver<A>, StreamObserver<Q>> calling, Executor delayed) {
     this.calling = calling;
-    this.afterAMoment = afterAMoment;
+    this.delayed = delayed;
   }
 
   /// Does not block. What depends on the answer must not block either.
-  CompletableFuture<A> ask(Q question) {
+  CompletableFuture<A> ask(Q request) {
     var answer = new CompletableFuture<A>();
-    inTurn.execute(() -> {
+    sequential.execute(() -> {
       try {
-        if (current == null || !current.takesQuestions) {
+        if (current == null || !current.acceptsRequests) {
           current = begin();
         }
-        current.ask(question, answer);
+        current.ask(request, answer);
       } catch (RuntimeException e) {
         current = null;
         answer.completeExceptionally(e);
@@ -46,43 +46,43 @@ final class SharedRpcStream<Q, A> {
 
   private Call begin() {
     var call = new Call();
-    afterAMoment.execute(() -> inTurn.execute(call::finish));
+    delayed.execute(() -> sequential.execute(call::finish));
     return call;
   }
 
   private final class Call implements StreamObserver<A> {
     private final Queue<CompletableFuture<A>> unanswered = new ArrayDeque<>();
-    private final StreamObserver<Q> questions = calling.apply(this);
-    private boolean takesQuestions = true;
+    private final StreamObserver<Q> requests = calling.apply(this);
+    private boolean acceptsRequests = true;
     private @Nullable Throwable failure;
 
-    void ask(Q question, CompletableFuture<A> answer) {
+    void ask(Q request, CompletableFuture<A> answer) {
       if (failure == null) {
         unanswered.add(answer);
-        questions.onNext(question);
+        requests.onNext(request);
       } else {
         answer.completeExceptionally(failure);
       }
     }
 
     void finish() {
-      takesQuestions = false;
+      acceptsRequests = false;
       if (failure == null) {
-        questions.onCompleted();
+        requests.onCompleted();
       }
     }
 
     @Override
     public void onNext(A answer) {
-      inTurn.execute(() -> unanswered.remove().complete(answer));
+      sequential.execute(() -> unanswered.remove().complete(answer));
     }
 
     @Override
     public void onError(Throwable why) {
-      inTurn.execute(() -> {
+      sequential.execute(() -> {
         failure = why;
-        // A node of an older build is not called in vain for each question.
-        takesQuestions &= Status.fromThrowable(why).getCode() == Status.Code.UNIMPLEMENTED;
+        // A node of an older build is not called in vain for each request.
+        acceptsRequests &= Status.fromThrowable(why).getCode() == Status.Code.UNIMPLEMENTED;
         unanswered.forEach(answer -> answer.completeExceptionally(why));
       });
     }

@@ -286,8 +286,7 @@ public final class ChangeHistory {
   }
 
   private static Bytes key(long version) {
-    return StorageKeys.HISTORY.concat(
-        Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(version).array()));
+    return StorageKeys.HISTORY.concat(Bytes.wrap(Longs.toByteArray(version)));
   }
 
   /// Rows before this key are not needed any more.

@@ -117,7 +117,7 @@ final class ClientSessions {
     record TooEarly(long aheadMs, long allowedMs) implements Verdict {}
   }
 
-  Verdict judge(RequestIdentity request, EntryTime moment) {
+  Verdict judge(RequestIdentity request, EntryTime time) {
     Session session = clients.get(request.clientId());
     byte[] answer = session == null ? null : session.answers.get(request.requestId());
     if (answer != null) {
@@ -132,12 +132,12 @@ final class ClientSessions {
       return new Verdict.Refuse(
           "the client is not known (any more), and its request is older than one of a forgotten client");
     }
-    if (issuedAtMs > moment.latestMs() + CLOCK_AHEAD_MS_MAX) {
-      return new Verdict.TooEarly(issuedAtMs - moment.latestMs(), CLOCK_AHEAD_MS_MAX);
+    if (issuedAtMs > time.latestMs() + CLOCK_AHEAD_MS_MAX) {
+      return new Verdict.TooEarly(issuedAtMs - time.latestMs(), CLOCK_AHEAD_MS_MAX);
     }
-    long usualMs = moment.nowMs() + CLOCK_AHEAD_MS_USUAL;
-    return moment.guardsWatermark() && issuedAtMs > usualMs && !hasRoomAfter(usualMs, session)
-        ? new Verdict.TooEarly(issuedAtMs - moment.nowMs(), CLOCK_AHEAD_MS_USUAL)
+    long usualMs = time.nowMs() + CLOCK_AHEAD_MS_USUAL;
+    return time.guardsWatermark() && issuedAtMs > usualMs && !hasRoomAfter(usualMs, session)
+        ? new Verdict.TooEarly(issuedAtMs - time.nowMs(), CLOCK_AHEAD_MS_USUAL)
         : new Verdict.Apply();
   }
 
@@ -148,7 +148,7 @@ final class ClientSessions {
     return ahead.size() < CLIENTS_AHEAD_MAX || (session != null && ahead.contains(session));
   }
 
-  void remember(RequestIdentity request, Outcome answer, EntryTime moment) {
+  void remember(RequestIdentity request, Outcome answer, EntryTime time) {
     Session session = clients.get(request.clientId());
     if (session == null) {
       session = new Session(request.clientId(), forgottenIssuedAtMs);
@@ -162,9 +162,9 @@ final class ClientSessions {
       session.forgetOldest();
     }
     session.newestIssuedAtMs = Math.max(session.newestIssuedAtMs, request.issuedAtMs());
-    session.lastWriteMs = moment.nowMs();
+    session.lastWriteMs = time.nowMs();
     add(session);
-    forgetIdle(moment);
+    forgetIdle(time);
   }
 
   private void add(Session session) {
@@ -184,12 +184,12 @@ final class ClientSessions {
     answerBytes -= session.answerBytes;
   }
 
-  private void forgetIdle(EntryTime moment) {
+  private void forgetIdle(EntryTime time) {
     while (true) {
       Session idlest =
-          moment.guardsWatermark() ? byIdleness.first() : clients.firstEntry().getValue();
-      long idleSinceMs = moment.guardsWatermark() ? idlest.busyUntilMs() : idlest.lastWriteMs;
-      if (clients.size() <= CLIENTS_MAX && idleSinceMs + IDLE_MS >= moment.nowMs()) {
+          time.guardsWatermark() ? byIdleness.first() : clients.firstEntry().getValue();
+      long idleSinceMs = time.guardsWatermark() ? idlest.busyUntilMs() : idlest.lastWriteMs;
+      if (clients.size() <= CLIENTS_MAX && idleSinceMs + IDLE_MS >= time.nowMs()) {
         return;
       }
       forgottenIssuedAtMs = Math.max(forgottenIssuedAtMs, idlest.newestIssuedAtMs);
@@ -229,9 +229,8 @@ final class ClientSessions {
     ByteBuffer out = ByteBuffer.allocate(bytes);
     out.put(FORMAT).putLong(forgottenIssuedAtMs).putInt(clients.size());
     // Idlest first: reading them back in this order restores it.
-    for (Map.Entry<Bytes, Session> client : clients.entrySet()) {
-      Session session = client.getValue();
-      out.put(client.getKey().toArray()).putLong(session.beganAboveIssuedAtMs);
+    for (Session session : clients.values()) {
+      out.put(session.clientId.toArray()).putLong(session.beganAboveIssuedAtMs);
       out.putLong(session.floor).putLong(session.newestIssuedAtMs).putLong(session.lastWriteMs);
       out.putInt(session.answers.size());
       session.answers.forEach((id, answer) -> out.putLong(id).put(answer));

@@ -44,7 +44,7 @@ public record KeyFilter(OptionalInt keyspace, List<KeyRange> ranges) {
         && (ranges.isEmpty() || ranges.stream().anyMatch(range -> contains(range, storageKey)));
   }
 
-  private static boolean contains(KeyRange range, Bytes key) {
+  static boolean contains(KeyRange range, Bytes key) {
     return key.compareTo(range.from()) >= 0
         && (range.to() == null || key.compareTo(range.to()) < 0);
   }

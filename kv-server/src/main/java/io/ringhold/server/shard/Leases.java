@@ -101,8 +101,7 @@ public final class Leases {
 
   Set<Bytes> keysIn(KeyRange range) {
     return keys().stream()
-        .filter(key -> key.compareTo(range.from()) >= 0)
-        .filter(key -> !(range.to() instanceof Bytes to) || key.compareTo(to) < 0)
+        .filter(key -> KeyFilter.contains(range, key))
         .collect(Collectors.toSet());
   }
 

@@ -175,22 +175,22 @@ public final class LogEntryCodec {
     }
   }
 
-  private static ByteBuffer begin(int verb, Operation operation, ByteBuffer out) {
-    encode(verb, operation.condition(), out);
+  private static ByteBuffer begin(int opcode, Operation operation, ByteBuffer out) {
+    encode(opcode, operation.condition(), out);
     putBytes(operation.key(), out);
     return out;
   }
 
-  private static void encode(int verb, Condition condition, ByteBuffer out) {
+  private static void encode(int opcode, Condition condition, ByteBuffer out) {
     switch (condition) {
-      case Condition.None() -> out.put(kind(verb, CONDITION_NONE));
-      case Condition.IfAbsent() -> out.put(kind(verb, CONDITION_IF_ABSENT));
+      case Condition.None() -> out.put(kind(opcode, CONDITION_NONE));
+      case Condition.IfAbsent() -> out.put(kind(opcode, CONDITION_IF_ABSENT));
       case Condition.IfVersion(var version) ->
-          out.put(kind(verb, CONDITION_IF_VERSION)).putLong(version);
-      case Condition.Acquire(var ttlMs) -> out.put(kind(verb, CONDITION_ACQUIRE)).putLong(ttlMs);
+          out.put(kind(opcode, CONDITION_IF_VERSION)).putLong(version);
+      case Condition.Acquire(var ttlMs) -> out.put(kind(opcode, CONDITION_ACQUIRE)).putLong(ttlMs);
       case Condition.IfHeld(var lease, var token, var attach, var also) -> {
         putBytes(lease, out.put(attach ? IF_HELD_ATTACH : IF_HELD));
-        encode(verb, also, out.putLong(token));
+        encode(opcode, also, out.putLong(token));
       }
     }
   }
@@ -204,8 +204,8 @@ public final class LogEntryCodec {
     return new Command.KeepHistory(in.getLong(), in.getLong(), in.getLong(), in.getLong());
   }
 
-  private static byte kind(int verb, byte condition) {
-    return (byte) (verb | condition << CONDITION_SHIFT);
+  private static byte kind(int opcode, byte condition) {
+    return (byte) (opcode | condition << CONDITION_SHIFT);
   }
 
   static void putBytes(Bytes bytes, ByteBuffer out) {

@@ -48,14 +48,14 @@ public final class ShardMachine {
   public ShardMachine(int shard, Shard store) {
     this.shard = shard;
     this.store = store;
-    ShardMetadata attachment = ShardMetadata.decode(shard, store.attachment());
-    this.sessions = attachment.sessions();
-    this.history = attachment.history();
-    this.leases = attachment.leases();
-    this.fence = attachment.fence();
-    this.arc = attachment.arc();
+    ShardMetadata metadata = ShardMetadata.decode(shard, store.attachment());
+    this.sessions = metadata.sessions();
+    this.history = metadata.history();
+    this.leases = metadata.leases();
+    this.fence = metadata.fence();
+    this.arc = metadata.arc();
     this.transactions =
-        new ShardTransactions(shard, store, attachment, this::arc, deletedBytes::addAndGet);
+        new ShardTransactions(shard, store, metadata, this::arc, deletedBytes::addAndGet);
   }
 
   /// The leases in a checkpoint, and the keys that are attached to them.
@@ -116,15 +116,15 @@ public final class ShardMachine {
   /// Applies one log entry and answers its commands in their order.
   public synchronized List<Outcome> apply(LogEntry entry, long term, long index) {
     long beforeMs = store.applied().timestampMs();
-    EntryTime moment = EntryTime.of(entry, beforeMs);
-    long nowMs = moment.nowMs();
+    EntryTime time = EntryTime.of(entry, beforeMs);
+    long nowMs = time.nowMs();
     long elapsedMs = 0;
     if (entry.clocks() instanceof LogEntry.Clocks clocks) {
       elapsedMs = clocks.term() == term ? clocks.elapsedMs() : 0;
       // A holder counts the time that really passes, wherever the shard's time jumps.
       leases.shift(nowMs - beforeMs - elapsedMs);
     }
-    transactions.beginEntry(moment, elapsedMs, entry.hasRulesOfLevel12());
+    transactions.beginEntry(time, elapsedMs, entry.hasRulesOfLevel12());
     Receipt receipt = new Receipt(shard, term, index);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     // A split changes no key: the new shard begins from the state before its entry.
@@ -134,9 +134,9 @@ public final class ShardMachine {
     for (Command command : entry.commands()) {
       outcomes.add(
           switch (command) {
-            case Command.Write write -> applyInTurn(write, null, receipt, moment);
+            case Command.Write write -> applyInTurn(write, null, receipt, time);
             case Command.Queued queued ->
-                applyInTurn(queued.write(), queued.place(), receipt, moment);
+                applyInTurn(queued.write(), queued.place(), receipt, time);
             case Command.Transact step -> {
               Outcome outcome = transactions.apply(step, receipt);
               endDueLeases(nowMs); // before the next command can lock their keys again
@@ -256,34 +256,34 @@ public final class ShardMachine {
   }
 
   private Outcome applyInTurn(
-      Command.Write write, @Nullable Attempt place, Receipt receipt, EntryTime moment) {
+      Command.Write write, @Nullable Attempt place, Receipt receipt, EntryTime time) {
     if (!isOwn(write)) {
       return new Outcome.Refused(split());
     }
     return transactions.admit(write, place)
-        ? applyOnce(write, receipt, moment)
+        ? applyOnce(write, receipt, time)
         : new Outcome.Refused(Refusal.locked(shard));
   }
 
-  private Outcome applyOnce(Command.Write write, Receipt receipt, EntryTime moment) {
+  private Outcome applyOnce(Command.Write write, Receipt receipt, EntryTime time) {
     RequestIdentity identity = write.identity();
     if (identity == null) {
-      return write(write.operations(), receipt, moment);
+      return write(write.operations(), receipt, time);
     }
-    return switch (sessions.judge(identity, moment)) {
+    return switch (sessions.judge(identity, time)) {
       case ClientSessions.Verdict.Repeat(Outcome.Written written)
           when written.existed().size() != write.operations().size() ->
           new Outcome.SessionExpired(
               receipt,
               "this request was applied by an earlier attempt, together with others whose keys belong to another shard since a split. Read the key to find its version",
-              moment.nowMs());
+              time.nowMs());
       case ClientSessions.Verdict.Repeat(var answer) -> answer;
       case ClientSessions.Verdict.Refuse(var why) ->
           new Outcome.SessionExpired(
               receipt,
               "this request was not applied now, and whether an earlier attempt was is no longer known: %s. Read the key to find out"
                   .formatted(why),
-              moment.nowMs());
+              time.nowMs());
       case ClientSessions.Verdict.TooEarly(var aheadMs, var allowedMs) -> {
         long waitMs = aheadMs - allowedMs;
         yield new Outcome.ClockAhead(
@@ -293,17 +293,17 @@ public final class ShardMachine {
             waitMs);
       }
       case ClientSessions.Verdict.Apply() -> {
-        Outcome outcome = write(write.operations(), receipt, moment);
+        Outcome outcome = write(write.operations(), receipt, time);
         if (!(outcome instanceof Outcome.Refused)) {
-          sessions.remember(identity, outcome, moment);
+          sessions.remember(identity, outcome, time);
         }
         yield outcome;
       }
     };
   }
 
-  private Outcome write(List<Operation> operations, Receipt receipt, EntryTime moment) {
-    long nowMs = moment.nowMs();
+  private Outcome write(List<Operation> operations, Receipt receipt, EntryTime time) {
+    long nowMs = time.nowMs();
     WriteBatch batch = new WriteBatch();
     List<Boolean> existed = new ArrayList<>(operations.size());
     long number = 0;
@@ -317,8 +317,8 @@ public final class ShardMachine {
           needsCurrentVersion(operation)
               ? Versioned.living(store.get(operation.key()), nowMs)
               : null;
-      if (moment.doubtMs() > 0 && dependsOnTheTime(operation, current, moment)) {
-        return new Outcome.Refused(Refusal.clocksDiffer(shard, moment.doubtMs()));
+      if (time.doubtMs() > 0 && dependsOnTheTime(operation, current, time)) {
+        return new Outcome.Refused(Refusal.clocksDiffer(shard, time.doubtMs()));
       }
       long version = current == null ? 0 : current.version();
       if (!operation.condition().holds(version)) {
@@ -380,14 +380,14 @@ public final class ShardMachine {
   }
 
   private static boolean dependsOnTheTime(
-      Operation operation, @Nullable Versioned current, EntryTime moment) {
+      Operation operation, @Nullable Versioned current, EntryTime time) {
     long ttlMs =
         switch (operation) {
           case Operation.Put put -> put.ttlMs();
           case Operation.Delete _ -> 0;
           case Operation.Edit edit -> edit.rewrite().beginsTtlMs(current);
         };
-    return ttlMs != 0 || (current != null && current.isExpired(moment.latestMs()));
+    return ttlMs != 0 || (current != null && current.isExpired(time.latestMs()));
   }
 
   /// Answers from the state as it is, at the time of the last log entry: so all replicas that are
@@ -507,7 +507,7 @@ public final class ShardMachine {
   /// only if the leader's clocks differed. Until an entry is applied after opening, it is the
   /// shard's time.
   public synchronized long latestMs() {
-    return transactions.moment().latestMs();
+    return transactions.time().latestMs();
   }
 
   private Receipt receipt(LogPosition position) {
@@ -522,14 +522,8 @@ public final class ShardMachine {
 
   /// The same in front of the log entry that splits the shard: the new shard begins from it, too.
   public Bytes attachment(Command.Split split) {
-    return new ShardMetadata(
-            fence,
-            arc,
-            new ShardMetadata.Division(split.child(), split.border()),
-            history,
-            leases,
-            transactions.marks(),
-            sessions)
+    var division = new ShardMetadata.Division(split.child(), split.border());
+    return new ShardMetadata(fence, arc, division, history, leases, transactions.marks(), sessions)
         .encode();
   }
 }

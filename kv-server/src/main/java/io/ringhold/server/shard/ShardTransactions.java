@@ -19,6 +19,8 @@ import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
 import io.ringhold.txn.TxnLimits;
 import io.ringhold.txn.TxnReply;
+import io.ringhold.txn.TxnRow;
+import io.ringhold.txn.TxnStorage;
 import io.ringhold.txn.TxnWatermarks;
 import io.ringhold.txn.TxnWrite;
 import io.ringhold.txn.TxnWriteResult;
@@ -28,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// leases and history. Until the first transaction comes, it changes nothing in them.
 ///
 /// Only the thread that holds the [ShardMachine] may call it, unless a method says otherwise.
-public final class ShardTransactions implements TransactionRowStore.Keys {
+public final class ShardTransactions implements TxnStorage {
   /// All replicas must reckon alike: other limits need another feature level.
   public static final TxnLimits LIMITS = new TxnLimits(2_000, 600_000, 3 << 20, 16 << 10, 8 << 20);
 
@@ -50,7 +53,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   private final LongConsumer onDelete;
   private final TransactionRowStore rows;
   private @Nullable Participant participant;
-  private EntryTime moment;
+  private EntryTime time;
   private boolean claimsStopAll;
   private ReadBudget budget = new ReadBudget(false);
   private volatile long freeSince;
@@ -59,17 +62,17 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
 
   /// @param onDelete is told the bytes of each key and value that a transaction deletes
   ShardTransactions(
-      int shard, Shard store, ShardMetadata attachment, Supplier<Arc> arc, LongConsumer onDelete) {
+      int shard, Shard store, ShardMetadata metadata, Supplier<Arc> arc, LongConsumer onDelete) {
     this.shard = shard;
     this.store = store;
-    this.history = attachment.history();
-    this.leases = attachment.leases();
+    this.history = metadata.history();
+    this.leases = metadata.leases();
     this.arc = arc;
     this.onDelete = onDelete;
-    this.rows = new TransactionRowStore(store, leases, this);
+    this.rows = new TransactionRowStore(store);
     LogPosition applied = store.applied();
-    this.moment = new EntryTime(applied.timestampMs(), applied.timestampMs(), false);
-    open(attachment.marks());
+    this.time = new EntryTime(applied.timestampMs(), applied.timestampMs(), false);
+    open(metadata.marks());
     publish(applied.index());
   }
 
@@ -88,7 +91,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   }
 
   private void open(@Nullable TxnWatermarks marks) {
-    participant = marks == null ? null : new Participant(rows, marks, LIMITS);
+    participant = marks == null ? null : new Participant(this, marks, LIMITS);
     if (participant != null) {
       participant.letClaimsStopAll(claimsStopAll);
     }
@@ -108,7 +111,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   }
 
   void beginEntry(EntryTime now, long elapsedMs, boolean hasRulesOfLevel12) {
-    moment = now;
+    time = now;
     budget = new ReadBudget(hasRulesOfLevel12);
     claimsStopAll = !hasRulesOfLevel12;
     if (participant != null) {
@@ -125,7 +128,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   }
 
   private void publish(long index) {
-    completeAtMs = participant == null ? moment.nowMs() : participant.completeAtMs();
+    completeAtMs = participant == null ? time.nowMs() : participant.completeAtMs();
     isAtRest = participant == null || participant.isAtRest();
     if (participant != null && participant.hasLocks()) {
       freeSince = LOCKED;
@@ -152,13 +155,13 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   }
 
   /// Of the last entry.
-  EntryTime moment() {
-    return moment;
+  EntryTime time() {
+    return time;
   }
 
   /// For a write that is no transaction.
   ChangeHistory.Stamp stamp() {
-    long nowMs = moment.nowMs();
+    long nowMs = time.nowMs();
     return participant == null
         ? new ChangeHistory.Stamp(nowMs, nowMs, nowMs, "")
         : new ChangeHistory.Stamp(nowMs, participant.timeMs(), participant.completeAtMs(), "");
@@ -194,8 +197,8 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   Outcome apply(Command.Transact command, Receipt receipt) {
     budget.beginStep();
     if (command.work() instanceof Txn work) {
-      if (moment.doubtMs() > 0 && dependsOnTheTime(work)) {
-        return new Outcome.Refused(Refusal.clocksDiffer(shard, moment.doubtMs()));
+      if (time.doubtMs() > 0 && dependsOnTheTime(work)) {
+        return new Outcome.Refused(Refusal.clocksDiffer(shard, time.doubtMs()));
       }
       if (!budget.admits(work)) {
         return new Outcome.Refused(
@@ -207,7 +210,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
     }
     if (participant == null) {
       open(TxnWatermarks.NEW);
-      requireNonNull(participant).advance(moment.nowMs(), 0);
+      requireNonNull(participant).advance(time.nowMs(), 0);
     }
     TxnReply reply = requireNonNull(participant).apply(command.step());
     budget.answered(
@@ -230,28 +233,27 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
 
   /// What a split has left behind must not count: each replica drops it at another time.
   private boolean dependsOnTheTime(Txn work) {
-    return work.writes().stream()
-            .anyMatch(write -> rows.owns(write.key()) && beginsTtlMs(write) != 0)
+    return work.writes().stream().anyMatch(write -> owns(write.key()) && beginsTtlMs(write) != 0)
         || work.ranges().stream()
             .anyMatch(is ->
-                rows.owns(is.key())
+                owns(is.key())
                     && count(is.range(), is.count() + 1)
-                        != countAt(moment.latestMs(), is.range(), is.count() + 1))
+                        != countAt(time.latestMs(), is.range(), is.count() + 1))
         || work.keys().stream()
             .anyMatch(key ->
-                rows.owns(key)
-                    && rows.value(key) instanceof Value value
-                    && value.expiresAtMs() <= moment.latestMs());
+                owns(key)
+                    && value(key) instanceof Value value
+                    && value.expiresAtMs() <= time.latestMs());
   }
 
   @Override
-  public Arc arc() {
-    return arc.get();
+  public boolean owns(Bytes key) {
+    return StorageKeys.isIn(arc.get(), key);
   }
 
   @Override
   public @Nullable Value value(Bytes key) {
-    if (!(Versioned.living(store.get(key), moment.nowMs()) instanceof Versioned found)) {
+    if (!(Versioned.living(store.get(key), time.nowMs()) instanceof Versioned found)) {
       return null;
     }
     budget.lookedUp(key, found.value().length());
@@ -260,7 +262,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
 
   @Override
   public int count(KeyRange range, int atMost) {
-    return countAt(moment.nowMs(), range, atMost);
+    return countAt(time.nowMs(), range, atMost);
   }
 
   private int countAt(long atMs, KeyRange range, int atMost) {
@@ -276,8 +278,18 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   }
 
   @Override
-  public long nowMs() {
-    return moment.nowMs();
+  public boolean isLease(Bytes key) {
+    return leases.isLease(key);
+  }
+
+  @Override
+  public boolean hasAttachedKeys(Bytes key) {
+    return !leases.attachedTo(key).isEmpty();
+  }
+
+  @Override
+  public boolean isDue(Bytes key) {
+    return leases.isDue(key, time.nowMs());
   }
 
   @Override
@@ -288,7 +300,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
     ReadModifyWrite rewrite = rewrite(edit);
     Versioned current = current(edit);
     budget.edited(edit.key(), current == null ? 0 : current.value().length());
-    return switch (rewrite.applyTo(current, moment.nowMs())) {
+    return switch (rewrite.applyTo(current, time.nowMs())) {
       case ReadModifyWrite.Impossible(var cause) -> new TxnWrite.Impossible(cause);
       case ReadModifyWrite.Stored(var value, var expiresAtMs, var number) ->
           new TxnWrite.Edited(edit.key(), value, rewrite.beginsTtlMs(current), expiresAtMs, number);
@@ -296,7 +308,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
   }
 
   private @Nullable Versioned current(TxnWrite.Edit edit) {
-    return Versioned.living(store.get(edit.key()), moment.nowMs());
+    return Versioned.living(store.get(edit.key()), time.nowMs());
   }
 
   private static ReadModifyWrite rewrite(TxnWrite.Edit edit) {
@@ -309,7 +321,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
 
   @Override
   public List<TxnWriteResult> write(List<TxnWrite> writes, TxnId txn, long timeMs) {
-    long nowMs = moment.nowMs();
+    long nowMs = time.nowMs();
     // A clock that once ran ahead stays in the commit times, and must not prolong values here.
     long bornMs = Math.min(timeMs, nowMs);
     var batch = new WriteBatch();
@@ -329,7 +341,7 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
         }
         case TxnWrite.Edit edit -> throw new IllegalArgumentException("not its effect: " + edit);
         case TxnWrite.Delete(var key) -> {
-          Value old = rows.value(key);
+          Value old = value(key);
           batch.delete(key);
           onDelete.accept(old == null ? 0 : key.length() + old.bytes().length());
           written.add(new TxnWriteResult(version, old != null, Versioned.NEVER));
@@ -341,5 +353,25 @@ public final class ShardTransactions implements TransactionRowStore.Keys {
     history.write(
         store, batch, _ -> false, new ChangeHistory.Stamp(nowMs, timeMs, boundMs, id(txn)));
     return written;
+  }
+
+  @Override
+  public @Nullable TxnRow get(TxnRow.Name name) {
+    return rows.get(name);
+  }
+
+  @Override
+  public void put(TxnRow row) {
+    rows.put(row);
+  }
+
+  @Override
+  public void remove(TxnRow.Name name) {
+    rows.remove(name);
+  }
+
+  @Override
+  public void scan(long issuedFromMs, Consumer<TxnRow> visitor) {
+    rows.scan(arc.get(), issuedFromMs, visitor);
   }
 }

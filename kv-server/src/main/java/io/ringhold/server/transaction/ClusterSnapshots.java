@@ -36,18 +36,18 @@ public record ClusterSnapshots(PinDispatcher calls) {
 
   /// @param nextKeyspace see [SnapshotToken]
   /// @param hash of all keys that will be read, if they have the same
-  public SnapshotToken take(long nextKeyspace, OptionalLong hash, DispatchContext trip)
+  public SnapshotToken take(long nextKeyspace, OptionalLong hash, DispatchContext context)
       throws InterruptedException {
     Time time = calls.shards().time();
-    long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 2);
+    long nanos = Math.min(TRYING_MAX.toNanos(), time.until(context.deadline()) / 2);
     Deadline lastTry = time.after(Duration.ofNanos(nanos));
     while (true) {
       try {
         return hash.isPresent() && calls.shards().sharding().shards() > 1
-            ? takeOneShard(nextKeyspace, hash.getAsLong(), trip.deadline())
-            : takeAllShards(nextKeyspace, trip.deadline());
+            ? takeOneShard(nextKeyspace, hash.getAsLong(), context.deadline())
+            : takeAllShards(nextKeyspace, context.deadline());
       } catch (Failure why) {
-        if (time.until(lastTry) == 0 || trip.isAbandoned().getAsBoolean()) {
+        if (time.until(lastTry) == 0 || context.isAbandoned().getAsBoolean()) {
           throw why.facts().retryAfter() == null ? notTaken(why) : why;
         }
         time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(PAUSE_MS_MAX)));
@@ -70,7 +70,7 @@ public record ClusterSnapshots(PinDispatcher calls) {
     int shard = calls.shards().sharding().shardAt(hash);
     String pin = UUID.randomUUID().toString();
     String node = calls.ready(pin, shard, deadline);
-    var cut =
+    var token =
         new SnapshotToken(
             pin,
             Sharding.equal(1),
@@ -83,10 +83,10 @@ public record ClusterSnapshots(PinDispatcher calls) {
       if (why.isRefusal(Refusal.Reason.LOCKED)) {
         return takeAllShards(nextKeyspace, deadline);
       }
-      end(cut); // The node may have pinned the shard although its answer was lost.
+      end(token); // The node may have pinned the shard although its answer was lost.
       throw why;
     }
-    return cut;
+    return token;
   }
 
   private SnapshotToken takeAllShards(long nextKeyspace, Deadline deadline)
@@ -99,52 +99,57 @@ public record ClusterSnapshots(PinDispatcher calls) {
             all(sharding),
             shard -> calls.shards().routes().forWrite(shard, false).otherNode(),
             shard -> calls.ready(pin, shard, deadline));
-    var cut = new SnapshotToken(pin, sharding, nodes, nextKeyspace);
+    var token = new SnapshotToken(pin, sharding, nodes, nextKeyspace);
     boolean holds = sharding.shards() > 1;
     try {
       IntFunction<PinStep> take =
           shard -> new PinStep.Take(sharding.wasSplit() ? sharding.arcOf(shard) : Arc.ALL, holds);
-      Set<Long> committed = onAll(cut, take, deadline);
+      Set<Long> committed = onAll(token, take, deadline);
       if (holds) {
-        var _ = onAll(cut, _ -> new PinStep.Confirm(committed), deadline);
+        var _ = onAll(token, _ -> new PinStep.Confirm(committed), deadline);
       }
-      return cut;
+      return token;
     } catch (InterruptedException | RuntimeException e) {
-      end(cut);
+      end(token);
       throw e;
     }
   }
 
   public QueryResult.Page page(
-      SnapshotToken cut, int part, Query.Scan query, DispatchContext trip) {
-    return calls.page(cut.nodes().get(part), cut.pin(), cut.shardOf(part), query, trip.deadline());
+      SnapshotToken token, int part, Query.Scan query, DispatchContext context) {
+    return calls.page(
+        token.nodes().get(part), token.pin(), token.shardOf(part), query, context.deadline());
   }
 
   /// Does not wait. A pin that this does not reach ends by itself.
-  public void end(SnapshotToken cut) {
+  public void end(SnapshotToken token) {
     Thread.startVirtualThread(() -> {
       try {
-        var _ = onAll(cut, _ -> new PinStep.Drop(), calls.shards().time().after(DROP_WITHIN));
+        var _ = onAll(token, _ -> new PinStep.Drop(), calls.shards().time().after(DROP_WITHIN));
       } catch (Failure | InterruptedException _) {
         // The pins end by themselves.
       }
     });
   }
 
-  private Set<Long> onAll(SnapshotToken cut, IntFunction<PinStep> step, Deadline deadline)
+  private Set<Long> onAll(SnapshotToken token, IntFunction<PinStep> step, Deadline deadline)
       throws InterruptedException {
     FanOut.Task<Integer, List<Long>> ask =
         part ->
             calls.step(
-                cut.nodes().get(part), cut.pin(), cut.shardOf(part), step.apply(part), deadline);
-    return FanOut.run(all(cut.sharding()), part -> otherNode(cut, part), ask).stream()
+                token.nodes().get(part),
+                token.pin(),
+                token.shardOf(part),
+                step.apply(part),
+                deadline);
+    return FanOut.run(all(token.sharding()), part -> otherNode(token, part), ask).stream()
         .flatMap(List::stream)
         .collect(Collectors.toSet());
   }
 
   /// Returns the node that has a part of a snapshot, unless it is this one.
-  public Optional<String> otherNode(SnapshotToken cut, int part) {
-    return Optional.of(cut.nodes().get(part)).filter(node -> !node.equals(calls.shards().self()));
+  public Optional<String> otherNode(SnapshotToken token, int part) {
+    return Optional.of(token.nodes().get(part)).filter(node -> !node.equals(calls.shards().self()));
   }
 
   private static List<Integer> all(Sharding sharding) {

@@ -24,8 +24,8 @@ import java.util.function.BinaryOperator;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one call of a transaction. It gives its [Coordinator] the replies and timeouts until it
-/// reports.
+/// Drives one commit attempt of a transaction: it sends the commands of a [Coordinator], and feeds
+/// it the replies and timeouts until it reports an outcome.
 final class CoordinatorDriver {
   /// A call gives up after this time, so that a shard that is down does not keep keys locked in the
   /// others. A retry keeps its place in the queues.
@@ -40,10 +40,10 @@ final class CoordinatorDriver {
 
   private final Coordinator coordinator;
   private final ResolverRunner resolvers;
-  private final TxnCommandSender steps;
+  private final TxnCommandSender sender;
   private final Time time;
   private final Deadline givesUp;
-  private final DispatchContext trip;
+  private final DispatchContext context;
   private final Map<Integer, Receipt> receipts = new TreeMap<>();
 
   /// The prepares that were sent, without those that a node has certainly refused.
@@ -58,8 +58,8 @@ final class CoordinatorDriver {
   private @Nullable Failure trouble;
   private List<Bytes> awaited = List.of();
 
-  /// How many of the commands that were sent may have committed. [TxnCommandSender.Way] never sends
-  /// one twice, so at 0 an unknown outcome is certainly not applied.
+  /// How many of the commands that were sent may have committed. [TxnCommandSender.Transport] never
+  /// sends one twice, so at 0 an unknown outcome is certainly not applied.
   private int inDoubt;
 
   private int unansweredCommits;
@@ -71,47 +71,50 @@ final class CoordinatorDriver {
 
   /// A prepare that was refused, and the replies to the others that have come since.
   private record Withdrawal(
-      TxnLogCommand refused, Deadline end, List<TxnCommandSender.Heard> others) {}
+      TxnLogCommand refused, Deadline end, List<TxnCommandSender.Response> others) {}
 
   /// @param findsRoom takes memory for all values that the shards have read so far, if there is
   ///   some
   CoordinatorDriver(
       Coordinator coordinator,
       ResolverRunner resolvers,
-      TxnCommandSender.Way way,
+      TxnCommandSender.Transport transport,
       Time time,
-      DispatchContext trip,
+      DispatchContext context,
       LongPredicate findsRoom) {
     this.findsRoom = findsRoom;
     this.coordinator = coordinator;
     this.resolvers = resolvers;
     this.time = time;
-    this.trip = trip;
+    this.context = context;
     // So that the answer reaches a caller who still waits.
-    long nanos = time.until(trip.deadline()) / 20 * 19;
-    this.steps =
+    long nanos = time.until(context.deadline()) / 20 * 19;
+    this.sender =
         new TxnCommandSender(
-            way, time, time.after(Duration.ofNanos(nanos)), heard -> handle(() -> receive(heard)));
-    long tryingNanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 4 * 3);
+            transport,
+            time,
+            time.after(Duration.ofNanos(nanos)),
+            response -> handle(() -> receive(response)));
+    long tryingNanos = Math.min(TRYING_MAX.toNanos(), time.until(context.deadline()) / 4 * 3);
     this.givesUp = time.after(Duration.ofNanos(tryingNanos));
   }
 
   /// Does not block. What depends on the result must not block either.
   CompletableFuture<Ended> start() {
-    steps.execute(() -> handle(this::sendFirstSteps));
+    sender.execute(() -> handle(this::sendFirstSteps));
     wakeAt(givesUp);
     return result;
   }
 
   private void sendFirstSteps() {
-    if (trip.isAbandoned().getAsBoolean()) {
+    if (context.isAbandoned().getAsBoolean()) {
       throw Errors.refused(Refusal.ABANDONED);
     }
     act(coordinator.start());
   }
 
   private void wakeAt(Deadline deadline) {
-    var timer = time.schedule(time.until(deadline), () -> steps.execute(() -> handle(() -> {})));
+    var timer = time.schedule(time.until(deadline), () -> sender.execute(() -> handle(() -> {})));
     var _ = result.whenComplete((_, _) -> timer.cancel(false));
   }
 
@@ -123,7 +126,7 @@ final class CoordinatorDriver {
     try {
       event.run();
       if (withdrawal instanceof Withdrawal due
-          && (!steps.awaitsReplies() || time.until(due.end()) == 0)) {
+          && (!sender.awaitsReplies() || time.until(due.end()) == 0)) {
         withdrawal = null;
         finish(due);
       }
@@ -145,16 +148,23 @@ final class CoordinatorDriver {
     return outcome instanceof TxnOutcome.Unknown && inDoubt > 0 && inDoubt == unansweredCommits;
   }
 
-  private void receive(TxnCommandSender.Heard heard) {
+  private void receive(TxnCommandSender.Response response) {
     if (withdrawal != null) {
-      withdrawal.others().add(heard);
+      withdrawal.others().add(response);
       return;
     }
-    if (heard.reply() instanceof TxnReply.Voted(var vote) && vote.bytes() > 0) {
+    if (response.reply() instanceof TxnReply.Voted(var vote) && vote.bytes() > 0) {
       readBytes += vote.bytes();
-      giveUpUnless(findsRoom.test(readBytes));
+      if (!findsRoom.test(readBytes)) {
+        trouble =
+            Errors.refused(
+                Refusal.of(
+                    Refusal.Reason.OVERLOADED,
+                    "this node has no memory left for what the transaction reads; not applied, try again later"));
+        act(coordinator.expire());
+      }
     }
-    hear(heard);
+    onResponse(response);
   }
 
   private Ended ended(TxnOutcome outcome) {
@@ -167,60 +177,49 @@ final class CoordinatorDriver {
         awaited);
   }
 
-  private void giveUpUnless(boolean hasMemory) {
-    if (!hasMemory) {
-      trouble =
-          Errors.refused(
-              Refusal.of(
-                  Refusal.Reason.OVERLOADED,
-                  "this node has no memory left for what the transaction reads; not applied, try again later"));
-      act(coordinator.expire());
-    }
-  }
-
-  private void hear(TxnCommandSender.Heard heard) {
-    forgetIfRefused(heard);
-    unansweredCommits -= commits(heard.sent()) ? 1 : 0;
-    if (heard.reply() instanceof TxnReply.Decided) {
+  private void onResponse(TxnCommandSender.Response response) {
+    forgetIfRefused(response);
+    unansweredCommits -= commits(response.sent()) ? 1 : 0;
+    if (response.reply() instanceof TxnReply.Decided) {
       inDoubt++;
-    } else if (commits(heard.sent()) && !(heard.reply() instanceof TxnReply.Silent)) {
+    } else if (commits(response.sent()) && !(response.reply() instanceof TxnReply.Silent)) {
       inDoubt--;
     }
-    if (heard.receipt() instanceof Receipt receipt) {
+    if (response.receipt() instanceof Receipt receipt) {
       receipts.merge(
           receipt.shard(), receipt, BinaryOperator.maxBy(Comparator.comparingLong(Receipt::index)));
     }
-    if (heard.failure() instanceof Failure why) {
+    if (response.failure() instanceof Failure why) {
       trouble = why;
       boolean isFull =
           why.isRefusal(Refusal.Reason.OVERLOADED) || why.isRefusal(Refusal.Reason.DISK_FULL);
-      if (heard.sent() instanceof TxnLogCommand.Commit
+      if (response.sent() instanceof TxnLogCommand.Commit
           && inDoubt == 0
-          && (isFull || trip.endsHere())) {
+          && (isFull || context.endsHere())) {
         throw why;
       }
-      if (heard.sent() instanceof TxnLogCommand.Prepare
+      if (response.sent() instanceof TxnLogCommand.Prepare
           && isFull
-          && coordinator.awaits(heard.sent())) {
-        withdrawAfter(heard.sent());
+          && coordinator.awaits(response.sent())) {
+        withdrawAfter(response.sent());
         return;
       }
       // If the anchor has certainly not committed, the other shards are freed without asking it.
       boolean isLastTry =
-          heard.sent() instanceof TxnLogCommand.Abort
-              || (heard.sent() instanceof TxnLogCommand.PrepareAndDecide
+          response.sent() instanceof TxnLogCommand.Abort
+              || (response.sent() instanceof TxnLogCommand.PrepareAndDecide
                   && (isFull || time.until(givesUp) < LAST_TRY_WITHIN.toNanos()));
-      if (isLastTry && inDoubt == 0 && !prepares.isEmpty() && coordinator.awaits(heard.sent())) {
+      if (isLastTry && inDoubt == 0 && !prepares.isEmpty() && coordinator.awaits(response.sent())) {
         withdraw();
         return;
       }
     }
-    act(coordinator.on(heard.sent(), heard.reply()));
+    act(coordinator.on(response.sent(), response.reply()));
   }
 
-  private void forgetIfRefused(TxnCommandSender.Heard heard) {
-    if (heard.reply() instanceof TxnReply.Elsewhere && heard.receipt() == null) {
-      prepares.remove(heard.sent());
+  private void forgetIfRefused(TxnCommandSender.Response response) {
+    if (response.reply() instanceof TxnReply.Elsewhere && response.receipt() == null) {
+      prepares.remove(response.sent());
     }
   }
 
@@ -231,11 +230,11 @@ final class CoordinatorDriver {
   }
 
   private void finish(Withdrawal due) {
-    for (TxnCommandSender.Heard heard : due.others()) {
-      if (heard.reply() instanceof TxnReply.Decided) {
-        hear(heard); // An earlier call of this transaction has left its answer.
+    for (TxnCommandSender.Response response : due.others()) {
+      if (response.reply() instanceof TxnReply.Decided) {
+        onResponse(response); // An earlier call of this transaction has left its answer.
       } else {
-        forgetIfRefused(heard);
+        forgetIfRefused(response);
       }
     }
     if (coordinator.awaits(due.refused())) {
@@ -258,8 +257,8 @@ final class CoordinatorDriver {
   private void act(List<Action> actions) {
     for (Action action : actions) {
       switch (action) {
-        case Action.Send(var command) -> steps.send(counted(command));
-        case Action.SendLater(var command) -> steps.sendLater(counted(command));
+        case Action.Send(var command) -> sender.send(counted(command));
+        case Action.SendLater(var command) -> sender.sendLater(counted(command));
         case Action.Run(var resolver) -> resolvers.run(resolver);
         case Action.Report(var reported) -> outcome = reported;
       }

@@ -16,12 +16,12 @@ import java.util.function.Supplier;
 final class ResolverRunner {
   private static final Duration LIFE = Duration.ofSeconds(5);
 
-  private final TxnCommandSender.Way way;
+  private final TxnCommandSender.Transport transport;
   private final Time time;
   private final Set<LockHolder> running = ConcurrentHashMap.newKeySet();
 
-  ResolverRunner(TxnCommandSender.Way way, Time time) {
-    this.way = way;
+  ResolverRunner(TxnCommandSender.Transport transport, Time time) {
+    this.transport = transport;
     this.time = time;
   }
 
@@ -36,38 +36,36 @@ final class ResolverRunner {
   private final class Run {
     private final TxnResolver resolver;
     private final Deadline end = time.after(LIFE);
-    private final TxnCommandSender steps = new TxnCommandSender(way, time, end, this::hear);
+    private final TxnCommandSender sender =
+        new TxnCommandSender(transport, time, end, this::onResponse);
 
     Run(TxnResolver resolver) {
       this.resolver = resolver;
     }
 
     void start() {
-      steps.execute(() -> advance(resolver::start));
+      sender.execute(() -> advance(resolver::start));
     }
 
-    private void hear(TxnCommandSender.Heard heard) {
-      advance(() -> time.until(end) > 0 ? resolver.on(heard.sent(), heard.reply()) : List.of());
+    private void onResponse(TxnCommandSender.Response response) {
+      advance(
+          () -> time.until(end) > 0 ? resolver.on(response.sent(), response.reply()) : List.of());
     }
 
     private void advance(Supplier<List<Action>> next) {
       try {
-        act(next.get(), steps);
+        for (Action action : next.get()) {
+          switch (action) {
+            case Action.Send(var command) -> sender.send(command);
+            case Action.SendLater(var command) -> sender.sendLater(command);
+            case Action.Run _, Action.Report _ ->
+                throw new IllegalStateException("a resolver only sends, but asks for " + action);
+          }
+        }
       } finally {
-        if (!steps.awaitsReplies() && !resolver.knowsFate()) {
+        if (!sender.awaitsReplies() && !resolver.knowsFate()) {
           running.remove(resolver.holder());
         }
-      }
-    }
-  }
-
-  private static void act(List<Action> actions, TxnCommandSender steps) {
-    for (Action action : actions) {
-      switch (action) {
-        case Action.Send(var command) -> steps.send(command);
-        case Action.SendLater(var command) -> steps.sendLater(command);
-        case Action.Run _, Action.Report _ ->
-            throw new IllegalStateException("a resolver only sends, but asks for " + action);
       }
     }
   }

@@ -84,15 +84,15 @@ public record SnapshotToken(
         starts.add(Long.parseUnsignedLong(words.get(2 * shard), 16));
         nodes.add(words.get(2 * shard + 1));
       }
-      var cut =
+      var token =
           new SnapshotToken(
               words.getFirst(),
               words.get(1).equals("split") ? Sharding.of(starts) : Sharding.equal(shards),
               nodes,
               Long.parseLong(words.getLast()),
               shards == 1 ? OneHash.of(words.get(1)) : null);
-      if (cut.text().equals(text)) {
-        return cut;
+      if (token.text().equals(text)) {
+        return token;
       }
     } catch (IllegalArgumentException _) {
       // As below.

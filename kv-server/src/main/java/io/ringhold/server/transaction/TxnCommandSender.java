@@ -24,29 +24,29 @@ final class TxnCommandSender {
   private static final long PAUSE_MS_MAX = 64;
 
   /// Takes one command to one shard.
-  interface Way {
+  interface Transport {
     /// Must not block. The result fails with a [Failure] when no reply has come.
     CompletableFuture<Outcome.Replied> send(TxnLogCommand command, Deadline deadline);
   }
 
   /// @param receipt null unless a shard has replied
   /// @param failure null if one has
-  record Heard(
+  record Response(
       TxnLogCommand sent, TxnReply reply, @Nullable Receipt receipt, @Nullable Failure failure) {}
 
-  private final Way way;
+  private final Transport transport;
   private final Time time;
   private final Deadline deadline;
   private final Executor events;
-  private final Consumer<Heard> listener;
+  private final Consumer<Response> listener;
   private int unanswered;
   private long pauseMs = 1;
 
   /// @param deadline each command has its reply by then
-  TxnCommandSender(Way way, Time time, Deadline deadline, Consumer<Heard> listener) {
+  TxnCommandSender(Transport transport, Time time, Deadline deadline, Consumer<Response> listener) {
     this.events = MoreExecutors.newSequentialExecutor(time::execute);
     this.listener = listener;
-    this.way = way;
+    this.transport = transport;
     this.time = time;
     this.deadline = deadline;
   }
@@ -71,33 +71,33 @@ final class TxnCommandSender {
   private void ask(TxnLogCommand command) {
     long nanos = Math.min(SILENCE.toNanos(), time.until(deadline));
     if (nanos == 0) {
-      deliver(new Heard(command, new TxnReply.Elsewhere(), null, null));
+      deliver(new Response(command, new TxnReply.Elsewhere(), null, null));
       return;
     }
     try {
-      var sent = way.send(command, time.after(Duration.ofNanos(nanos)));
+      var sent = transport.send(command, time.after(Duration.ofNanos(nanos)));
       var _ =
           sent.whenComplete((replied, thrown) ->
               deliver(
                   thrown == null
-                      ? new Heard(command, replied.reply(), replied.receipt(), null)
+                      ? new Response(command, replied.reply(), replied.receipt(), null)
                       : failed(command, sent.exceptionNow())));
     } catch (RuntimeException | Error e) {
       deliver(failed(command, e));
     }
   }
 
-  private static Heard failed(TxnLogCommand command, Throwable thrown) {
+  private static Response failed(TxnLogCommand command, Throwable thrown) {
     Failure why = Errors.of(thrown);
     boolean isRefused = why.facts().outcome() instanceof Outcome.Refused;
-    return new Heard(
+    return new Response(
         command, isRefused ? new TxnReply.Elsewhere() : new TxnReply.Silent(), null, why);
   }
 
-  private void deliver(Heard heard) {
+  private void deliver(Response response) {
     execute(() -> {
       unanswered--;
-      listener.accept(heard);
+      listener.accept(response);
     });
   }
 

@@ -67,11 +67,11 @@ public final class TxnCoordinators {
     this.shards = shards;
     this.leaders = leaders;
     this.time = shards.time();
-    this.resolvers = new ResolverRunner(way(false, DiskUse.FREES), time);
+    this.resolvers = new ResolverRunner(transport(false, DiskUse.FREES), time);
   }
 
   /// @param endsHere a transaction of one shard is refused unless this node leads that
-  private TxnCommandSender.Way way(boolean endsHere, DiskUse use) {
+  private TxnCommandSender.Transport transport(boolean endsHere, DiskUse use) {
     return (command, deadline) ->
         leaders.transact(
             shards.shardOfStored(command.target().getFirst()),
@@ -92,12 +92,13 @@ public final class TxnCoordinators {
   /// no replica of them.
   ///
   /// @throws Failure when a shard has no leader
-  public long shardTimeMs(Txn txn, DispatchContext trip) throws InterruptedException {
+  public long shardTimeMs(Txn txn, DispatchContext context) throws InterruptedException {
     long latestMs = 0;
     for (int shard : txn.keys().stream().mapToInt(shards::shardOfStored).distinct().toArray()) {
       try {
         latestMs =
-            Math.max(latestMs, leaders.timeMs(shard, new DispatchContext(trip.deadline(), false)));
+            Math.max(
+                latestMs, leaders.timeMs(shard, new DispatchContext(context.deadline(), false)));
       } catch (Failure why) {
         if (!why.isIndeterminate()) {
           throw why;
@@ -123,16 +124,17 @@ public final class TxnCoordinators {
       TxnId id,
       Txn txn,
       boolean anchorMayCommitLast,
-      DispatchContext trip,
+      DispatchContext context,
       LongPredicate findsRoom) {
-    TxnCommandSender.Way way = way(trip.endsHere(), DiskUse.of(txn));
+    TxnCommandSender.Transport transport = transport(context.endsHere(), DiskUse.of(txn));
     // The plan depends on values of the anchor's shard, which may have to be read from the disk.
     return CompletableFuture.supplyAsync(
             () -> coordinator(id, txn, anchorMayCommitLast),
             BatchingScope.executor(shards.shardOfStored(txn.anchor())))
         .thenCompose(coordinator ->
-            new CoordinatorDriver(coordinator, resolvers, way, time, trip, findsRoom).start())
-        .thenCompose(ended -> answer(txn, trip, ended));
+            new CoordinatorDriver(coordinator, resolvers, transport, time, context, findsRoom)
+                .start())
+        .thenCompose(ended -> answer(txn, context, ended));
   }
 
   private Coordinator coordinator(TxnId id, Txn txn, boolean anchorMayCommitLast) {
@@ -145,22 +147,22 @@ public final class TxnCoordinators {
   }
 
   private CompletableFuture<Answered> answer(
-      Txn txn, DispatchContext trip, CoordinatorDriver.Ended ended) {
+      Txn txn, DispatchContext context, CoordinatorDriver.Ended ended) {
     return switch (ended.outcome()) {
       case TxnOutcome.Answered(var answer, var written) ->
           CompletableFuture.completedFuture(new Answered(answer, written, ended.receipts()));
       case TxnOutcome.Unknown(var reason) when !txn.writes().isEmpty() ->
           throw unknown(reason, ended.trouble());
-      case TxnOutcome.Unknown(var reason) -> refuse(reason, txn, trip, ended);
-      case TxnOutcome.NotApplied(var reason) -> refuse(reason, txn, trip, ended);
+      case TxnOutcome.Unknown(var reason) -> refuse(reason, txn, context, ended);
+      case TxnOutcome.NotApplied(var reason) -> refuse(reason, txn, context, ended);
     };
   }
 
   /// Takes a thread, because the error may need facts from the shards.
   private CompletableFuture<Answered> refuse(
-      TxnFailureReason reason, Txn txn, DispatchContext trip, CoordinatorDriver.Ended ended) {
+      TxnFailureReason reason, Txn txn, DispatchContext context, CoordinatorDriver.Ended ended) {
     return BlockingTask.fork(() -> {
-      throw notApplied(reason, txn, trip, ended);
+      throw notApplied(reason, txn, context, ended);
     });
   }
 
@@ -194,7 +196,7 @@ public final class TxnCoordinators {
   }
 
   private Failure notApplied(
-      TxnFailureReason reason, Txn txn, DispatchContext trip, CoordinatorDriver.Ended ended)
+      TxnFailureReason reason, Txn txn, DispatchContext context, CoordinatorDriver.Ended ended)
       throws InterruptedException {
     Failure trouble = ended.trouble();
     return switch (reason) {
@@ -203,7 +205,7 @@ public final class TxnCoordinators {
           Errors.transactionForgotten(
               shards.shardOfStored(txn.anchor()),
               ShardTransactions.LIMITS.keepMs(),
-              shardTimeMs(txn, trip));
+              shardTimeMs(txn, context));
       case FULL ->
           Errors.overloaded(
               "a shard has no room for the locks of another transaction; not applied, try again later");

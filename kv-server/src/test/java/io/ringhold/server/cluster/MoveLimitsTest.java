@@ -74,8 +74,7 @@ class MoveLimitsTest {
             .filter(shards)
             .limit(20)
             .mapToObj(shard ->
-                RebalancePlanner.planned(
-                    shard, shard, LARGE.storesOf(shard).getLast(), to.apply(shard), "", 0))
+                Move.planned(shard, shard, LARGE.storesOf(shard).getLast(), to.apply(shard), "", 0))
             .toList());
   }
 

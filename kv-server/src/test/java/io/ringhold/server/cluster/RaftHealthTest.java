@@ -143,7 +143,7 @@ class RaftHealthTest {
     List<Member> members = new ArrayList<>(STATE.members());
     members.add(waiting);
     ClusterState state = STATE.withMembers(members);
-    Move open = RebalancePlanner.planned(9, 0, disk("a"), disk("b"), "x", 0);
+    Move open = Move.planned(9, 0, disk("a"), disk("b"), "x", 0);
     ClusterState paused = state.withMoves(new MoveQueue(List.of(open), List.of(), true, 2, 0));
     assertThat(RaftHealth.of(paused, reports(List.of("a", "b", "c"))).advice())
         .containsExactly(

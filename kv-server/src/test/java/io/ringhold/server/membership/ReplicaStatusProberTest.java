@@ -40,21 +40,21 @@ class ReplicaStatusProberTest {
     var now = new AtomicLong();
     var silences = new ReplicaStatusProber(asked, Runnable::run, now::get);
     Duration patience = Duration.ofSeconds(10);
-    silences.askAside(node, 0, 1);
+    silences.probeAsync(node, 0, 1);
     assertThat(silences.hasLasted(node.storeId(), patience)).isFalse();
 
     now.set(patience.toNanos());
-    silences.askAside(node, 0, 1);
+    silences.probeAsync(node, 0, 1);
     assertThat(silences.hasLasted(node.storeId(), patience)).isTrue();
 
     silences.forget();
-    silences.askAside(node, 0, 1);
+    silences.probeAsync(node, 0, 1);
     assertThat(silences.hasLasted(node.storeId(), patience)).isFalse();
     now.addAndGet(patience.toNanos());
     assertThat(silences.hasLasted(node.storeId(), patience)).isTrue();
 
     asked.replica = Replica.Open::new;
-    silences.askAside(node, 0, 1);
+    silences.probeAsync(node, 0, 1);
     assertThat(silences.hasLasted(node.storeId(), patience)).isFalse();
   }
 }

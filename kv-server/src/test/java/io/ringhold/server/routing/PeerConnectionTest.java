@@ -63,11 +63,11 @@ class PeerConnectionTest {
   void afterACallThatWaitedInVainTheNextGetsANewConnection() {
     made.getFirst().answers = false;
     callAfter(Duration.ofSeconds(1));
-    assertThat(connection.isDeaf()).isTrue();
+    assertThat(connection.isUnresponsive()).isTrue();
     callAfter(Duration.ofSeconds(1));
     assertThat(made).hasSize(2);
     assertThat(made.getFirst().isShutdown()).isTrue();
-    assertThat(connection.isDeaf()).isFalse();
+    assertThat(connection.isUnresponsive()).isFalse();
   }
 
   @ParameterizedTest
@@ -88,7 +88,7 @@ class PeerConnectionTest {
     now += Duration.ofSeconds(1).toNanos();
     network.onClose(Status.DEADLINE_EXCEEDED, new Metadata());
 
-    assertThat(connection.isDeaf()).isEqualTo(!isAnswered);
+    assertThat(connection.isUnresponsive()).isEqualTo(!isAnswered);
   }
 
   @Test
@@ -124,7 +124,7 @@ class PeerConnectionTest {
     made.getFirst().answers = false;
     made.getFirst().callsLast = PeerConnection.SILENCE_MIN.minusNanos(1);
     callAfter(Duration.ZERO);
-    assertThat(connection.isDeaf()).isFalse();
+    assertThat(connection.isUnresponsive()).isFalse();
   }
 
   /// Its state is never looked at: a channel may say for ever that it is connecting, or ready.

@@ -56,7 +56,7 @@ class CoordinatorDriverTest {
   private CoordinatorDriver.Ended call(
       Function<TxnLogCommand, Object> shards, boolean endsHere, Bytes... keys)
       throws InterruptedException {
-    TxnCommandSender.Way way =
+    TxnCommandSender.Transport transport =
         (command, _) -> {
           sent.add(command.getClass().getSimpleName());
           Object answer = shards.apply(command);
@@ -76,7 +76,7 @@ class CoordinatorDriverTest {
             time.after(Duration.ofSeconds(60)), endsHere, () -> hasGone, new ReadBatch());
     return time.run(
         new CoordinatorDriver(
-                coordinator, new ResolverRunner(way, time), way, time, trip, _ -> false)
+                coordinator, new ResolverRunner(transport, time), transport, time, trip, _ -> false)
             .start());
   }
 

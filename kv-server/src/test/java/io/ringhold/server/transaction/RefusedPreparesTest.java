@@ -61,7 +61,7 @@ class RefusedPreparesTest {
   @Test
   @Timeout(60)
   void aSilentShardDoesNotHoldUpTheCleanUp() throws InterruptedException {
-    TxnCommandSender.Way prepares =
+    TxnCommandSender.Transport prepares =
         (command, _) -> {
           if (command.target().contains(B)) {
             return new CompletableFuture<>();
@@ -78,8 +78,9 @@ class RefusedPreparesTest {
     });
   }
 
-  private CoordinatorDriver.Ended call(TxnCommandSender.Way prepares) throws InterruptedException {
-    TxnCommandSender.Way way =
+  private CoordinatorDriver.Ended call(TxnCommandSender.Transport prepares)
+      throws InterruptedException {
+    TxnCommandSender.Transport transport =
         (command, deadline) -> {
           if (command instanceof TxnLogCommand.Prepare) {
             return prepares.send(command, deadline);
@@ -105,7 +106,7 @@ class RefusedPreparesTest {
     var trip = new DispatchContext(time.after(Duration.ofMinutes(1)), false);
     return time.run(
         new CoordinatorDriver(
-                coordinator, new ResolverRunner(way, time), way, time, trip, _ -> true)
+                coordinator, new ResolverRunner(transport, time), transport, time, trip, _ -> true)
             .start());
   }
 }
