@@ -11,7 +11,7 @@ import java.util.function.ToDoubleFunction;
 record Batching(double writesPerEntry, double requestsPerCall, double forwardedShare) {
   private static final String REQUESTS = "ringhold_call_requests_sum{from=\"client\"";
 
-  static Batching between(List<Page> before, List<Page> after) {
+  static Batching between(List<HttpPage> before, List<HttpPage> after) {
     ToDoubleFunction<String> rise = series -> sum(after, series) - sum(before, series);
     return new Batching(
         ratio(rise, "ringhold_raft_entry_commands_sum", "ringhold_raft_entry_commands_count"),
@@ -23,7 +23,7 @@ record Batching(double writesPerEntry, double requestsPerCall, double forwardedS
     return rise.applyAsDouble(dividend) / Math.max(1, rise.applyAsDouble(divisor));
   }
 
-  private static double sum(List<Page> pages, String series) {
+  private static double sum(List<HttpPage> pages, String series) {
     return pages.stream().mapToDouble(page -> (double) page.sum(series)).sum();
   }
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/// As many threads as requests shall be outstanding, each of which sends its next request when the
-/// last one is answered.
+/// Generates closed-loop load: one thread for each outstanding request, which sends its next
+/// request when the last one is answered.
 final class ClosedLoop {
   private final Subject subject;
   private final Workload workload;
@@ -76,7 +76,7 @@ final class ClosedLoop {
       workload.request(subject.store(), records, random);
       return true;
     } catch (RuntimeException e) {
-      subject.complain(e);
+      subject.logFirstFailure(e);
       return false;
     }
   }

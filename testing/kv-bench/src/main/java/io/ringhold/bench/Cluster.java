@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 
 /// Servers that the bench has started, and may stop and start again. Nodes are numbered from 0.
 sealed interface Cluster permits RingholdCluster, EtcdCluster {
-  Duration PATIENCE = Duration.ofSeconds(60);
+  Duration TIMEOUT = Duration.ofSeconds(60);
 
   Subject subject();
 
@@ -20,14 +20,14 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
   void kill(int node);
 
   /// Starts a node that was killed.
-  void revive(int node) throws IOException, InterruptedException;
+  void restart(int node) throws IOException, InterruptedException;
 
   /// Restarts each node with SIGTERM, the next one when all are healthy again.
   void roll() throws IOException, InterruptedException;
 
   /// Returns the leader.
   default int awaitWhole() throws IOException, InterruptedException {
-    long giveUp = System.nanoTime() + PATIENCE.toNanos();
+    long giveUp = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() - giveUp < 0) {
       OptionalInt leader = leaderIfWhole();
       if (leader.isPresent()) {
@@ -36,6 +36,6 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
       Thread.sleep(Duration.ofMillis(500));
     }
     throw new IOException(
-        "%s is not healthy after %d s".formatted(subject().name(), PATIENCE.toSeconds()));
+        "%s is not healthy after %d s".formatted(subject().name(), TIMEOUT.toSeconds()));
   }
 }

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The processor time that processes have used, from `/proc/PID/stat`.
+/// Reads the processor time that processes have used from `/proc/PID/stat`.
 final class CpuTime {
   // Linux counts in ticks of USER_HZ, which is 100 on every architecture that Java runs on.
   private static final long TICK_MICROS = 10_000;

@@ -4,11 +4,11 @@ import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// A cluster of etcd, with its defaults: every write is synced to disk by a majority, every read is
 /// linearizable.
@@ -17,22 +17,16 @@ final class EtcdCluster implements Cluster {
   private static final long QUOTA_BYTES = 8L << 30;
 
   static final String NAME = "etcd";
+  private static final Duration START = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(100);
 
   private final Path program;
   private final Servers servers;
-  private final List<Member> members =
-      IntStream.range(0, RingholdCluster.NODES).mapToObj(Member::free).toList();
+  private final List<Member> members = new ArrayList<>();
   private final List<Process> processes = new ArrayList<>();
   private final Subject subject;
 
   private record Member(String name, int clientPort, int peerPort) {
-    static Member free(int number) {
-      try {
-        return new Member("etcd-" + number, Ports.any(), Ports.any());
-      } catch (IOException e) {
-        throw new java.io.UncheckedIOException(e);
-      }
-    }
 
     String peer() {
       return "http://127.0.0.1:" + peerPort;
@@ -47,11 +41,14 @@ final class EtcdCluster implements Cluster {
   EtcdCluster(Path program, Servers servers) throws IOException, InterruptedException {
     this.program = program;
     this.servers = servers;
+    for (int node = 0; node < RingholdCluster.NODES; node++) {
+      members.add(new Member("etcd-" + node, Ports.any(), Ports.any()));
+    }
     for (Member member : members) {
       processes.add(start(member));
     }
     var store = new EtcdStore(members.stream().map(Member::client).toList());
-    Servers.awaitWrites(NAME, store);
+    awaitWrites(store);
     subject = new Subject(NAME, store, processes.stream().map(Process::pid).toList());
   }
 
@@ -71,10 +68,10 @@ final class EtcdCluster implements Cluster {
     try {
       for (int node = 0; node < members.size(); node++) {
         int port = members.get(node).clientPort();
-        if (!Page.at(port, "/health").text().contains("\"true\"")) {
+        if (!HttpPage.at(port, "/health").text().contains("\"true\"")) {
           return OptionalInt.empty();
         }
-        if (Page.at(port, "/metrics").sum("etcd_server_is_leader ") == 1) {
+        if (HttpPage.at(port, "/metrics").sum("etcd_server_is_leader ") == 1) {
           leader = OptionalInt.of(node);
         }
       }
@@ -90,8 +87,8 @@ final class EtcdCluster implements Cluster {
   }
 
   @Override
-  public void revive(int node) throws IOException, InterruptedException {
-    if (!processes.get(node).waitFor(PATIENCE)) {
+  public void restart(int node) throws IOException, InterruptedException {
+    if (!processes.get(node).waitFor(TIMEOUT)) {
       throw new IOException(members.get(node).name() + " does not end");
     }
     processes.set(node, start(members.get(node)));
@@ -101,7 +98,7 @@ final class EtcdCluster implements Cluster {
   public void roll() throws IOException, InterruptedException {
     for (int node = 0; node < members.size(); node++) {
       processes.get(node).destroy();
-      revive(node);
+      restart(node);
       awaitWhole();
     }
   }
@@ -130,5 +127,22 @@ final class EtcdCluster implements Cluster {
             .start();
     servers.add(process.toHandle());
     return process;
+  }
+
+  private static void awaitWrites(Store store) throws IOException, InterruptedException {
+    long giveUp = System.nanoTime() + START.toNanos();
+    byte[] probe = new Records(1).key(0);
+    // Once for each member.
+    for (int answered = 0; answered < RingholdCluster.NODES; ) {
+      try {
+        store.put(probe, probe);
+        answered++;
+      } catch (RuntimeException e) {
+        if (System.nanoTime() - giveUp > 0) {
+          throw new IOException(NAME + " did not start: " + e.getMessage(), e);
+        }
+        Thread.sleep(POLL);
+      }
+    }
   }
 }

@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.ringhold.bench.etcd.LeaseGrantRequest;
 import io.ringhold.bench.etcd.LeaseGrpc;
 import io.ringhold.bench.etcd.LockGrpc;
@@ -20,7 +19,7 @@ final class EtcdLocker implements Locker {
   private final LockRequest request;
 
   EtcdLocker(String endpoint) {
-    channel = ManagedChannelBuilder.forTarget(endpoint).usePlaintext().disableRetry().build();
+    channel = GrpcStore.channel(endpoint);
     var expiry = Deadline.after(TTL.toSeconds(), SECONDS);
     var grant = LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build();
     long lease = LeaseGrpc.newBlockingStub(channel).withDeadline(expiry).leaseGrant(grant).getID();

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.ringhold.bench.etcd.Compare;
 import io.ringhold.bench.etcd.KVGrpc;
 import io.ringhold.bench.etcd.KeyValue;
@@ -18,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// etcd, over its public gRPC API. Requests go to the connected members in turn, as etcd's own
-/// clients send them.
+/// Sends the benchmark's requests to etcd over its public gRPC API. They go to the connected
+/// members in turn, as etcd's own clients send them.
 final class EtcdStore implements Store {
   private static final ByteString TO_THE_END = ByteString.copyFrom(new byte[1]);
   private static final int DEADLINE_SECONDS = 10;
@@ -28,12 +27,7 @@ final class EtcdStore implements Store {
   private final AtomicInteger turn = new AtomicInteger();
 
   EtcdStore(List<String> endpoints) {
-    channels =
-        endpoints.stream()
-            .map(endpoint ->
-                ManagedChannelBuilder.forTarget(endpoint).usePlaintext().disableRetry().build())
-            .map(ManagedChannel.class::cast)
-            .toList();
+    channels = endpoints.stream().map(GrpcStore::channel).toList();
   }
 
   private KVGrpc.KVBlockingStub next() {

@@ -8,7 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// How long writes pause after `kill -9` of the leader.
+/// Benchmarks how long writes pause after `kill -9` of the leader.
 ///
 /// @param pausesMillis the longest one after each kill
 record Failover(String store, List<Long> pausesMillis) implements Finding {
@@ -23,7 +23,7 @@ record Failover(String store, List<Long> pausesMillis) implements Finding {
       int leader = cluster.awaitWhole();
       cluster.kill(leader);
       pauses.add(write(cluster.subject().store(), records).toMillis());
-      cluster.revive(leader);
+      cluster.restart(leader);
       cluster.awaitWhole();
     }
     return new Failover(cluster.subject().name(), pauses);
@@ -46,8 +46,7 @@ record Failover(String store, List<Long> pausesMillis) implements Finding {
           }
         };
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      while (acknowledged.get() < WRITES
-          && System.nanoTime() - begun < Cluster.PATIENCE.toNanos()) {
+      while (acknowledged.get() < WRITES && System.nanoTime() - begun < Cluster.TIMEOUT.toNanos()) {
         threads.execute(put);
         Thread.sleep(BETWEEN_WRITES);
       }

@@ -1,7 +1,8 @@
 package io.ringhold.bench;
 
 /// The result of one benchmark scenario, such as failover or overload, as text and as JSON.
-sealed interface Finding permits Failover, Roll, Overload, PairedRatio, Locks, WarmUp, ScalingRow {
+sealed interface Finding
+    permits Failover, RollingRestart, Overload, PairedRatio, Locks, WarmUp, ScalingRow {
   /// For people.
   String line();
 

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Callers in a process of `testing/kv-bench/go/main.go`, which describes the commands. It ends when its
-/// input closes.
+/// Callers in a process of `testing/kv-bench/go/main.go`, which describes the commands. It ends
+/// when its input closes.
 final class GoCallers implements Callers {
   private static final String PROGRAM = "testing/kv-bench/target/go-load";
 

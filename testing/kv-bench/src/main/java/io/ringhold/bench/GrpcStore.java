@@ -28,11 +28,7 @@ final class GrpcStore implements Store {
   private final List<ManagedChannel> channels;
 
   GrpcStore(List<String> endpoints) {
-    channels =
-        endpoints.stream()
-            .<ManagedChannel>map(endpoint ->
-                ManagedChannelBuilder.forTarget(endpoint).usePlaintext().disableRetry().build())
-            .toList();
+    channels = endpoints.stream().map(GrpcStore::channel).toList();
   }
 
   @Override
@@ -81,5 +77,9 @@ final class GrpcStore implements Store {
         .setType(MethodDescriptor.MethodType.UNARY)
         .setFullMethodName("ringhold.v1.Kv/" + name)
         .build();
+  }
+
+  static ManagedChannel channel(String endpoint) {
+    return ManagedChannelBuilder.forTarget(endpoint).usePlaintext().disableRetry().build();
   }
 }

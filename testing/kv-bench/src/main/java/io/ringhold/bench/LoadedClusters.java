@@ -45,7 +45,7 @@ final class LoadedClusters implements AutoCloseable {
   /// 10 ms. The meters are read outside of the rounds, because that is work for the nodes.
   final class Measurement {
     private final Workload workload;
-    private final List<Page> metersBefore;
+    private final List<HttpPage> metersBefore;
     private final Map<RingholdCluster, Usage> usage = new LinkedHashMap<>();
 
     private Measurement(Workload workload) throws IOException {
@@ -91,8 +91,8 @@ final class LoadedClusters implements AutoCloseable {
     return micros;
   }
 
-  private List<Page> meters() throws IOException {
-    List<Page> pages = new ArrayList<>();
+  private List<HttpPage> meters() throws IOException {
+    List<HttpPage> pages = new ArrayList<>();
     for (RingholdCluster cluster : clusters) {
       pages.addAll(cluster.metrics());
     }

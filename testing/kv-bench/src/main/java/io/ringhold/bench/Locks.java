@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/// How often in a second a lock is taken by clients that release it at once and ask for it again.
+/// Benchmarks how often in a second clients take a lock that they release at once.
 ///
 /// @param handovers those acquisitions by which the lock went to another client
 record Locks(String store, double handovers, double acquisitions) implements Finding {

@@ -16,7 +16,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The entry point of `testing/kv-bench/bench`, which benchmarks a local Ringhold cluster beside etcd.
+/// The entry point of `testing/kv-bench/bench`, which benchmarks a local Ringhold cluster beside
+/// etcd.
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
@@ -75,11 +76,6 @@ final class Main implements Callable<Integer> {
       description =
           "A second checkout of Ringhold, measured beside this one and etcd, cell by cell.")
   private @Nullable Path other;
-
-  @Option(
-      names = "--rheakv",
-      description = "RheaKV, the store of the Raft library JRaft, in place of etcd.")
-  private boolean withRheaKv;
 
   @Option(
       names = "--tls",
@@ -155,7 +151,8 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where the servers keep their data meanwhile. Default: testing/kv-bench/target.")
+      description =
+          "Where the servers keep their data meanwhile. Default: testing/kv-bench/target.")
   private @Nullable Path data;
 
   @Option(
@@ -266,15 +263,14 @@ final class Main implements Callable<Integer> {
   }
 
   private List<Part> parts() {
-    boolean throughputAlone =
-        endpoints != null || withAvailable || withTls || withHttp || withRheaKv;
+    boolean throughputAlone = endpoints != null || withAvailable || withTls || withHttp;
     if (only == null) {
       Part last = throughputAlone ? Part.THROUGHPUT : other != null ? Part.LOCKS : Part.ROLL;
       return List.copyOf(EnumSet.range(Part.THROUGHPUT, last));
     }
     if (throughputAlone && !only.equals(List.of(Part.THROUGHPUT))) {
       throw new IllegalArgumentException(
-          "--endpoints, --available, --tls, --http and --rheakv measure only the throughput");
+          "--endpoints, --available, --tls and --http measure only the throughput");
     }
     if (only.contains(Part.SCALING) && (only.size() > 1 || other != null)) {
       throw new IllegalArgumentException("scaling runs without other parts, and without --against");
@@ -318,29 +314,19 @@ final class Main implements Callable<Integer> {
     if (other != null) {
       subjects.add(keep(new RingholdCluster("other", other.toAbsolutePath(), setup, servers)));
       startEtcd(subjects, servers, parts);
-      return;
-    }
-    if (withAvailable) {
+    } else if (withAvailable) {
       Subject strong = subjects.getFirst();
       subjects.addFirst(
           new Subject("available", ((RingholdStore) strong.store()).available(), strong.pids()));
-      return;
-    }
-    if (withTls) {
+    } else if (withTls) {
       subjects.addFirst(TlsCluster.start(subjects.getFirst(), servers));
-      return;
-    }
-    if (withHttp) {
+    } else if (withHttp) {
       Subject grpc = subjects.getFirst();
       subjects.addFirst(
           new Subject("http", ((RingholdStore) grpc.store()).overHttp(), grpc.pids()));
-      return;
+    } else {
+      startEtcd(subjects, servers, parts);
     }
-    if (withRheaKv) {
-      subjects.add(RheaKvCluster.start(home, servers));
-      return;
-    }
-    startEtcd(subjects, servers, parts);
   }
 
   private void startEtcd(List<Subject> subjects, Servers servers, List<Part> parts)
@@ -367,7 +353,7 @@ final class Main implements Callable<Integer> {
       print(Failover.of(cluster, records));
     }
     if (parts.contains(Part.ROLL)) {
-      print(Roll.of(cluster, records));
+      print(RollingRestart.of(cluster, records));
     }
   }
 

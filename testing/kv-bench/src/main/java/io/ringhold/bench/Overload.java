@@ -49,10 +49,10 @@ record Overload(
       }
       int saturating = saturating(throughputs);
       List<Long> heapBefore = cluster.heapMibAfterGc();
-      List<Page> before = cluster.metrics();
+      List<HttpPage> before = cluster.metrics();
       Figures figures =
           new Load(subject, Workload.PUT, records).run(TIMES * saturating, Duration.ZERO, OVERLOAD);
-      List<Page> after = cluster.metrics();
+      List<HttpPage> after = cluster.metrics();
       List<Long> heapAfter = cluster.heapMibAfterGc();
       // The JVMs are warmer now, and a best that is too low would flatter the share.
       throughputs.merge(saturating, throughput(subject, records, saturating), Math::max);
@@ -85,12 +85,12 @@ record Overload(
         .orElseThrow();
   }
 
-  private static long refusals(List<Page> nodes) {
+  private static long refusals(List<HttpPage> nodes) {
     return nodes.stream().mapToLong(node -> node.sum(REFUSALS)).sum();
   }
 
   /// Of all shards together, on the node that is furthest.
-  private static long terms(List<Page> nodes) {
+  private static long terms(List<HttpPage> nodes) {
     return nodes.stream().mapToLong(node -> node.sum("ringhold_raft_term{")).max().orElseThrow();
   }
 

@@ -2,7 +2,7 @@ package io.ringhold.bench;
 
 import java.time.Duration;
 
-/// The longest time in which no write was acknowledged to any client.
+/// Tracks the longest time in which no write was acknowledged to any client of a benchmark.
 final class Pause {
   private long lastNanos;
   private long longestNanos;

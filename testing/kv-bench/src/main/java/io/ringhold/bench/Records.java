@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/// The records of a run: keys of 24 bytes in a row, values of 256 random bytes.
+/// Generates the benchmark's records: consecutive keys of 24 bytes, and 256 random bytes as values.
 record Records(int count) {
   static final String KEY_FORMAT = "bench/%018d";
   static final int KEY_BYTES = 24;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 
-/// The figures as a table for people and as JSON for programs.
+/// Formats the benchmark's results as a table for people and as JSON for programs.
 final class Report {
   private Report() {}
 

@@ -14,12 +14,12 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// A cluster of this checkout's server, run as a user would: with `./kv local`.
+/// Starts and controls a Ringhold cluster for the benchmark as a user would: with `./kv local`.
 final class RingholdCluster implements Cluster {
   static final int NODES = 3;
 
   private static final int MANAGEMENT_PORT_OFFSET = 300;
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+  private static final Duration POLL = Duration.ofMillis(500);
   private static final Pattern PID = Pattern.compile("\"pid\":(\\d+)");
 
   private final String name;
@@ -81,15 +81,15 @@ final class RingholdCluster implements Cluster {
   }
 
   void awaitBalance() throws InterruptedException {
-    long giveUp = System.nanoTime() + PATIENCE.toNanos();
+    long giveUp = System.nanoTime() + TIMEOUT.toNanos();
     while (!store.isBalanced()) {
       if (System.nanoTime() - giveUp > 0) {
         System.err.printf(
             "bench: %s is not balanced after %d s, and is measured as it is%n",
-            name, PATIENCE.toSeconds());
+            name, TIMEOUT.toSeconds());
         return;
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL);
     }
   }
 
@@ -127,7 +127,7 @@ final class RingholdCluster implements Cluster {
     var kv = builder.start();
     servers.add(kv.toHandle());
     // Its servers outlive it, and it does not name them when it fails or is interrupted.
-    while (!kv.waitFor(LOOK_AGAIN)) {
+    while (!kv.waitFor(POLL)) {
       kv.children().forEach(servers::add);
     }
     var answer = new String(kv.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -172,7 +172,7 @@ final class RingholdCluster implements Cluster {
   }
 
   @Override
-  public void revive(int node) throws IOException, InterruptedException {
+  public void restart(int node) throws IOException, InterruptedException {
     local("start", Integer.toString(node));
   }
 
@@ -182,16 +182,16 @@ final class RingholdCluster implements Cluster {
   }
 
   /// Of each node.
-  List<Page> metrics() throws IOException {
-    List<Page> pages = new ArrayList<>();
+  List<HttpPage> metrics() throws IOException {
+    List<HttpPage> pages = new ArrayList<>();
     for (int node = 0; node < size; node++) {
       pages.add(metrics(node));
     }
     return pages;
   }
 
-  private Page metrics(int node) throws IOException {
-    return Page.at(port + MANAGEMENT_PORT_OFFSET + node, "/q/metrics");
+  private HttpPage metrics(int node) throws IOException {
+    return HttpPage.at(port + MANAGEMENT_PORT_OFFSET + node, "/q/metrics");
   }
 
   /// Of each node.

@@ -8,7 +8,7 @@ record RingholdLocker(KvClient client) implements Locker {
   public void holding(Runnable action) {
     try (var _ =
         client
-            .tryAcquire("", LOCK, new byte[0], TTL, Cluster.PATIENCE)
+            .tryAcquire("", LOCK, new byte[0], TTL, Cluster.TIMEOUT)
             .orElseThrow(() -> new IllegalStateException("a client waited for the lock in vain"))) {
       action.run();
     }

@@ -115,8 +115,8 @@ final class Scaling {
     cluster.awaitWhole();
     // Up to 18 processes share the machine, and half of them have just started. So the first puts
     // can take longer than the default deadline.
-    var patient = cluster.options().withDeadline(Cluster.PATIENCE);
-    try (var filling = new Subject(name, new RingholdStore(patient), List.of())) {
+    var longDeadline = cluster.options().withDeadline(Cluster.TIMEOUT);
+    try (var filling = new Subject(name, new RingholdStore(longDeadline), List.of())) {
       Rounds.fill(filling, settings.records());
     }
     cluster.grow();

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/// Capacity against nodes as SVG, with a panel for each workload and a colour for each client.
+/// Plots capacity against nodes as SVG: a panel for each workload, a colour for each client.
 final class ScalingPlot {
   private static final int PANEL_WIDTH = 420;
   private static final int HEIGHT = 350;

@@ -3,12 +3,12 @@ package io.ringhold.bench;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// One of the stores that are compared, while it runs.
+/// A running store under benchmark, with its name, its client and the ids of its processes.
 final class Subject implements AutoCloseable {
   private final String name;
   private final Store store;
   private final List<Long> pids;
-  private final AtomicBoolean complained = new AtomicBoolean();
+  private final AtomicBoolean failureLogged = new AtomicBoolean();
 
   /// A store with the processes that serve it; without any when they are not known.
   Subject(String name, Store store, List<Long> pids) {
@@ -30,8 +30,8 @@ final class Subject implements AutoCloseable {
   }
 
   /// Says the first time what went wrong; after that failures are only counted.
-  void complain(RuntimeException failure) {
-    if (complained.compareAndSet(false, true)) {
+  void logFirstFailure(RuntimeException failure) {
+    if (failureLogged.compareAndSet(false, true)) {
       System.err.println("bench: " + name + ": " + failure.getMessage());
     }
   }

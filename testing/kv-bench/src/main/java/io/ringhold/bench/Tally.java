@@ -2,7 +2,7 @@ package io.ringhold.bench;
 
 import org.HdrHistogram.Histogram;
 
-/// How long the answered requests of some callers took, and how many failed.
+/// Collects the latency histogram and the error counts of a benchmark's requests.
 final class Tally {
   private static final int DIGITS = 2;
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What `/proc/PID/task` says about the threads of a process.
+/// Reads a file of each thread of a process from `/proc/PID/task`.
 final class ThreadFiles {
   private ThreadFiles() {}
 

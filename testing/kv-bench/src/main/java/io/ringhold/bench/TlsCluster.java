@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A cluster with certificates, used by a user with a password and a role.
+/// Starts a Ringhold cluster with TLS, a password and a role, to benchmark their cost.
 final class TlsCluster {
   private static final String NAME = "tls";
   private static final Duration START = Duration.ofSeconds(60);

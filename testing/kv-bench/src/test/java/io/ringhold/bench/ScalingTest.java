@@ -64,9 +64,9 @@ class ScalingTest {
 
   @Test
   void batchingCountsOnlyWhatHappenedBetweenTwoReadings() {
-    var before = new Page("ringhold_raft_entry_commands_sum 100.0");
+    var before = new HttpPage("ringhold_raft_entry_commands_sum 100.0");
     var after =
-        new Page(
+        new HttpPage(
             """
             ringhold_raft_entry_commands_sum 140.0
             ringhold_raft_entry_commands_count 2.0

@@ -3,6 +3,7 @@ package io.ringhold.verify;
 import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Gives each node of a test cluster its address, ports and launch command prefix, for example on
 /// loopback or in its own network namespace.
@@ -16,6 +17,11 @@ public interface NodeEnvironment {
     public Place {
       ports = List.copyOf(ports);
       launcher = List.copyOf(launcher);
+    }
+
+    /// The same place, with more words at the end of its launcher.
+    public Place through(List<String> words) {
+      return new Place(host, ports, Stream.concat(launcher.stream(), words.stream()).toList());
     }
 
     /// Of gRPC and Raft, as `RINGHOLD_MEMBERS` has them.

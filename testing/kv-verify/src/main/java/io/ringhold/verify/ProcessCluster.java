@@ -28,7 +28,7 @@ public final class ProcessCluster implements AutoCloseable {
   private static final int REPLICATION = 3;
 
   private final Path root;
-  private final NodeEnvironment network;
+  private final NodeEnvironment places;
   private final int shards;
   private final int founders;
   private final AtomicInteger numbers = new AtomicInteger();
@@ -47,14 +47,14 @@ public final class ProcessCluster implements AutoCloseable {
   /// A cluster that is not started yet.
   ///
   /// @param root directory for its data and logs
-  public ProcessCluster(Path root, int nodes, int shards, NodeEnvironment network)
+  public ProcessCluster(Path root, int nodes, int shards, NodeEnvironment places)
       throws IOException {
     this.root = Files.createDirectories(root).toAbsolutePath();
-    this.network = network;
+    this.places = places;
     this.shards = shards;
     this.founders = nodes;
     for (int i = 0; i < nodes; i++) {
-      place(network.next());
+      place(places.next());
     }
     String members = members(this.nodes);
     this.nodes.forEach(node -> node.set("RINGHOLD_MEMBERS", members));
@@ -69,7 +69,7 @@ public final class ProcessCluster implements AutoCloseable {
 
   /// One more node, not started yet, which asks the others to be let in.
   public ServerProcess addNode() throws IOException {
-    ServerProcess node = place(network.next());
+    ServerProcess node = place(places.next());
     joinsOthers(node);
     return node;
   }

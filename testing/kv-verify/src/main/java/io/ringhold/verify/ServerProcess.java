@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -181,7 +180,7 @@ public final class ServerProcess {
     return started().pid();
   }
 
-  private Process started() {
+  private synchronized Process started() {
     if (process == null) {
       throw new IllegalStateException(name + " was never started");
     }
@@ -277,11 +276,7 @@ public final class ServerProcess {
 
   /// Blocks until the server that was killed is gone, also when interrupted.
   public void awaitGone() {
-    Process killed;
-    synchronized (this) {
-      killed = started();
-    }
-    killed.onExit().join();
+    started().onExit().join();
   }
 
   /// Asks the server to end, by SIGTERM; returns its exit code.
@@ -295,11 +290,8 @@ public final class ServerProcess {
 
   /// Blocks until the server has ended by itself; returns its exit code.
   public int awaitEnd() throws InterruptedException {
-    Process ending;
-    synchronized (this) {
-      ending = started();
-    }
-    if (!ending.waitFor(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+    Process ending = started();
+    if (!ending.waitFor(END_TIMEOUT)) {
       throw new IllegalStateException(
           "%s still runs after %d s".formatted(name, END_TIMEOUT.toSeconds()));
     }

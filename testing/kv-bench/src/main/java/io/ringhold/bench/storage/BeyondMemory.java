@@ -60,11 +60,7 @@ public final class BeyondMemory {
       List<Contender> engines = List.of(ours, theirs);
       System.out.println(Line.head(engines));
       for (Workload workload : Workload.SMALL_CACHE) {
-        var figures =
-            turns.warmed(
-                engines,
-                Contender::name,
-                (engine, round) -> workload.measure(engine, data, nanos, round));
+        var figures = turns.measure(workload, engines, data, nanos);
         System.out.println(new Line(workload.title() + ", 10 x", GOAL, figures));
       }
       var memory = ManagementFactory.getMemoryMXBean();

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Gets that find their blocks neither in the engine's cache nor in the system's. Only root can
-/// empty the latter.
+/// Benchmarks gets that find their blocks neither in the engine's cache nor in the system's. Only
+/// root can empty the latter.
 final class ColdReads {
   private static final Path DROP_CACHES = Path.of("/proc/sys/vm/drop_caches");
   private static final double GOAL = 0.95;

@@ -22,11 +22,7 @@ final class ReadsUnderWrites {
     // Opened with smaller memtables than they were filled with: they may have merging to do.
     engines.forEach(Contender::settle);
     Workload.fillCaches(engines, data);
-    Map<String, Figures> quiet =
-        turns.warmed(
-            engines,
-            Contender::name,
-            (engine, round) -> Workload.GET_HIT.measure(engine, data, nanos, round));
+    Map<String, Figures> quiet = turns.measure(Workload.GET_HIT, engines, data, nanos);
     System.out.println(new Line("get, quiet", GOAL, quiet));
     Map<String, Figures> busy =
         turns.warmed(

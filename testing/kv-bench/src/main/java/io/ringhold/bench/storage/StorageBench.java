@@ -15,7 +15,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `testing/kv-bench/bench storage`: benchmarks Ringhold's storage engine against RocksDB in one JVM.
+/// `testing/kv-bench/bench storage`: benchmarks Ringhold's storage engine against RocksDB in one
+/// JVM.
 @Command(
     name = "bench storage",
     mixinStandardHelpOptions = true,
@@ -177,14 +178,7 @@ public final class StorageBench implements Callable<Integer> {
   }
 
   private Line line(Workload workload, String title, List<Contender> engines, Data data) {
-    return new Line(
-        title,
-        workload.goal(),
-        turns()
-            .warmed(
-                engines,
-                Contender::name,
-                (engine, round) -> workload.measure(engine, data, nanos(), round)));
+    return new Line(title, workload.goal(), turns().measure(workload, engines, data, nanos()));
   }
 
   private Turns turns() {

@@ -7,13 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Two engines measured one after the other, again and again. The round with the median ratio
-/// counts: the speed of a machine drifts, but little within a round.
+/// Measures two storage engines in alternating rounds. The round with the median ratio counts: the
+/// speed of a machine drifts, but little within a round.
 ///
 /// @param rounds that count
 record Turns(int rounds) {
   interface Turn<E> {
     Figures of(E engine, int round);
+  }
+
+  Map<String, Figures> measure(Workload workload, List<Contender> engines, Data data, long nanos) {
+    return warmed(
+        engines, Contender::name, (engine, round) -> workload.measure(engine, data, nanos, round));
   }
 
   /// The first turn of each is for the compiler.

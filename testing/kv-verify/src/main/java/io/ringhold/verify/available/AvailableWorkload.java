@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Siblings;
+import io.ringhold.verify.available.AvailableOperation.Kind;
+import io.ringhold.verify.available.AvailableOperation.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,12 +68,8 @@ public final class AvailableWorkload {
       long number = first + random.nextInt(KEYS_AT_ONCE);
       Known before = known.getOrDefault(number, Known.NOTHING);
       int choice = random.nextInt(10);
-      AvailableOperation.Kind kind =
-          choice < 5
-              ? AvailableOperation.Kind.GET
-              : choice < 8 || before.context().isEmpty()
-                  ? AvailableOperation.Kind.PUT
-                  : AvailableOperation.Kind.DELETE;
+      Kind kind =
+          choice < 5 ? Kind.GET : choice < 8 || before.context().isEmpty() ? Kind.PUT : Kind.DELETE;
       Optional<Known> after =
           step(
               keyspace,
@@ -90,18 +88,13 @@ public final class AvailableWorkload {
   }
 
   private Optional<Known> step(
-      AvailableKeyspace through,
-      int client,
-      String key,
-      AvailableOperation.Kind kind,
-      Known before,
-      int quorum) {
+      AvailableKeyspace through, int client, String key, Kind kind, Known before, int quorum) {
     AvailableKeyspace keyspace = through.withQuorums(quorum, quorum);
     long id = ids.incrementAndGet();
     byte[] bytes = key.getBytes(UTF_8);
     long start = System.nanoTime();
     Known after = Known.NOTHING;
-    AvailableOperation.Result result = AvailableOperation.Result.OK;
+    Result result = Result.OK;
     try {
       Siblings answer =
           switch (kind) {
@@ -116,16 +109,13 @@ public final class AvailableWorkload {
                   .toList(),
               answer.context());
     } catch (KvException e) {
-      result =
-          e.kind() == KvException.Kind.INDETERMINATE
-              ? AvailableOperation.Result.UNKNOWN
-              : AvailableOperation.Result.FAIL;
+      result = e.kind() == KvException.Kind.INDETERMINATE ? Result.UNKNOWN : Result.FAIL;
     }
-    List<Long> saw = kind == AvailableOperation.Kind.GET ? List.of() : before.values();
+    List<Long> saw = kind == Kind.GET ? List.of() : before.values();
     history.accept(
         new AvailableOperation(
             id, client, key, kind, saw, quorum, start, System.nanoTime(), result, after.values()));
-    return result == AvailableOperation.Result.OK ? Optional.of(after) : Optional.empty();
+    return result == Result.OK ? Optional.of(after) : Optional.empty();
   }
 
   public void stop() throws InterruptedException {
@@ -137,7 +127,6 @@ public final class AvailableWorkload {
 
   /// Reads a key from all its replicas; false if they do not answer.
   public boolean readAll(AvailableKeyspace keyspace, String key) {
-    return step(keyspace, 0, key, AvailableOperation.Kind.GET, Known.NOTHING, SiblingChecker.N)
-        .isPresent();
+    return step(keyspace, 0, key, Kind.GET, Known.NOTHING, SiblingChecker.N).isPresent();
   }
 }

@@ -1,5 +1,7 @@
 package io.ringhold.verify.available;
 
+import io.ringhold.verify.available.AvailableOperation.Kind;
+import io.ringhold.verify.available.AvailableOperation.Result;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -42,7 +44,7 @@ public final class SiblingChecker {
       List<AvailableOperation> history, Predicate<AvailableOperation> mayBeLost) {
     var check = new SiblingChecker(history, mayBeLost);
     return check.steps.stream()
-        .filter(step -> step.result() == AvailableOperation.Result.OK)
+        .filter(step -> step.result() == Result.OK)
         .flatMap(step -> check.problem(step).map(problem -> problem + ": " + step.json()).stream())
         .findFirst();
   }
@@ -58,7 +60,7 @@ public final class SiblingChecker {
     if (superseded.intersects(shown)) {
       return found("siblings that are not concurrent", superseded, shown);
     }
-    if (answer.kind() != AvailableOperation.Kind.GET) {
+    if (answer.kind() != Kind.GET) {
       return Optional.empty();
     }
 
@@ -67,12 +69,11 @@ public final class SiblingChecker {
     BitSet explained = withPast(shown);
     for (int at = 0; at < steps.size() && steps.get(at).startNanos() < answer.endNanos(); at++) {
       AvailableOperation write = steps.get(at);
-      if (write.kind() == AvailableOperation.Kind.DELETE
-          && write.result() != AvailableOperation.Result.FAIL) {
+      if (write.kind() == Kind.DELETE && write.result() != Result.FAIL) {
         explained.or(pasts.get(at));
       }
       if (mustMeet(write, answer)) {
-        required.set(at, write.kind() == AvailableOperation.Kind.PUT);
+        required.set(at, write.kind() == Kind.PUT);
         replaced.or(pasts.get(at));
       }
     }
@@ -87,14 +88,14 @@ public final class SiblingChecker {
   }
 
   private static boolean canBeShown(AvailableOperation write, AvailableOperation answer) {
-    return write.kind() == AvailableOperation.Kind.PUT
-        && write.result() != AvailableOperation.Result.FAIL
+    return write.kind() == Kind.PUT
+        && write.result() != Result.FAIL
         && write.startNanos() < answer.endNanos();
   }
 
   private boolean mustMeet(AvailableOperation write, AvailableOperation read) {
-    return write.kind() != AvailableOperation.Kind.GET
-        && write.result() == AvailableOperation.Result.OK
+    return write.kind() != Kind.GET
+        && write.result() == Result.OK
         && write.endNanos() < read.startNanos()
         && write.quorum() + read.quorum() > N
         && !mayBeLost.test(write);
@@ -105,7 +106,7 @@ public final class SiblingChecker {
     Set<Integer> writers = new HashSet<>();
     return shown.stream()
         .mapToObj(steps::get)
-        .filter(put -> put.result() == AvailableOperation.Result.OK && 2 * put.quorum() > N)
+        .filter(put -> put.result() == Result.OK && 2 * put.quorum() > N)
         .anyMatch(put -> !writers.add(put.client()));
   }
 

@@ -84,11 +84,9 @@ final class CounterChecker {
   }
 
   private static long countIn(Outcome.Ok ok) {
-    return ok.entries().isEmpty() ? 0 : countIn(ok.entries().getFirst().value());
-  }
-
-  private static long countIn(String value) {
-    return Long.parseLong(value.split(" ", 2)[0]);
+    return ok.entries().isEmpty()
+        ? 0
+        : Long.parseLong(ok.entries().getFirst().value().split(" ", 2)[0]);
   }
 
   /// How many of the sorted moments lie before this one.

@@ -103,7 +103,7 @@ sealed interface KeyOperation {
     return switch (level) {
       case ReadLevel.Linearizable() -> operation.startNanos();
       case ReadLevel.Bounded(var age) -> operation.startNanos() - age.toNanos();
-      // What it must have seen instead its receipt says: see Receipts.
+      // What it must have seen instead its receipt says: see ReceiptChecker.
       case ReadLevel.Session(var _), ReadLevel.Stale() -> Long.MIN_VALUE;
     };
   }

@@ -1,7 +1,6 @@
 package io.ringhold.verify.check;
 
 import io.ringhold.verify.history.Operation;
-import io.ringhold.verify.history.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -45,14 +44,14 @@ final class RetryChecker {
 
   private void merge(String request, List<Operation> attempts) {
     List<Operation> answers =
-        attempts.stream().filter(RetryChecker::isAnswer).sorted(BY_END).toList();
+        attempts.stream().filter(Operation::isAnswered).sorted(BY_END).toList();
     if (answers.stream().map(Operation::outcome).distinct().count() > 1) {
       violations.add(
           new Violation("retries", request, "the request was answered in two ways", answers));
     }
     // Surely not applied is only what no attempt applied, and none that was refused did.
     List<Operation> sent =
-        attempts.stream().filter(attempt -> attempt.mayHaveWritten() || isAnswer(attempt)).toList();
+        attempts.stream().filter(each -> each.mayHaveWritten() || each.isAnswered()).toList();
     Operation one =
         Stream.of(answers, sent.reversed(), attempts)
             .flatMap(List::stream)
@@ -61,14 +60,5 @@ final class RetryChecker {
     long start = sent.stream().mapToLong(Operation::startNanos).min().orElse(one.startNanos());
     merged.add(
         new Operation(one.process(), request, one.action(), start, one.endNanos(), one.outcome()));
-  }
-
-  /// Whether the shard itself has spoken.
-  private static boolean isAnswer(Operation attempt) {
-    return switch (attempt.outcome()) {
-      case Outcome.Ok _ -> true;
-      case Outcome.Failed(var _, int _, long current) -> current != Outcome.Failed.SAYS_NOTHING;
-      case Outcome.Unknown _ -> false;
-    };
   }
 }

@@ -6,17 +6,17 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Answers prefix-maximum queries: the highest item before a position. Items may come in any order.
-final class RunningMaximum<T> {
+public final class RunningMaximum<T> {
   private final ToLongFunction<T> height;
 
   /// Only marks that are higher than all before them.
   private final NavigableMap<Long, T> marks = new TreeMap<>();
 
-  RunningMaximum(ToLongFunction<T> height) {
+  public RunningMaximum(ToLongFunction<T> height) {
     this.height = height;
   }
 
-  void mark(long place, T mark) {
+  public void mark(long place, T mark) {
     long high = height.applyAsLong(mark);
     var below = marks.floorEntry(place);
     if (below != null && height.applyAsLong(below.getValue()) >= high) {
@@ -32,6 +32,11 @@ final class RunningMaximum<T> {
 
   @Nullable T before(long place) {
     var mark = marks.lowerEntry(place);
+    return mark == null ? null : mark.getValue();
+  }
+
+  public @Nullable T atOrBefore(long place) {
+    var mark = marks.floorEntry(place);
     return mark == null ? null : mark.getValue();
   }
 }

@@ -32,6 +32,15 @@ public record Operation(
     return outcome instanceof Outcome.Ok;
   }
 
+  /// Whether the shard itself has answered: with a success, or that a condition did not hold.
+  public boolean isAnswered() {
+    return switch (outcome) {
+      case Outcome.Ok _ -> true;
+      case Outcome.Failed(var _, int _, long current) -> current != Outcome.Failed.SAYS_NOTHING;
+      case Outcome.Unknown _ -> false;
+    };
+  }
+
   /// Whether it may have changed something: it did, or nobody knows.
   public boolean mayHaveWritten() {
     return action.isWrite() && !(outcome instanceof Outcome.Failed);

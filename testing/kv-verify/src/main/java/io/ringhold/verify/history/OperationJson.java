@@ -5,9 +5,9 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Receipt;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /// Converts an [Operation] to and from one JSON line of a history file.
 final class OperationJson {
@@ -123,14 +123,8 @@ final class OperationJson {
     return new Json.Numeral(Long.toString(number));
   }
 
-  private interface Form<T> {
-    Json of(T element);
-  }
-
-  private static <T> Json array(List<T> elements, Form<T> form) {
-    List<Json> array = new ArrayList<>();
-    elements.forEach(element -> array.add(form.of(element)));
-    return new Json.Array(array);
+  private static <T> Json array(List<T> elements, Function<T, Json> form) {
+    return new Json.Array(elements.stream().map(form).toList());
   }
 
   /// @throws IllegalArgumentException when the line is no operation

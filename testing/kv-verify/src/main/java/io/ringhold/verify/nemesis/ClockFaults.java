@@ -4,31 +4,18 @@ import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 
 /// Faults that shift a running node's wall clock for a while: by minutes, as after a suspend, or by
 /// days, as with a wrong date. Only one node's clock is wrong at a time.
-final class ClockFaults {
+record ClockFaults(
+    ProcessCluster cluster, FaketimeClocks clocks, VictimPicker victims, FaultLog log) {
   private static final int WRONG_MILLIS_MIN = 5_000;
 
   /// The time of a shard never goes back. Only after a minute is it further behind than its clients
   /// may be ahead, so that a leader whose clock is wrong shows what it does to them.
   private static final int WRONG_MILLIS_MAX = 100_000;
-
-  private final ProcessCluster cluster;
-  private final FaketimeClocks clocks;
-  private final VictimPicker victims;
-  private final FaultLog log;
-
-  ClockFaults(ProcessCluster cluster, FaketimeClocks clocks, VictimPicker victims, FaultLog log) {
-    this.cluster = cluster;
-    this.clocks = clocks;
-    this.victims = victims;
-    this.log = log;
-  }
 
   List<Fault> faults() {
     return List.of(
@@ -45,15 +32,12 @@ final class ClockFaults {
         1,
         (fault, random) -> {
           Duration ahead = unit.multipliedBy(direction * random.nextLong(2, 10));
-          jump(fault, random.nextBoolean() ? leader() : any(random), ahead, random);
+          jump(
+              fault,
+              random.nextBoolean() ? victims.busiest(cluster.nodes()) : any(random),
+              ahead,
+              random);
         });
-  }
-
-  private ServerProcess leader() {
-    Map<String, Integer> led = victims.led();
-    return cluster.nodes().stream()
-        .max(Comparator.comparingInt(node -> led.getOrDefault(node.name(), 0)))
-        .orElseThrow();
   }
 
   private ServerProcess any(Random random) {

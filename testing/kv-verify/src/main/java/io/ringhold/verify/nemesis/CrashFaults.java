@@ -11,33 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Faults that crash and restart the busiest leader, any node or all, by SIGKILL or a power cut.
-final class CrashFaults {
+///
+/// @param leaders how often the leader is hit for each time that any node is, and for each time
+///   that all are
+record CrashFaults(FaultKind kind, int leaders, Crash crash, VictimPicker victims, FaultLog log) {
   private static final int DOWN_MILLIS_MAX = 800;
 
-  // Nobody leads for a moment, or another lane has the node.
+  // Nobody leads for a moment, or another thread has the node.
   private static final int TRIES = 20;
   private static final int TRY_AGAIN_MILLIS = 300;
 
-  private interface Blow {
+  interface Crash {
     /// Ends all of them at the same moment, also when interrupted; does not wait until they are
     /// gone.
     void strike(List<ServerProcess> nodes) throws IOException;
-  }
-
-  private final FaultKind kind;
-  private final int leaders;
-  private final Blow blow;
-  private final VictimPicker victims;
-  private final FaultLog log;
-
-  /// @param leaders how often the leader is hit for each time that any node is, and for each time
-  ///   that all are
-  private CrashFaults(FaultKind kind, int leaders, Blow blow, VictimPicker victims, FaultLog log) {
-    this.kind = kind;
-    this.leaders = leaders;
-    this.blow = blow;
-    this.victims = victims;
-    this.log = log;
   }
 
   /// The disk gets all that was written.
@@ -99,14 +86,14 @@ final class CrashFaults {
             random.nextInt(DOWN_MILLIS_MAX), MILLISECONDS, Thread::startVirtualThread);
     try (var _ = log.begin(fault, names(nodes), Outage.of(nodes))) {
       try {
-        blow.strike(nodes);
+        crash.strike(nodes);
       } finally {
-        CompletableFuture.runAsync(() -> revive(nodes), afterAWhile).join();
+        CompletableFuture.runAsync(() -> restart(nodes), afterAWhile).join();
       }
     }
   }
 
-  private static void revive(List<ServerProcess> nodes) {
+  private static void restart(List<ServerProcess> nodes) {
     nodes.forEach(ServerProcess::awaitGone);
     nodes.forEach(ServerProcess::start);
     // Before that it is as good as down, and another one that is killed would be one too many.

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Faults in which a disk loses writes that it has confirmed, and is then replaced: it is emptied,
-/// or set back to an earlier copy. They share the lane of [MembershipFaults].
+/// or set back to an earlier copy. They share the thread of [MembershipFaults].
 record DiskLossFaults(
     ProcessCluster cluster,
-    RetryingAdmin operator,
+    RetryingAdmin admin,
     VictimPicker victims,
     FaultLog log,
     Consumer<Violation> violations) {
@@ -33,10 +33,10 @@ record DiskLossFaults(
 
   private void lose(Fault fault, Random random, Loss loss)
       throws IOException, InterruptedException {
-    operator.awaitSettled();
+    admin.awaitSettled();
     // Its votes are lost until its replicas are back, so it counts as killed until then; and for
     // ever when the disk could not be replaced, so that no second one is lost.
-    try (var victim = operator.pick(() -> victims.any(random))) {
+    try (var victim = admin.pick(() -> victims.any(random))) {
       ServerProcess node = victim.node();
       if (fault.kind() == FaultKind.SETBACK && neighbours(node).isEmpty()) {
         return;
@@ -55,7 +55,7 @@ record DiskLossFaults(
   private void wipe(ServerProcess node) throws IOException, InterruptedException {
     VolumeSnapshot.wipe(node);
     node.start();
-    operator.until(
+    admin.until(
         "the new disk of " + node.name() + " to ask",
         state -> isWaiting(state, node.name()),
         state -> WaitReasons.node(state, node.name()));
@@ -64,11 +64,11 @@ record DiskLossFaults(
   private void setBack(ServerProcess node) throws IOException, InterruptedException {
     String name = node.name();
     VolumeSnapshot snapshot = VolumeSnapshot.of(node);
-    operator.untilAll(
+    admin.untilAll(
         "the others to see " + name + " go on", neighbours(node), snapshot::isOutdatedFor);
     snapshot.restore();
     node.start();
-    operator.until(
+    admin.until(
         "the older copy of " + name + " to be found",
         state -> {
           // A node that was cut off at its start finds it out later, and stops.
@@ -76,7 +76,7 @@ record DiskLossFaults(
           return isWaiting(state, name) || node.isReady();
         },
         state -> WaitReasons.node(state, name));
-    if (!isWaiting(operator.awaitState(), name)) {
+    if (!isWaiting(admin.awaitState(), name)) {
       violations.accept(
           new Violation(
               "setback",
@@ -89,7 +89,7 @@ record DiskLossFaults(
 
   /// The other nodes that share a Raft group with this one.
   private List<ServerProcess> neighbours(ServerProcess node) throws InterruptedException {
-    ClusterState state = operator.awaitState();
+    ClusterState state = admin.awaitState();
     return Stream.concat(
             Stream.of(state.metaVoters()), state.shards().stream().map(ClusterState.Placed::nodes))
         .filter(voters -> voters.contains(node.name()))
@@ -102,13 +102,13 @@ record DiskLossFaults(
 
   private void replace(String name) throws InterruptedException {
     // It waits no more when an earlier try was carried out, whose answer was lost.
-    operator.change(
+    admin.change(
         "the replacement of the disk of " + name,
         epoch ->
-            isWaiting(operator.state(), name)
-                ? operator.admin().replaceNode(name, "", epoch)
+            isWaiting(admin.state(), name)
+                ? admin.forChanges().replaceNode(name, "", epoch)
                 : epoch);
-    operator.awaitSettled();
+    admin.awaitSettled();
   }
 
   private static boolean isWaiting(ClusterState state, String name) {

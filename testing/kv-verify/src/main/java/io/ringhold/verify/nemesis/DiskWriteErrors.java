@@ -9,13 +9,17 @@ import java.io.IOException;
 /// They fail because of a limit for the size of files, which Linux lets others change while a
 /// process runs. What the server prints meanwhile is lost too.
 final class DiskWriteErrors {
+  /// Enough for each busy shard to have a write that fails; what comes later must succeed, since a
+  /// replica writes when it opens.
+  private static final int MILLIS = 20;
+
   private DiskWriteErrors() {}
 
   /// Heals also when interrupted.
-  static void on(ServerProcess node, int millis) throws IOException, InterruptedException {
+  static void on(ServerProcess node) throws IOException, InterruptedException {
     limit(node, "0");
     try {
-      Thread.sleep(millis);
+      Thread.sleep(MILLIS);
     } finally {
       // A node that was killed meanwhile starts without a limit.
       if (node.isRunning()) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,13 +31,13 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
   private static final Pattern OF_PROCESS =
       Pattern.compile("(?:sem\\.)?faketime_(?:sem|shm)_(\\d+)");
 
-  private final NodeEnvironment network;
+  private final NodeEnvironment base;
   private final Path library;
   private final Path directory;
   private final Map<String, Path> offsets = new ConcurrentHashMap<>();
 
-  private FaketimeClocks(NodeEnvironment network, Path library, Path directory) {
-    this.network = network;
+  private FaketimeClocks(NodeEnvironment base, Path library, Path directory) {
+    this.base = base;
     this.library = library;
     this.directory = directory;
   }
@@ -70,24 +69,23 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     }
   }
 
-  /// @param network where the nodes live
+  /// @param base where the nodes live
   /// @param directory for files that say how far each clock is off
-  public static FaketimeClocks over(NodeEnvironment network, Path directory) throws IOException {
+  public static FaketimeClocks over(NodeEnvironment base, Path directory) throws IOException {
     removeLeftBehind();
     return new FaketimeClocks(
-        network,
+        base,
         library().orElseThrow(() -> new IOException(howToGetThem())),
         Files.createDirectories(directory).toAbsolutePath());
   }
 
   @Override
   public Place next() throws IOException {
-    Place place = network.next();
+    Place place = base.next();
     Path offset = directory.resolve("clock-" + offsets.size());
     write(offset, Duration.ZERO);
     offsets.put(place.host() + ":" + place.ports().getFirst(), offset);
-    var launcher = new ArrayList<>(place.launcher());
-    launcher.addAll(
+    return place.through(
         List.of(
             "env",
             "LD_PRELOAD=" + library,
@@ -97,7 +95,6 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
             // Else timed waits of a JVM return at once.
             "FAKETIME_FORCE_MONOTONIC_FIX=0",
             "NO_FAKE_STAT=1"));
-    return new Place(place.host(), place.ports(), launcher);
   }
 
   /// Sets a node's clock; the node sees it within a second.

@@ -4,9 +4,9 @@ import java.util.Random;
 
 /// One fault that the [Nemesis] can inject, with the code that causes it, waits and heals it.
 ///
-/// @param weight how often it is drawn, compared with the others of its lane
-record Fault(FaultKind kind, String name, int weight, Course course) {
-  interface Course {
+/// @param weight how often it is drawn, compared with the others of its thread
+record Fault(FaultKind kind, String name, int weight, Injection injection) {
+  interface Injection {
     /// Returns without a trace in the log when it cannot happen now. Heals also when interrupted.
     void run(Fault fault, Random random) throws Exception;
   }

@@ -51,35 +51,35 @@ public final class FaultLog implements AutoCloseable {
   /// A time in which the same was out of order.
   ///
   /// @param endNanos [Long#MAX_VALUE] while it goes on
-  public record Spell(Outage outage, long beginNanos, long endNanos) {}
+  public record OutageSpan(Outage outage, long beginNanos, long endNanos) {}
 
   /// A fault that goes on until it is closed.
   final class Open implements AutoCloseable {
     private final int number;
-    private int spell;
+    private int span;
 
-    private Open(int number, int spell) {
+    private Open(int number, int span) {
       this.number = number;
-      this.spell = spell;
+      this.span = span;
     }
 
     /// Part of it is healed: from now on no more than this is out of order.
     void now(Outage outage) {
-      spell = change(number, spell, outage);
+      span = change(number, span, outage);
     }
 
     @Override
     public void close() {
-      end(number, spell);
+      end(number, span);
     }
   }
 
   private final BufferedWriter file;
   private final List<Event> events = new ArrayList<>();
-  private final List<Spell> spells = new ArrayList<>();
+  private final List<OutageSpan> outages = new ArrayList<>();
 
-  /// The number of the event that each lane began last.
-  private final Map<Thread, Integer> lastOfLane = new HashMap<>();
+  /// The number of the event that each thread began last.
+  private final Map<Thread, Integer> lastOfThread = new HashMap<>();
 
   private FaultLog(BufferedWriter file) {
     this.file = file;
@@ -99,9 +99,9 @@ public final class FaultLog implements AutoCloseable {
     long now = System.nanoTime();
     String kind = fault.kind().word();
     events.add(new Event(kind, fault.name(), what, members, now, Long.MAX_VALUE, false));
-    spells.add(new Spell(outage, now, Long.MAX_VALUE));
+    outages.add(new OutageSpan(outage, now, Long.MAX_VALUE));
     int number = events.size() - 1;
-    lastOfLane.put(Thread.currentThread(), number);
+    lastOfThread.put(Thread.currentThread(), number);
     write(
         with(
             outage,
@@ -111,15 +111,15 @@ public final class FaultLog implements AutoCloseable {
                 .with("kind", kind)
                 .with("fault", fault.name())
                 .with("what", what)));
-    return new Open(number, spells.size() - 1);
+    return new Open(number, outages.size() - 1);
   }
 
-  private synchronized int change(int number, int spell, Outage outage) {
+  private synchronized int change(int number, int span, Outage outage) {
     long now = System.nanoTime();
-    endSpell(spell, now);
-    spells.add(new Spell(outage, now, Long.MAX_VALUE));
+    endSpan(span, now);
+    outages.add(new OutageSpan(outage, now, Long.MAX_VALUE));
     write(with(outage, Json.object().with("number", number).with("now", now)));
-    return spells.size() - 1;
+    return outages.size() - 1;
   }
 
   private static Json with(Outage outage, Json.Struct line) {
@@ -131,21 +131,21 @@ public final class FaultLog implements AutoCloseable {
     return Json.texts(nodes.stream().sorted().toList());
   }
 
-  private void endSpell(int spell, long now) {
-    spells.set(spell, new Spell(spells.get(spell).outage, spells.get(spell).beginNanos, now));
+  private void endSpan(int span, long now) {
+    outages.set(span, new OutageSpan(outages.get(span).outage, outages.get(span).beginNanos, now));
   }
 
-  private synchronized void end(int number, int spell) {
+  private synchronized void end(int number, int span) {
     long now = System.nanoTime();
-    endSpell(spell, now);
+    endSpan(span, now);
     events.set(number, events.get(number).endingAt(now));
     write(Json.object().with("number", number).with("end", now));
   }
 
-  /// The fault that the calling lane began last does not count, if it began after `sinceNanos` and
-  /// was shorter than `enough`.
+  /// The fault that the calling thread began last does not count, if it began after `sinceNanos`
+  /// and was shorter than `enough`.
   synchronized void failed(long sinceNanos, Duration enough) {
-    Integer number = lastOfLane.get(Thread.currentThread());
+    Integer number = lastOfThread.get(Thread.currentThread());
     if (number != null) {
       Event event = events.get(number);
       if (event.beginNanos >= sinceNanos && event.endNanos - event.beginNanos < enough.toNanos()) {
@@ -179,8 +179,8 @@ public final class FaultLog implements AutoCloseable {
   }
 
   /// What was out of order when, in no order.
-  public synchronized List<Spell> spells() {
-    return List.copyOf(spells);
+  public synchronized List<OutageSpan> outages() {
+    return List.copyOf(outages);
   }
 
   @Override

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Picks the next fault for one lane (thread) of the [Nemesis]: first one of each kind, so that a
-/// short run meets every kind, then the others once each, then at random by weight.
+/// Picks the next fault for one thread of the [Nemesis]: first one of each kind, so that a short
+/// run meets every kind, then the others once each, then at random by weight.
 final class FaultOrder {
   private final List<Fault> faults;
   private final Predicate<Fault> took;
@@ -46,10 +46,10 @@ final class FaultOrder {
   /// A reopening holds the only node that can be spared, often for a minute. So it does not come
   /// again before each kind of the run has had its turn. In overtime no kind comes again.
   static boolean standsBack(
-      Fault fault, List<Fault> ofAllLanes, Predicate<Fault> took, boolean isOvertime) {
+      Fault fault, List<Fault> allFaults, Predicate<Fault> took, boolean isOvertime) {
     return isOvertime
-        ? !isOfNewKind(fault, ofAllLanes, took)
-        : fault.kind() == FaultKind.REOPEN && took.test(fault) && lacksAKind(ofAllLanes, took);
+        ? !isOfNewKind(fault, allFaults, took)
+        : fault.kind() == FaultKind.REOPEN && took.test(fault) && lacksAKind(allFaults, took);
   }
 
   static boolean lacksAKind(List<Fault> faults, Predicate<Fault> took) {

@@ -29,12 +29,11 @@ final class MembershipFaults {
   /// The order to change the voters goes out within this time after it was written down.
   private static final int SWAP_MILLIS_MAX = 500;
 
-  private static final int BAD_WRITES_MILLIS = 20;
   private static final int VICTIMS_MAX = 8;
   private static final int ELECTION_MILLIS = 1_000;
 
   private final ProcessCluster cluster;
-  private final RetryingAdmin operator;
+  private final RetryingAdmin admin;
   private final VictimPicker victims;
   private final FaultLog log;
   private final Lock newFaults;
@@ -44,13 +43,13 @@ final class MembershipFaults {
   /// @param newFaults no fault begins while this is held
   MembershipFaults(
       ProcessCluster cluster,
-      RetryingAdmin operator,
+      RetryingAdmin admin,
       VictimPicker victims,
       FaultLog log,
       Lock newFaults) {
     this.newFaults = newFaults;
     this.cluster = cluster;
-    this.operator = operator;
+    this.admin = admin;
     this.victims = victims;
     this.log = log;
     this.nodesAtFirst = cluster.nodes().size();
@@ -74,8 +73,8 @@ final class MembershipFaults {
       String name = node.name();
       try (var _ = log.begin(fault, name + ", and a rebalance", Outage.NONE, Set.of(name))) {
         start(node);
-        operator.change("a rebalance", operator.admin()::rebalance);
-        operator.awaitSettled();
+        admin.change("a rebalance", admin.forChanges()::rebalance);
+        admin.awaitSettled();
       }
     }
   }
@@ -95,11 +94,11 @@ final class MembershipFaults {
       for (ServerProcess node : more) {
         start(node);
       }
-      operator.change("a rebalance", operator.admin()::rebalance);
-      operator.awaitSettled();
+      admin.change("a rebalance", admin.forChanges()::rebalance);
+      admin.awaitSettled();
       newFaults.lock();
       try {
-        operator.untilAll("every node to hold a replica", cluster.nodes(), this::holdsData);
+        admin.untilAll("every node to hold a replica", cluster.nodes(), this::holdsData);
       } finally {
         newFaults.unlock();
       }
@@ -107,11 +106,11 @@ final class MembershipFaults {
   }
 
   private boolean holdsData(ServerProcess node) {
-    return operator.status(node).replicas().stream().anyMatch(replica -> !replica.isMeta());
+    return admin.status(node).replicas().stream().anyMatch(replica -> !replica.isMeta());
   }
 
   private void start(ServerProcess node) throws InterruptedException {
-    try (var _ = operator.claim(victims, node)) {
+    try (var _ = admin.claim(victims, node)) {
       // The end of the faults starts whatever does not run.
       if (!node.isRunning()) {
         node.start();
@@ -124,30 +123,29 @@ final class MembershipFaults {
     if (cluster.nodes().size() <= nodesAtFirst) {
       join(join);
     }
-    ServerProcess node = shuffled(random).getFirst();
+    ServerProcess node = victims.shuffled(random).getFirst();
     String name = node.name();
     try (var _ = log.begin(fault, name, Outage.NONE, Set.of(name))) {
-      operator.change("the drain of " + name, epoch -> operator.admin().drainNode(name, epoch));
-      operator.until(
+      admin.change("the drain of " + name, epoch -> admin.forChanges().drainNode(name, epoch));
+      admin.until(
           name + " to be drained",
           state -> state.isDrained(name),
           state -> WaitReasons.node(state, name));
-      try (var _ = operator.claim(victims, node)) {
-        operator.change(
-            "the removal of " + name, epoch -> operator.admin().removeNode(name, epoch));
+      try (var _ = admin.claim(victims, node)) {
+        admin.change("the removal of " + name, epoch -> admin.forChanges().removeNode(name, epoch));
         cluster.removeNode(node);
       }
-      operator.awaitSettled();
+      admin.awaitSettled();
     }
   }
 
   private void drain(Fault fault, Random random) throws IOException, InterruptedException {
-    String name = shuffled(random).getFirst().name();
+    String name = victims.shuffled(random).getFirst().name();
     try (var _ = log.begin(fault, name, Outage.NONE, Set.of(name))) {
-      operator.change("the drain of " + name, epoch -> operator.admin().drainNode(name, epoch));
+      admin.change("the drain of " + name, epoch -> admin.forChanges().drainNode(name, epoch));
       Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
-      operator.change("the undrain of " + name, epoch -> operator.admin().undrainNode(name, epoch));
-      operator.awaitSettled();
+      admin.change("the undrain of " + name, epoch -> admin.forChanges().undrainNode(name, epoch));
+      admin.awaitSettled();
     }
   }
 
@@ -155,8 +153,8 @@ final class MembershipFaults {
   ///
   /// @return whether a node had to join
   private boolean makeRoom() throws IOException, InterruptedException {
-    operator.awaitSettled();
-    boolean full = cluster.nodes().size() <= operator.awaitState().replication();
+    admin.awaitSettled();
+    boolean full = cluster.nodes().size() <= admin.awaitState().replication();
     if (full) {
       join(join);
     }
@@ -164,75 +162,75 @@ final class MembershipFaults {
   }
 
   /// A join is of the same kind and can take minutes, so after one the other kinds have their turn.
-  private Fault.Course orJoin(Fault.Course course) {
+  private Fault.Injection orJoin(Fault.Injection injection) {
     return (fault, random) -> {
       if (!makeRoom()) {
-        course.run(fault, random);
+        injection.run(fault, random);
       }
     };
   }
 
   private void move(Fault fault, Random random) throws IOException, InterruptedException {
-    Shift shift = anyShift(random);
+    ShardMove shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
       order(shift);
-      operator.awaitSettled();
+      admin.awaitSettled();
     }
   }
 
   /// Pauses the moves and orders one, which has to wait. It orders none when the shard has an open
   /// move: the cluster refuses a second one until that has ended, and it may be waiting, too.
   private void pause(Fault fault, Random random) throws IOException, InterruptedException {
-    Shift shift = anyShift(random);
+    ShardMove shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
-      operator.change("a pause of the moves", operator.admin()::pauseMoves);
+      admin.change("a pause of the moves", admin.forChanges()::pauseMoves);
       try {
-        operator.change(
+        admin.change(
             "the order to move " + shift,
             epoch -> isMoving(shift.shard) ? epoch : plan(shift, epoch));
         Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
       } finally {
         // Else all later faults would wait for moves that nobody resumes.
-        operator.change("the moves to be resumed", operator.admin()::resumeMoves);
+        admin.change("the moves to be resumed", admin.forChanges()::resumeMoves);
       }
-      operator.awaitSettled();
+      admin.awaitSettled();
     }
   }
 
   private void split(Fault fault, Random random) throws IOException, InterruptedException {
-    int shards = operator.awaitState().shards().size();
+    int shards = admin.awaitState().shards().size();
     if (shards < SHARDS_MAX) {
       int shard = random.nextInt(shards);
       try (var _ = log.begin(fault, "shard " + shard, Outage.NONE)) {
-        operator.change(
+        admin.change(
             "the order to split shard " + shard,
-            epoch -> operator.admin().splitShard(shard, epoch));
-        operator.until(
+            epoch -> admin.forChanges().splitShard(shard, epoch));
+        admin.until(
             "shard " + shard + " to be split",
             state -> state.shards().size() > shards,
             WaitReasons::moves);
-        operator.awaitSettled();
+        admin.awaitSettled();
       }
     }
   }
 
-  private void order(Shift shift) throws InterruptedException {
-    operator.change("the order to move " + shift, epoch -> plan(shift, epoch));
+  private void order(ShardMove shift) throws InterruptedException {
+    admin.change("the order to move " + shift, epoch -> plan(shift, epoch));
   }
 
-  private Object plan(Shift shift, long epoch) {
-    return operator.admin().moveShard(shift.shard, shift.from, shift.to, epoch);
+  private Object plan(ShardMove shift, long epoch) {
+    return admin.forChanges().moveShard(shift.shard, shift.from, shift.to, epoch);
   }
 
   private boolean isMoving(int shard) {
-    return operator.state().unfinishedMoves().stream().anyMatch(move -> move.shard() == shard);
+    return admin.state().unfinishedMoves().stream().anyMatch(move -> move.shard() == shard);
   }
 
   /// A replica of a shard moves, and the node that leads the shard loses its log meanwhile.
   private void failLog(Fault fault, Random random) throws IOException, InterruptedException {
     makeRoom();
     // The victim may just have lost its shard to another fault. The next turn of this fault would
-    // come after all others of its lane, too late for a short run.
+    // come after all others of its thread, too late for a short run.
     for (int tries = 0; tries < VICTIMS_MAX; tries++) {
       if (failLogOfSomeLeader(fault, random)) {
         return;
@@ -243,53 +241,53 @@ final class MembershipFaults {
 
   private boolean failLogOfSomeLeader(Fault fault, Random random)
       throws IOException, InterruptedException {
-    try (var victim = operator.pick(() -> victims.leader(random))) {
+    try (var victim = admin.pick(() -> victims.leader(random))) {
       ServerProcess leader = victim.node();
-      Optional<Shift> found = shiftOfShardLedBy(leader, random);
+      Optional<ShardMove> found = shiftOfShardLedBy(leader, random);
       if (found.isPresent()) {
-        Shift shift = found.get();
+        ShardMove shift = found.get();
         try (var open = log.begin(fault, "%s, %s".formatted(leader.name(), shift), Outage.NONE)) {
           order(shift);
           awaitSwap(shift.shard);
           Thread.sleep(random.nextInt(SWAP_MILLIS_MAX));
           open.now(Outage.of(leader));
-          DiskWriteErrors.on(leader, BAD_WRITES_MILLIS);
-          operator.awaitWhole(leader);
-          operator.awaitSettled();
+          DiskWriteErrors.on(leader);
+          admin.awaitWhole(leader);
+          admin.awaitSettled();
         }
       }
       return found.isPresent();
     }
   }
 
-  private record Shift(int shard, String from, String to) {
+  private record ShardMove(int shard, String from, String to) {
     @Override
     public String toString() {
       return "shard %d from %s to %s".formatted(shard, from, to);
     }
   }
 
-  private Shift anyShift(Random random) throws InterruptedException {
-    List<ClusterState.Placed> shards = operator.awaitState().shards();
+  private ShardMove anyShift(Random random) throws InterruptedException {
+    List<ClusterState.Placed> shards = admin.awaitState().shards();
     ClusterState.Placed shard = shards.get(random.nextInt(shards.size()));
-    List<ServerProcess> nodes = shuffled(random);
+    List<ServerProcess> nodes = victims.shuffled(random);
     nodes.removeIf(node -> shard.nodes().contains(node.name()));
     String from = shard.nodes().get(random.nextInt(shard.nodes().size()));
-    return new Shift(shard.shard(), from, nodes.getFirst().name());
+    return new ShardMove(shard.shard(), from, nodes.getFirst().name());
   }
 
-  private Optional<Shift> shiftOfShardLedBy(ServerProcess leader, Random random)
+  private Optional<ShardMove> shiftOfShardLedBy(ServerProcess leader, Random random)
       throws InterruptedException {
-    ClusterState state = operator.awaitState();
-    List<Shift> shifts = new ArrayList<>();
-    for (NodeStatus.Replica replica : operator.awaitStatus(leader).replicas()) {
+    ClusterState state = admin.awaitState();
+    List<ShardMove> shifts = new ArrayList<>();
+    for (NodeStatus.Replica replica : admin.awaitStatus(leader).replicas()) {
       if (replica.role() == NodeStatus.Role.LEADER && !replica.isMeta()) {
         List<String> at = state.shards().get(replica.shard()).nodes();
         for (ServerProcess node : cluster.nodes()) {
           if (!at.contains(node.name())) {
             at.stream()
                 .filter(from -> !from.equals(leader.name()))
-                .forEach(from -> shifts.add(new Shift(replica.shard(), from, node.name())));
+                .forEach(from -> shifts.add(new ShardMove(replica.shard(), from, node.name())));
           }
         }
       }
@@ -300,7 +298,7 @@ final class MembershipFaults {
 
   /// The new replica is there, and now the voters change; or it is all over already.
   private void awaitSwap(int shard) throws InterruptedException {
-    operator.soon(
+    admin.soon(
         "the voters of shard " + shard + " to change",
         state ->
             state.unfinishedMoves().stream()
@@ -308,11 +306,5 @@ final class MembershipFaults {
                     move.shard() == shard
                         && (move.phase() == Move.Phase.PLANNED
                             || move.phase() == Move.Phase.COPYING)));
-  }
-
-  private List<ServerProcess> shuffled(Random random) {
-    List<ServerProcess> nodes = new ArrayList<>(cluster.nodes());
-    Collections.shuffle(nodes, random);
-    return nodes;
   }
 }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Injects random faults into a test cluster from parallel lanes, and heals them all when stopped.
+/// Injects random faults into a test cluster from parallel threads, and heals them when stopped.
 public final class Nemesis implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
   private static final Duration CHANGE_DEADLINE = Duration.ofSeconds(10);
@@ -41,9 +41,9 @@ public final class Nemesis implements AutoCloseable {
   /// Before the first fault of a kind, so that short runs have one of each.
   private static final int FIRST_REST_MILLIS_MAX = 500;
 
-  /// A run that has this much time for each fault of a lane must have played them all. That leaves
-  /// room for a second try: on a slow machine a kill takes 20 s, and a wiped disk 3 minutes in
-  /// which no other node is killed.
+  /// A run that has this much time for each fault of a thread must have played them all. That
+  /// leaves room for a second try: on a slow machine a kill takes 20 s, and a wiped disk 3 minutes
+  /// in which no other node is killed.
   private static final Duration TIME_FOR_EACH = Duration.ofMinutes(2);
 
   /// What is broken off sooner may not even have begun to harm: a clock that is set is seen after a
@@ -63,21 +63,22 @@ public final class Nemesis implements AutoCloseable {
 
   private final ProcessCluster cluster;
   private final FaultLog log;
+  private final Set<FaultKind> kinds;
   private final Duration length;
   private final @Nullable NetworkNamespaces network;
   private final @Nullable FaketimeClocks clocks;
   private final KvClient client;
-  private final KvClient patient;
-  private final List<Thread> lanes = new ArrayList<>();
+  private final KvClient changeClient;
+  private final List<Thread> threads = new ArrayList<>();
   private final long createdAtNanos = System.nanoTime();
 
   /// Not interrupted: a change of the cluster that was begun is brought to its end.
-  private final List<Thread> uninterruptedLanes = new ArrayList<>();
+  private final List<Thread> uninterruptedThreads = new ArrayList<>();
 
   private final List<Intended> intended = new ArrayList<>();
-  private final List<Fault> ofAllLanes = new ArrayList<>();
-  private final FaultWaiter patience;
-  private final RetryingAdmin operator;
+  private final List<Fault> allFaults = new ArrayList<>();
+  private final FaultWaiter waiter;
+  private final RetryingAdmin admin;
   private final VictimPicker victims;
   private final PlacementRecorder placements;
   private final Lock newFaults = new ReentrantLock();
@@ -108,70 +109,62 @@ public final class Nemesis implements AutoCloseable {
       long seed) {
     this.cluster = cluster;
     this.log = log;
+    this.kinds = kinds;
     this.length = length;
     this.network = network;
     this.clocks = clocks;
-    this.client = KvClient.connect(cluster.options().withDeadline(DEADLINE));
-    this.patient = KvClient.connect(cluster.options().withDeadline(CHANGE_DEADLINE));
-    this.patience = new FaultWaiter(System::nanoTime, Thread::sleep, progress);
-    this.operator = new RetryingAdmin(client.admin(), patient.admin(), patience);
+    this.client = cluster.client(DEADLINE);
+    this.changeClient = cluster.client(CHANGE_DEADLINE);
+    this.waiter = new FaultWaiter(System::nanoTime, Thread::sleep, progress);
+    this.admin = new RetryingAdmin(client.admin(), changeClient.admin(), waiter);
     this.victims = new VictimPicker(cluster, client);
-    var freezes = new PauseFaults(victims, log);
+    var pauses = new PauseFaults(victims, log);
     List<Fault> processes = new ArrayList<>(CrashFaults.bySignal(victims, log).faults());
     if (disks != null) {
       processes.addAll(CrashFaults.byPowerCut(disks, victims, log).faults());
     }
-    processes.addAll(freezes.shortOnes());
-    addStormy(processes, kinds, PROCESS_REST_MILLIS_MAX, seed);
+    processes.addAll(pauses.shortOnes());
+    addStormy(processes, PROCESS_REST_MILLIS_MAX, seed);
     if (length.compareTo(LONG_RUN) >= 0) {
-      add(
-          lanes,
-          freezes.longOnes(),
-          kinds,
-          random -> random.nextInt(LONG_REST_MILLIS_MAX),
-          seed + 3);
+      add(threads, pauses.longOnes(), random -> random.nextInt(LONG_REST_MILLIS_MAX), seed + 3);
     }
     if (network != null) {
       List<Fault> cuts = new NetworkFaults(cluster, network, victims, log).faults();
-      addStormy(cuts, kinds, NETWORK_REST_MILLIS_MAX, seed + 1);
+      addStormy(cuts, NETWORK_REST_MILLIS_MAX, seed + 1);
     }
     if (clocks != null) {
       add(
-          lanes,
+          threads,
           new ClockFaults(cluster, clocks, victims, log).faults(),
-          kinds,
           random -> random.nextInt(CLOCK_REST_MILLIS_MAX),
           seed + 4);
     }
     add(
-        lanes,
+        threads,
         new SessionFaults(cluster, log, history).faults(),
-        kinds,
         random -> random.nextInt(SESSIONS_REST_MILLIS_MAX),
         seed + 5);
     add(
-        lanes,
+        threads,
         new OverloadFaults(cluster, log, history, clients).faults(),
-        kinds,
         random -> random.nextInt(OVERLOAD_REST_MILLIS_MIN, OVERLOAD_REST_MILLIS_MAX),
         seed + 7);
-    placements = PlacementRecorder.watching(operator);
+    placements = PlacementRecorder.watching(admin);
     List<Fault> changes =
-        new ArrayList<>(new MembershipFaults(cluster, operator, victims, log, newFaults).faults());
-    changes.addAll(new DiskLossFaults(cluster, operator, victims, log, violations::add).faults());
-    add(uninterruptedLanes, changes, kinds, random -> random.nextInt(REST_MILLIS_MAX), seed + 2);
+        new ArrayList<>(new MembershipFaults(cluster, admin, victims, log, newFaults).faults());
+    changes.addAll(new DiskLossFaults(cluster, admin, victims, log, violations::add).faults());
+    add(uninterruptedThreads, changes, random -> random.nextInt(REST_MILLIS_MAX), seed + 2);
     if (network != null) {
       add(
-          uninterruptedLanes,
-          new ReopenFaults(cluster, network, operator, victims, log).faults(),
-          kinds,
+          uninterruptedThreads,
+          new ReopenFaults(cluster, network, admin, victims, log).faults(),
           random -> random.nextInt(REOPEN_REST_MILLIS_MAX),
           seed + 6);
     }
   }
 
-  private void addStormy(List<Fault> faults, Set<FaultKind> kinds, int restMillisMax, long seed) {
-    add(lanes, faults, kinds, random -> untilStorm() + random.nextInt(restMillisMax), seed);
+  private void addStormy(List<Fault> faults, int restMillisMax, long seed) {
+    add(threads, faults, random -> untilStorm() + random.nextInt(restMillisMax), seed);
   }
 
   private long untilStorm() {
@@ -182,25 +175,21 @@ public final class Nemesis implements AutoCloseable {
 
   /// @param restMillis before a fault
   private void add(
-      List<Thread> lanes,
-      List<Fault> faults,
-      Set<FaultKind> kinds,
-      ToLongFunction<Random> restMillis,
-      long seed) {
+      List<Thread> threads, List<Fault> faults, ToLongFunction<Random> restMillis, long seed) {
     List<Fault> wanted = faults.stream().filter(fault -> kinds.contains(fault.kind())).toList();
     if (!wanted.isEmpty()) {
       boolean due = TIME_FOR_EACH.multipliedBy(wanted.size()).compareTo(length) <= 0;
       wanted.forEach(fault -> intended.add(new Intended(fault.kind().word(), fault.name(), due)));
-      ofAllLanes.addAll(wanted);
+      allFaults.addAll(wanted);
       var random = new Random(seed);
-      lanes.add(
+      threads.add(
           Thread.ofVirtual().name("nemesis").unstarted(() -> run(wanted, restMillis, random)));
     }
   }
 
   public void start() {
-    lanes.forEach(Thread::start);
-    uninterruptedLanes.forEach(Thread::start);
+    threads.forEach(Thread::start);
+    uninterruptedThreads.forEach(Thread::start);
   }
 
   private void run(List<Fault> faults, ToLongFunction<Random> restMillis, Random random) {
@@ -217,8 +206,8 @@ public final class Nemesis implements AutoCloseable {
         newFaults.lockInterruptibly();
         newFaults.unlock();
         if (stopping.getCount() > 0
-            && !FaultOrder.standsBack(fault, ofAllLanes, log::has, isOvertime)) {
-          play(fault, random);
+            && !FaultOrder.standsBack(fault, allFaults, log::has, isOvertime)) {
+          inject(fault, random);
         }
       }
     } catch (InterruptedException _) {
@@ -226,10 +215,10 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  private void play(Fault fault, Random random) throws InterruptedException {
+  private void inject(Fault fault, Random random) throws InterruptedException {
     long begin = System.nanoTime();
     try {
-      fault.course().run(fault, random);
+      fault.injection().run(fault, random);
     } catch (InterruptedException e) {
       log.failed(begin, SHOWS_SOMETHING);
       throw e;
@@ -270,7 +259,7 @@ public final class Nemesis implements AutoCloseable {
 
   /// Whether a kind of fault has yet to begin.
   public boolean lacksAKind() {
-    return FaultOrder.lacksAKind(ofAllLanes, log::has);
+    return FaultOrder.lacksAKind(allFaults, log::has);
   }
 
   /// From now on, only kinds that have not taken place begin.
@@ -280,7 +269,7 @@ public final class Nemesis implements AutoCloseable {
 
   /// From any thread: [#stop] waits only a few seconds more for faults that do not end.
   public void hurry() {
-    patience.hurry();
+    waiter.hurry();
   }
 
   /// Faults that could not be inflicted or healed: the run does not show what it was meant to show.
@@ -294,16 +283,16 @@ public final class Nemesis implements AutoCloseable {
   }
 
   /// What the cluster said of itself all the time.
-  public List<PlacementRecorder.Sight> sights() {
-    return placements.sights();
+  public List<PlacementRecorder.StateSample> samples() {
+    return placements.samples();
   }
 
   /// Ends all faults and waits until all nodes are ready.
   public void stop() throws InterruptedException, IOException {
     stopping.countDown();
-    lanes.forEach(Thread::interrupt);
-    for (Thread lane : lanes) {
-      lane.join();
+    threads.forEach(Thread::interrupt);
+    for (Thread thread : threads) {
+      thread.join();
     }
     if (network != null) {
       network.heal();
@@ -316,14 +305,14 @@ public final class Nemesis implements AutoCloseable {
     }
     // Before the changes of the cluster are awaited, which may need every node.
     startAll();
-    patience.healed();
-    for (Thread lane : uninterruptedLanes) {
-      lane.join();
+    waiter.healed();
+    for (Thread thread : uninterruptedThreads) {
+      thread.join();
     }
     startAll();
     try {
       // One that ends by itself is reported as that.
-      operator.untilAll(
+      admin.untilAll(
           "all nodes to be ready", cluster.nodes(), node -> !node.isRunning() || node.isReady());
     } catch (FaultWaiter.GaveUp e) {
       note("the end of the faults", e);
@@ -347,10 +336,10 @@ public final class Nemesis implements AutoCloseable {
   @Override
   public void close() {
     stopping.countDown();
-    lanes.forEach(Thread::interrupt);
-    uninterruptedLanes.forEach(Thread::interrupt);
+    threads.forEach(Thread::interrupt);
+    uninterruptedThreads.forEach(Thread::interrupt);
     placements.close();
     client.close();
-    patient.close();
+    changeClient.close();
   }
 }

@@ -5,30 +5,16 @@ import io.ringhold.verify.ServerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.function.BiPredicate;
 
 /// Faults that partition the network, drop packets or limit bandwidth. Except in "dark node",
 /// clients still reach all nodes, including those that must know that they may no longer answer.
-final class NetworkFaults {
+record NetworkFaults(
+    ProcessCluster cluster, NetworkNamespaces network, VictimPicker victims, FaultLog log) {
   private static final int CUT_MILLIS_MIN = 2_000;
   private static final int CUT_MILLIS_MAX = 7_000;
-
-  private final ProcessCluster cluster;
-  private final NetworkNamespaces network;
-  private final VictimPicker victims;
-  private final FaultLog log;
-
-  NetworkFaults(
-      ProcessCluster cluster, NetworkNamespaces network, VictimPicker victims, FaultLog log) {
-    this.cluster = cluster;
-    this.network = network;
-    this.victims = victims;
-    this.log = log;
-  }
 
   List<Fault> faults() {
     return List.of(
@@ -80,12 +66,7 @@ final class NetworkFaults {
 
   private void leader(Fault fault, List<ServerProcess> nodes, Random random)
       throws IOException, InterruptedException {
-    Map<String, Integer> led = victims.led();
-    ServerProcess leader =
-        nodes.stream()
-            .max(Comparator.comparingInt(node -> led.getOrDefault(node.name(), 0)))
-            .orElseThrow();
-    isolate(fault, leader, nodes, random);
+    isolate(fault, victims.busiest(nodes), nodes, random);
   }
 
   private void isolate(Fault fault, ServerProcess alone, List<ServerProcess> nodes, Random random)
@@ -159,7 +140,7 @@ final class NetworkFaults {
           for (ServerProcess node : nodes) {
             for (ServerProcess other : nodes) {
               if (node != other && !hears.test(node, other)) {
-                network.deafen(node, other);
+                network.dropIncoming(node, other);
               }
             }
           }
@@ -175,11 +156,11 @@ final class NetworkFaults {
         Outage.of(dark),
         random,
         () -> {
-          network.deafenToClients(dark);
+          network.dropFromClients(dark);
           for (ServerProcess other : nodes) {
             if (other != dark) {
-              network.deafen(dark, other);
-              network.deafen(other, dark);
+              network.dropIncoming(dark, other);
+              network.dropIncoming(other, dark);
             }
           }
         });

@@ -3,7 +3,6 @@ package io.ringhold.verify.nemesis;
 import io.ringhold.verify.NodeEnvironment;
 import io.ringhold.verify.ServerProcess;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,19 +60,19 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
   @Override
   public Place next() throws IOException {
     int node = places.size();
-    String cable = cable(node);
+    String veth = veth(node);
     String address = subnet + (FIRST_ADDRESS + node);
     Shell.run("ip", "netns", "add", name(node));
     places.add(new Place(address, PORTS, launcher(node)));
-    Shell.run("ip", "link", "add", cable, "type", "veth", "peer", "eth0", "netns", name(node));
-    Shell.run("ip", "link", "set", cable, "master", bridge, "up");
-    in(node, "ip", "link", "set", "lo", "up");
-    in(node, "ip", "addr", "add", address + "/24", "dev", "eth0");
-    in(node, "ip", "link", "set", "eth0", "up");
+    Shell.run("ip", "link", "add", veth, "type", "veth", "peer", "eth0", "netns", name(node));
+    Shell.run("ip", "link", "set", veth, "master", bridge, "up");
+    in(node, "ip link set lo up");
+    in(node, "ip addr add " + address + "/24 dev eth0");
+    in(node, "ip link set eth0 up");
     return places.getLast();
   }
 
-  private String cable(int node) {
+  private String veth(int node) {
     return "rv%d.%d".formatted(pid, node);
   }
 
@@ -81,93 +80,58 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return NAMESPACE + pid + "-" + node;
   }
 
-  private List<String> inside(int node) {
-    return List.of("ip", "netns", "exec", name(node));
-  }
-
   /// In a session of its own, to which Linux gives a fair share of the processors: a node that
   /// starts does not have to wait for all threads of those that serve.
   private List<String> launcher(int node) {
-    var launcher = new ArrayList<>(inside(node));
-    launcher.add("setsid");
-    return launcher;
+    return List.of("ip", "netns", "exec", name(node), "setsid");
   }
 
-  private void in(int node, String... command) throws IOException {
-    var all = new ArrayList<>(inside(node));
-    all.addAll(List.of(command));
-    Shell.run(all);
+  /// Runs a command, whose words are separated by spaces, in the namespace of a node.
+  private String in(int node, String command) throws IOException {
+    return Shell.run(("ip netns exec " + name(node) + " " + command).split(" ", -1));
   }
 
   /// A node hears nothing more from another one.
-  void deafen(ServerProcess node, ServerProcess to) throws IOException {
-    deafen(node, to.host());
+  void dropIncoming(ServerProcess node, ServerProcess to) throws IOException {
+    dropIncoming(node, to.host());
   }
 
   /// A node hears nothing more from the clients.
-  void deafenToClients(ServerProcess node) throws IOException {
-    deafen(node, subnet + "1");
+  void dropFromClients(ServerProcess node) throws IOException {
+    dropIncoming(node, subnet + "1");
   }
 
-  private void deafen(ServerProcess node, String address) throws IOException {
-    in(homeOf(node), "iptables", "-w", "-A", "INPUT", "-s", address, "-j", "DROP");
+  private void dropIncoming(ServerProcess node, String address) throws IOException {
+    in(homeOf(node), "iptables -w -A INPUT -s " + address + " -j DROP");
   }
 
   /// Neither of two nodes says anything more to the other. [#heal] does not end it.
   void part(ServerProcess node, ServerProcess other) throws IOException {
-    mute(node, other.host());
-    mute(other, node.host());
+    dropOutgoing(node, other.host());
+    dropOutgoing(other, node.host());
   }
 
-  private void mute(ServerProcess node, String address) throws IOException {
-    in(homeOf(node), "iptables", "-w", "-A", "OUTPUT", "-d", address, "-j", "DROP");
+  private void dropOutgoing(ServerProcess node, String address) throws IOException {
+    in(homeOf(node), "iptables -w -A OUTPUT -d " + address + " -j DROP");
   }
 
   /// All nodes that were parted talk again.
   void unite() throws IOException {
     for (int node = 0; node < places.size(); node++) {
-      in(node, "iptables", "-w", "-F", "OUTPUT");
+      in(node, "iptables -w -F OUTPUT");
     }
   }
 
   /// A node loses this share of the packets that it is sent.
   void lose(ServerProcess node, double share) throws IOException {
-    String probability = String.format(Locale.ROOT, "%.2f", share);
-    in(
-        homeOf(node),
-        "iptables",
-        "-w",
-        "-A",
-        "INPUT",
-        "-i",
-        "eth0",
-        "-m",
-        "statistic",
-        "--mode",
-        "random",
-        "--probability",
-        probability,
-        "-j",
-        "DROP");
+    String match = String.format(Locale.ROOT, "statistic --mode random --probability %.2f", share);
+    in(homeOf(node), "iptables -w -A INPUT -i eth0 -m " + match + " -j DROP");
   }
 
   /// A node sends no faster than this.
   void slow(ServerProcess node, int kilobitsPerSecond) throws IOException {
-    in(
-        homeOf(node),
-        "tc",
-        "qdisc",
-        "replace",
-        "dev",
-        "eth0",
-        "root",
-        "tbf",
-        "rate",
-        kilobitsPerSecond + "kbit",
-        "burst",
-        "16kb",
-        "latency",
-        "400ms");
+    String limit = "rate " + kilobitsPerSecond + "kbit burst 16kb latency 400ms";
+    in(homeOf(node), "tc qdisc replace dev eth0 root tbf " + limit);
   }
 
   private int homeOf(ServerProcess node) {
@@ -177,17 +141,11 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
   /// Undoes all harm but that of [#part].
   void heal() throws IOException {
     for (int node = 0; node < places.size(); node++) {
-      in(node, "iptables", "-w", "-F", "INPUT");
-      if (Shell.run(inside("tc", node)).contains("tbf")) {
-        in(node, "tc", "qdisc", "del", "dev", "eth0", "root");
+      in(node, "iptables -w -F INPUT");
+      if (in(node, "tc qdisc show dev eth0").contains("tbf")) {
+        in(node, "tc qdisc del dev eth0 root");
       }
     }
-  }
-
-  private List<String> inside(String tool, int node) {
-    var all = new ArrayList<>(inside(node));
-    all.addAll(List.of(tool, "qdisc", "show", "dev", "eth0"));
-    return all;
   }
 
   private static void removeLeftBehind() throws IOException {
@@ -221,7 +179,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     try {
       for (int node = 0; node < places.size(); node++) {
         // A namespace lives on for as long as a dying process is in it, but without a cable.
-        Shell.run("ip", "link", "del", cable(node));
+        Shell.run("ip", "link", "del", veth(node));
         removeNamespace(name(node));
       }
       Shell.run("ip", "link", "del", bridge);

@@ -6,14 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Faults that pause a node's process with SIGSTOP, and resume it with SIGCONT after a while.
-final class PauseFaults {
-  private final VictimPicker victims;
-  private final FaultLog log;
-
-  PauseFaults(VictimPicker victims, FaultLog log) {
-    this.victims = victims;
-    this.log = log;
-  }
+record PauseFaults(VictimPicker victims, FaultLog log) {
 
   List<Fault> shortOnes() {
     return List.of(

@@ -19,25 +19,25 @@ public final class PlacementRecorder implements AutoCloseable {
   ///
   /// @param firstNanos when it was heard first
   /// @param lastNanos when it was still so: the cluster was asked then, and this was its answer
-  public record Sight(ClusterState state, long firstNanos, long lastNanos) {}
+  public record StateSample(ClusterState state, long firstNanos, long lastNanos) {}
 
   /// What may have been true in a time. Where one placement follows another, both are there from
-  /// the last sight of the one to the first sight of the other.
+  /// the last sample of the one to the first sample of the other.
   ///
   /// @param voters by shard; more than one set while a replica moves, of which nobody knows from
   ///   outside in which moment the vote goes over
   public record Placement(Map<Integer, Set<Set<String>>> voters, long beginNanos, long endNanos) {}
 
-  private final RetryingAdmin operator;
-  private final List<Sight> sights = new ArrayList<>();
+  private final RetryingAdmin admin;
+  private final List<StateSample> samples = new ArrayList<>();
   private final Thread watcher = Thread.ofVirtual().name("placements").unstarted(this::watch);
 
-  private PlacementRecorder(RetryingAdmin operator) {
-    this.operator = operator;
+  private PlacementRecorder(RetryingAdmin admin) {
+    this.admin = admin;
   }
 
-  static PlacementRecorder watching(RetryingAdmin operator) {
-    var placements = new PlacementRecorder(operator);
+  static PlacementRecorder watching(RetryingAdmin admin) {
+    var placements = new PlacementRecorder(admin);
     placements.watcher.start();
     return placements;
   }
@@ -47,9 +47,9 @@ public final class PlacementRecorder implements AutoCloseable {
       while (true) {
         long asked = System.nanoTime();
         try {
-          note(operator.state(), asked);
+          note(admin.state(), asked);
         } catch (KvException _) {
-          // Nobody answers; the next sight tells what has changed meanwhile.
+          // Nobody answers; the next sample tells what has changed meanwhile.
         }
         Thread.sleep(PERIOD);
       }
@@ -59,16 +59,16 @@ public final class PlacementRecorder implements AutoCloseable {
   }
 
   private synchronized void note(ClusterState state, long asked) {
-    if (!sights.isEmpty() && sights.getLast().state.epoch() == state.epoch()) {
-      Sight same = sights.removeLast();
-      sights.add(new Sight(same.state, same.firstNanos, asked));
+    if (!samples.isEmpty() && samples.getLast().state.epoch() == state.epoch()) {
+      StateSample same = samples.removeLast();
+      samples.add(new StateSample(same.state, same.firstNanos, asked));
     } else {
-      sights.add(new Sight(state, System.nanoTime(), asked));
+      samples.add(new StateSample(state, System.nanoTime(), asked));
     }
   }
 
-  synchronized List<Sight> sights() {
-    return List.copyOf(sights);
+  synchronized List<StateSample> samples() {
+    return List.copyOf(samples);
   }
 
   private static Map<Integer, Set<Set<String>>> voters(ClusterState state) {
@@ -99,14 +99,14 @@ public final class PlacementRecorder implements AutoCloseable {
   }
 
   /// Which nodes voted when.
-  public static List<Placement> of(List<Sight> sights) {
+  public static List<Placement> of(List<StateSample> samples) {
     List<Placement> placements = new ArrayList<>();
-    for (int i = 0; i < sights.size(); i++) {
+    for (int i = 0; i < samples.size(); i++) {
       placements.add(
           new Placement(
-              voters(sights.get(i).state),
-              i == 0 ? Long.MIN_VALUE : sights.get(i - 1).lastNanos,
-              i == sights.size() - 1 ? Long.MAX_VALUE : sights.get(i + 1).firstNanos));
+              voters(samples.get(i).state),
+              i == 0 ? Long.MIN_VALUE : samples.get(i - 1).lastNanos,
+              i == samples.size() - 1 ? Long.MAX_VALUE : samples.get(i + 1).firstNanos));
     }
     return placements;
   }

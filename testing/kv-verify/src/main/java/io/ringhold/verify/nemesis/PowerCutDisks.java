@@ -43,10 +43,10 @@ public final class PowerCutDisks implements NodeEnvironment {
       for (@disks) { ioctl $_, 0x8004587d, my $how = pack('L', 2) or die "shutdown: $!" }
       """;
 
-  private final NodeEnvironment network;
+  private final NodeEnvironment base;
 
-  private PowerCutDisks(NodeEnvironment network) {
-    this.network = network;
+  private PowerCutDisks(NodeEnvironment base) {
+    this.base = base;
   }
 
   /// Whether this process may make such disks.
@@ -73,17 +73,14 @@ public final class PowerCutDisks implements NodeEnvironment {
     return "it needs root, perl, and ext4 on a loop device";
   }
 
-  /// @param network where the nodes live
-  public static PowerCutDisks over(NodeEnvironment network) {
-    return new PowerCutDisks(network);
+  /// @param base where the nodes live
+  public static PowerCutDisks over(NodeEnvironment base) {
+    return new PowerCutDisks(base);
   }
 
   @Override
   public Place next() throws IOException {
-    Place place = network.next();
-    var launcher = new ArrayList<>(place.launcher());
-    launcher.addAll(LAUNCHER);
-    return new Place(place.host(), place.ports(), launcher);
+    return base.next().through(LAUNCHER);
   }
 
   /// Cuts the power of all these nodes at the same moment. They end also when this fails.

@@ -16,45 +16,27 @@ import java.util.Set;
 ///
 /// Such a follower has forgotten what it knew until it has read its log. Whoever takes its silence
 /// for consent lets the old leader answer what is no longer true.
-final class ReopenFaults {
+record ReopenFaults(
+    ProcessCluster cluster,
+    NetworkNamespaces network,
+    RetryingAdmin admin,
+    VictimPicker victims,
+    FaultLog log) {
   /// Longer than the others need to elect a leader.
   private static final int FROZEN_MILLIS_MIN = 2_200;
 
   private static final int FROZEN_MILLIS_MAX = 4_000;
 
-  /// Enough for each busy shard to have a write that fails; what comes later must succeed, since a
-  /// replica writes when it opens.
-  private static final int BAD_WRITES_MILLIS = 20;
-
   private static final int HALF_CUT_MILLIS_MAX = 3_000;
-
-  private final ProcessCluster cluster;
-  private final NetworkNamespaces network;
-  private final RetryingAdmin operator;
-  private final VictimPicker victims;
-  private final FaultLog log;
-
-  ReopenFaults(
-      ProcessCluster cluster,
-      NetworkNamespaces network,
-      RetryingAdmin operator,
-      VictimPicker victims,
-      FaultLog log) {
-    this.cluster = cluster;
-    this.network = network;
-    this.operator = operator;
-    this.victims = victims;
-    this.log = log;
-  }
 
   List<Fault> faults() {
     return List.of(new Fault(FaultKind.REOPEN, "follower of a deposed leader", 1, this::reopen));
   }
 
   private void reopen(Fault fault, Random random) throws IOException, InterruptedException {
-    VictimPicker.Claim deposed = operator.pick(() -> victims.leader(random));
+    VictimPicker.Claim deposed = admin.pick(() -> victims.leader(random));
     ServerProcess leader = deposed.node();
-    try (var reopened = operator.pick(() -> another(leader, random))) {
+    try (var reopened = admin.pick(() -> another(leader, random))) {
       ServerProcess follower = reopened.node();
       String what = "%s, as soon as %s is back".formatted(follower.name(), leader.name());
       List<ServerProcess> rest = new ArrayList<>(cluster.nodes());
@@ -66,7 +48,7 @@ final class ReopenFaults {
           }
           leader.freeze();
           Thread.sleep(random.nextInt(FROZEN_MILLIS_MIN, FROZEN_MILLIS_MAX));
-          DiskWriteErrors.on(follower, BAD_WRITES_MILLIS);
+          DiskWriteErrors.on(follower);
           leader.thaw();
           Thread.sleep(random.nextInt(HALF_CUT_MILLIS_MAX));
         } finally {
@@ -75,7 +57,7 @@ final class ReopenFaults {
           deposed.close();
         }
         open.now(Outage.of(follower));
-        operator.awaitWhole(follower);
+        admin.awaitWhole(follower);
       }
     } finally {
       deposed.close();

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -39,32 +40,32 @@ final class RetryingAdmin {
 
   private final KvAdmin admin;
   private final KvAdmin forChanges;
-  private final FaultWaiter patience;
+  private final FaultWaiter waiter;
 
   /// @param admin gives up soon, so that a look meets the next node
   /// @param forChanges waits as long as the command line: a change takes several rounds
-  RetryingAdmin(KvAdmin admin, KvAdmin forChanges, FaultWaiter patience) {
+  RetryingAdmin(KvAdmin admin, KvAdmin forChanges, FaultWaiter waiter) {
     this.forChanges = forChanges;
     this.admin = admin;
-    this.patience = patience;
+    this.waiter = waiter;
   }
 
-  KvAdmin admin() {
+  KvAdmin forChanges() {
     return forChanges;
   }
 
-  /// For a fault that has not begun. Waits its turn: the other lanes leave a node free for moments
-  /// only.
+  /// For a fault that has not begun. Waits its turn: the other threads leave a node free for
+  /// moments only.
   ///
   /// @throws InterruptedException also when the time for faults is over
   VictimPicker.Claim pick(Supplier<Optional<VictimPicker.Claim>> ask) throws InterruptedException {
     Optional<VictimPicker.Claim> claim =
-        patience.until(
+        waiter.until(
             "a node to harm",
             On.ANOTHER_FAULT,
             POLL,
             () -> {
-              if (patience.isHealed()) {
+              if (waiter.isHealed()) {
                 return new Found<>(Optional.empty());
               }
               Optional<VictimPicker.Claim> free = ask.get();
@@ -75,7 +76,7 @@ final class RetryingAdmin {
 
   /// For a fault that cannot end without this node.
   VictimPicker.Claim claim(VictimPicker victims, ServerProcess node) throws InterruptedException {
-    return patience.until(
+    return waiter.until(
         node.name() + " to be free",
         On.ANOTHER_FAULT,
         POLL,
@@ -139,7 +140,7 @@ final class RetryingAdmin {
 
   private <T> T ask(String what, Duration poll, Supplier<Look<T>> look)
       throws InterruptedException {
-    return patience.until(
+    return waiter.until(
         what,
         On.CLUSTER,
         poll,
@@ -152,23 +153,19 @@ final class RetryingAdmin {
         });
   }
 
-  interface Change {
-    Object from(long epoch);
-  }
-
   /// Decides again whenever the cluster has changed meanwhile or cannot be asked. A refusal after a
   /// try of unknown outcome means that the change was made by that one.
   ///
   /// @param what such as "the removal of node-1"
-  void change(String what, Change change) throws InterruptedException {
+  void change(String what, LongFunction<Object> change) throws InterruptedException {
     var doubt = new AtomicBoolean();
-    patience.until(
+    waiter.until(
         what,
         On.CLUSTER,
         POLL,
         () -> {
           try {
-            change.from(state().epoch());
+            var _ = change.apply(state().epoch());
           } catch (KvException e) {
             if (e.kind() == KvException.Kind.INDETERMINATE) {
               doubt.set(true);

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.KvGrpc;
-import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
@@ -23,7 +22,7 @@ import java.util.stream.IntStream;
 ///
 /// Not with the client library, which acknowledges. They delete keys that never were, so that a
 /// history needs to know no more than how many versions that took.
-final class SessionFaults {
+record SessionFaults(ProcessCluster cluster, FaultLog log, Consumer<Operation> history) {
   private static final int CLIENTS = 8;
   private static final int OPERATIONS_PER_BATCH = 1_000;
 
@@ -32,16 +31,6 @@ final class SessionFaults {
 
   private static final int MILLIS_MIN = 10_000;
   private static final int MILLIS_MAX = 20_000;
-
-  private final ProcessCluster cluster;
-  private final FaultLog log;
-  private final Consumer<Operation> history;
-
-  SessionFaults(ProcessCluster cluster, FaultLog log, Consumer<Operation> history) {
-    this.cluster = cluster;
-    this.log = log;
-    this.history = history;
-  }
 
   List<Fault> faults() {
     return List.of(new Fault(FaultKind.SESSIONS, "nothing acknowledged", 1, this::run));
@@ -77,11 +66,7 @@ final class SessionFaults {
     BatchRequest.Builder batch = batch(random.nextLong());
     for (long request = 1; !Thread.currentThread().isInterrupted(); request++) {
       // acknowledged_below stays 0.
-      batch.setIdentity(
-          RequestIdentity.newBuilder()
-              .setClientId(client)
-              .setRequestId(request)
-              .setIssuedAtMs(System.currentTimeMillis()));
+      batch.setIdentity(WorkloadProtos.identity(client, request, 0));
       var _ =
           recorder.record(
               null,

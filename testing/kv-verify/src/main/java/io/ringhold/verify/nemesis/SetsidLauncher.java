@@ -2,7 +2,7 @@ package io.ringhold.verify.nemesis;
 
 import io.ringhold.verify.NodeEnvironment;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.List;
 
 /// Starts each node with `setsid`, because Linux gives each session a fair share of the processors.
 /// A starting node then need not wait for all threads of the clients and of the other nodes.
@@ -10,17 +10,12 @@ public final class SetsidLauncher {
   private SetsidLauncher() {}
 
   /// On a system without `setsid` it is the same network.
-  public static NodeEnvironment over(NodeEnvironment network) {
+  public static NodeEnvironment over(NodeEnvironment base) {
     try {
       Shell.run("setsid", "true");
     } catch (IOException _) {
-      return network;
+      return base;
     }
-    return () -> {
-      NodeEnvironment.Place place = network.next();
-      var launcher = new ArrayList<>(place.launcher());
-      launcher.add("setsid");
-      return new NodeEnvironment.Place(place.host(), place.ports(), launcher);
-    };
+    return () -> base.next().through(List.of("setsid"));
   }
 }

@@ -28,7 +28,7 @@ public final class StallSampler implements AutoCloseable {
   public StallSampler(ProcessCluster cluster, FaultLog faults) {
     this.cluster = cluster;
     this.faults = faults;
-    this.client = KvClient.connect(cluster.options().withDeadline(DEADLINE));
+    this.client = cluster.client(DEADLINE);
   }
 
   public void start() {
@@ -85,19 +85,19 @@ public final class StallSampler implements AutoCloseable {
 
   private Set<String> harmed(long sinceNanos) {
     Set<String> harmed = new HashSet<>();
-    for (FaultLog.Spell spell : faults.spells()) {
-      if (spell.endNanos() > sinceNanos && !isLostDisk(spell)) {
-        harmed.addAll(spell.outage().down());
-        spell.outage().apart().forEach(harmed::addAll);
+    for (FaultLog.OutageSpan span : faults.outages()) {
+      if (span.endNanos() > sinceNanos && !isLostDisk(span)) {
+        harmed.addAll(span.outage().down());
+        span.outage().apart().forEach(harmed::addAll);
       }
     }
     return harmed;
   }
 
   /// Such a node counts as down until it has its replicas back, but nothing hinders their moves.
-  private boolean isLostDisk(FaultLog.Spell spell) {
+  private boolean isLostDisk(FaultLog.OutageSpan span) {
     return faults.events().stream()
-        .anyMatch(fault -> fault.beginNanos() == spell.beginNanos() && fault.losesDisk());
+        .anyMatch(fault -> fault.beginNanos() == span.beginNanos() && fault.losesDisk());
   }
 
   /// The thread closes the client, so that none of its calls meets a closed one.

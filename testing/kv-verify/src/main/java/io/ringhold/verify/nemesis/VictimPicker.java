@@ -96,8 +96,15 @@ final class VictimPicker {
         : running.stream().flatMap(node -> claim(node).stream()).toList();
   }
 
+  /// The one of these nodes that leads most shards. It is not reserved.
+  ServerProcess busiest(List<ServerProcess> nodes) {
+    Map<String, Integer> led = led();
+    return Collections.max(
+        nodes, Comparator.comparingInt(node -> led.getOrDefault(node.name(), 0)));
+  }
+
   /// How many shards each node leads that leads one, as far as anybody answers.
-  Map<String, Integer> led() {
+  private Map<String, Integer> led() {
     Map<String, Integer> led = new HashMap<>();
     try {
       for (ClusterMap.Shard shard : client.clusterMap().shards()) {
@@ -111,7 +118,7 @@ final class VictimPicker {
     return led;
   }
 
-  private List<ServerProcess> shuffled(Random random) {
+  List<ServerProcess> shuffled(Random random) {
     List<ServerProcess> nodes = new ArrayList<>(cluster.nodes());
     Collections.shuffle(nodes, random);
     return nodes;

@@ -9,6 +9,7 @@ import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.history.Verb;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.PlacementRecorder.Placement;
+import io.ringhold.verify.report.QuorumIntervals.Span;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,17 +80,17 @@ final class AvailabilityChecker {
   /// Those that are worth a look: the longest of each shard that was asked for anything while it
   /// had a majority, and all from [#NOTABLE] on.
   static List<Standstill> of(
-      List<Operation> history, List<Placement> placements, List<FaultLog.Spell> spells) {
+      List<Operation> history, List<Placement> placements, List<FaultLog.OutageSpan> outages) {
     List<Standstill> all = new ArrayList<>();
-    Map<Integer, List<QuorumIntervals.Span>> reach = new HashMap<>();
+    Map<Integer, List<Span>> reach = new HashMap<>();
     long begin = history.stream().mapToLong(Operation::startNanos).min().orElse(0);
     long end = history.stream().mapToLong(Operation::endNanos).max().orElse(0);
     byTraffic(history)
         .forEach((traffic, operations) -> {
-          List<QuorumIntervals.Span> spans =
+          List<Span> spans =
               reach.computeIfAbsent(
                   traffic.shard,
-                  shard -> QuorumIntervals.of(shard, placements, spells, begin, end));
+                  shard -> QuorumIntervals.of(shard, placements, outages, begin, end));
           List<Standstill> found =
               silencesInReach(operations, spans, begin + START.toNanos())
                   .map(silence ->
@@ -188,74 +189,60 @@ final class AvailabilityChecker {
           level instanceof ReadLevel.Linearizable ? Optional.of(key) : Optional.empty();
       // Without an answer it may have waited for another shard, of which it wrote keys too.
       case Action.Batch(var puts) ->
-          isAnswered(operation) ? Optional.of(puts.getFirst().key()) : Optional.empty();
+          operation.isAnswered() ? Optional.of(puts.getFirst().key()) : Optional.empty();
       case Action.Scan _, Action.Filler _, Verb _ -> Optional.empty();
     };
   }
 
-  private static boolean isAnswered(Operation operation) {
-    return switch (operation.outcome()) {
-      case Outcome.Ok _ -> true;
-      case Outcome.Failed(var _, int _, long current) -> current != Outcome.Failed.SAYS_NOTHING;
-      case Outcome.Unknown _ -> false;
-    };
-  }
-
   /// @param started when the first answer must have been given
-  private static Stream<QuorumIntervals.Span> silencesInReach(
-      List<Operation> operations, List<QuorumIntervals.Span> reach, long started) {
-    long first =
+  private static Stream<Span> silencesInReach(
+      List<Operation> operations, List<Span> reach, long started) {
+    long[] answers =
         operations.stream()
-            .filter(AvailabilityChecker::isAnswered)
+            .filter(Operation::isAnswered)
             .mapToLong(Operation::endNanos)
-            .min()
-            .orElse(started);
-    long from = Math.min(first, started);
-    return silences(operations).stream()
+            .sorted()
+            .toArray();
+    long from = answers.length == 0 ? started : Math.min(answers[0], started);
+    return silences(operations, answers).stream()
         .flatMap(silence ->
             reach.stream()
                 .map(span ->
-                    new QuorumIntervals.Span(
+                    new Span(
                         Math.max(from, Math.max(silence.beginNanos(), span.beginNanos())),
                         Math.min(silence.endNanos(), span.endNanos()))))
         .filter(span -> span.endNanos() > span.beginNanos());
   }
 
   /// Times in which somebody waited and nobody got an answer.
-  private static List<QuorumIntervals.Span> silences(List<Operation> operations) {
-    long[] answers =
-        operations.stream()
-            .filter(AvailabilityChecker::isAnswered)
-            .mapToLong(Operation::endNanos)
-            .sorted()
-            .toArray();
-    List<QuorumIntervals.Span> silences = new ArrayList<>();
+  private static List<Span> silences(List<Operation> operations, long[] answers) {
+    List<Span> silences = new ArrayList<>();
     int next = 0;
-    for (QuorumIntervals.Span asked : asked(operations)) {
+    for (Span asked : asked(operations)) {
       long since = asked.beginNanos();
       for (; next < answers.length && answers[next] <= asked.endNanos(); next++) {
-        silences.add(new QuorumIntervals.Span(since, answers[next]));
+        silences.add(new Span(since, answers[next]));
         since = answers[next];
       }
-      silences.add(new QuorumIntervals.Span(since, asked.endNanos()));
+      silences.add(new Span(since, asked.endNanos()));
     }
     return silences;
   }
 
   /// Times in which somebody wanted something.
-  private static List<QuorumIntervals.Span> asked(List<Operation> operations) {
+  private static List<Span> asked(List<Operation> operations) {
     List<Operation> sorted = new ArrayList<>(operations);
     Collections.sort(sorted, Comparator.comparingLong(Operation::startNanos));
-    List<QuorumIntervals.Span> asked = new ArrayList<>();
+    List<Span> asked = new ArrayList<>();
     for (Operation operation : sorted) {
       long begin = operation.startNanos();
       long end = operation.endNanos();
       if (!asked.isEmpty() && begin <= asked.getLast().endNanos() + REST_NANOS_MAX) {
-        QuorumIntervals.Span last = asked.removeLast();
+        Span last = asked.removeLast();
         begin = last.beginNanos();
         end = Math.max(last.endNanos(), end);
       }
-      asked.add(new QuorumIntervals.Span(begin, end));
+      asked.add(new Span(begin, end));
     }
     return asked;
   }

@@ -1,7 +1,5 @@
 package io.ringhold.verify.report;
 
-import static java.util.stream.Collectors.toCollection;
-
 import io.ringhold.client.ReadLevel;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
@@ -13,7 +11,6 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// Lists what a `kv verify` run did not check, so that nobody overrates its verdict.
 final class CoverageGaps {
@@ -94,8 +91,7 @@ final class CoverageGaps {
 
   private static Set<String> levelsNotUsed(List<Operation> history) {
     Set<String> levels =
-        Stream.of("linearizable", "session", "bounded_ms", "stale")
-            .collect(toCollection(LinkedHashSet::new));
+        new LinkedHashSet<>(List.of("linearizable", "session", "bounded_ms", "stale"));
     for (Operation operation : history) {
       if (operation.action() instanceof Action.Get(var _, var level)) {
         levels.remove(

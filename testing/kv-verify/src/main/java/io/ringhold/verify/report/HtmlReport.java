@@ -43,10 +43,6 @@ public final class HtmlReport {
     this.summary = summary;
   }
 
-  public static String of(RunSummary summary) {
-    return of(summary, Map.of());
-  }
-
   /// @param transactions the figures of those workloads; empty if there were none
   public static String of(RunSummary summary, Map<String, Long> transactions) {
     return new HtmlReport(summary).write(transactions);
@@ -97,17 +93,10 @@ public final class HtmlReport {
   }
 
   private void times(String title, Map<Integer, Duration> byShard) {
-    table(
-        title,
-        "shard",
-        "ms",
-        byShard.entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    entry -> String.format(Locale.ROOT, "%3d", entry.getKey()),
-                    entry -> entry.getValue().toMillis(),
-                    (one, _) -> one,
-                    TreeMap::new)));
+    Map<String, Long> rows = new TreeMap<>();
+    byShard.forEach(
+        (shard, time) -> rows.put(String.format(Locale.ROOT, "%3d", shard), time.toMillis()));
+    table(title, "shard", "ms", rows);
   }
 
   private void violations() {

@@ -8,7 +8,7 @@ import io.ringhold.client.ClusterState.MemberState;
 import io.ringhold.client.Move;
 import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.nemesis.FaultLog;
-import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,19 +36,19 @@ final class MembershipChecker {
     this.faults = faults;
   }
 
-  static List<Violation> in(List<Sight> sights, List<FaultLog.Event> faults) {
+  static List<Violation> in(List<StateSample> samples, List<FaultLog.Event> faults) {
     var changes = new MembershipChecker(faults);
-    Sight newest = null;
-    for (Sight sight : sights) {
-      if (newest != null && sight.state().epoch() < newest.state().epoch()) {
+    StateSample newest = null;
+    for (StateSample sample : samples) {
+      if (newest != null && sample.state().epoch() < newest.state().epoch()) {
         changes.add(
             "epoch %d was answered as the newest one after epoch %d"
-                .formatted(sight.state().epoch(), newest.state().epoch()));
+                .formatted(sample.state().epoch(), newest.state().epoch()));
       } else {
         if (newest != null) {
-          changes.compare(newest, sight);
+          changes.compare(newest, sample);
         }
-        newest = sight;
+        newest = sample;
       }
     }
     return changes.violations;
@@ -58,7 +58,7 @@ final class MembershipChecker {
     violations.add(new Violation("members", "the cluster", message, List.of()));
   }
 
-  private void compare(Sight before, Sight after) {
+  private void compare(StateSample before, StateSample after) {
     List<FaultLog.Event> meanwhile =
         faults.stream()
             .filter(fault ->

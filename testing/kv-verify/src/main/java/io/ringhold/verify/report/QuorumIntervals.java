@@ -19,17 +19,21 @@ final class QuorumIntervals {
   private QuorumIntervals() {}
 
   static List<Span> of(
-      int shard, List<Placement> placements, List<FaultLog.Spell> spells, long begin, long end) {
+      int shard,
+      List<Placement> placements,
+      List<FaultLog.OutageSpan> outages,
+      long begin,
+      long end) {
     var moments = new TreeSet<>(List.of(begin, end));
     Stream.concat(
             placements.stream().flatMap(p -> Stream.of(p.beginNanos(), p.endNanos())),
-            spells.stream().flatMap(s -> Stream.of(s.beginNanos(), s.endNanos())))
+            outages.stream().flatMap(s -> Stream.of(s.beginNanos(), s.endNanos())))
         .filter(moment -> moment > begin && moment < end)
         .forEach(moments::add);
     List<Span> spans = new ArrayList<>();
     long from = begin;
     for (long to : moments.tailSet(begin, false)) {
-      if (hasMajority(shard, placements, spells, from, to)) {
+      if (hasMajority(shard, placements, outages, from, to)) {
         boolean goesOn = !spans.isEmpty() && spans.getLast().endNanos == from;
         spans.add(new Span(goesOn ? spans.removeLast().beginNanos : from, to));
       }
@@ -40,13 +44,17 @@ final class QuorumIntervals {
 
   /// Whether it had one from the first moment to the second, between which nothing changes.
   private static boolean hasMajority(
-      int shard, List<Placement> placements, List<FaultLog.Spell> spells, long from, long to) {
+      int shard,
+      List<Placement> placements,
+      List<FaultLog.OutageSpan> outages,
+      long from,
+      long to) {
     Set<String> down = new HashSet<>();
     Set<Set<String>> apart = new HashSet<>();
-    for (FaultLog.Spell spell : spells) {
-      if (spell.beginNanos() < to && spell.endNanos() > from) {
-        down.addAll(spell.outage().down());
-        apart.addAll(spell.outage().apart());
+    for (FaultLog.OutageSpan span : outages) {
+      if (span.beginNanos() < to && span.endNanos() > from) {
+        down.addAll(span.outage().down());
+        apart.addAll(span.outage().apart());
       }
     }
     var outage = new Outage(down, apart);

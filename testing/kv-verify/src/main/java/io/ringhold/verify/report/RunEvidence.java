@@ -5,7 +5,7 @@ import io.ringhold.verify.check.HistoryCheck;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
-import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// @param faultsAsked words of the kinds of faults that were asked for
 /// @param faultsLeftOut kinds that would have been asked for if they were possible, and why not
 /// @param faultsIntended those of the asked kinds that this run can make
-/// @param spells what was out of order when
-/// @param sights what the cluster said of itself; empty when nobody looked
-/// @param mishaps why the run may not show what it was meant to show: faults that failed, clients
-///   that ended early
+/// @param outages what was out of order when
+/// @param samples what the cluster said of itself; empty when nobody looked
+/// @param voidReasons why the run may not show what it was meant to show: faults that failed,
+///   clients that ended early
 /// @param replicas null when they could not be compared
 public record RunEvidence(
     String commit,
@@ -34,9 +34,9 @@ public record RunEvidence(
     List<String> faultsLeftOut,
     List<Nemesis.Intended> faultsIntended,
     List<FaultLog.Event> faults,
-    List<FaultLog.Spell> spells,
-    List<Sight> sights,
-    List<String> mishaps,
+    List<FaultLog.OutageSpan> outages,
+    List<StateSample> samples,
+    List<String> voidReasons,
     @Nullable ReplicaComparison replicas,
     HistoryCheck judgement) {
   public RunEvidence {
@@ -45,9 +45,9 @@ public record RunEvidence(
     faultsLeftOut = List.copyOf(faultsLeftOut);
     faultsIntended = List.copyOf(faultsIntended);
     faults = List.copyOf(faults);
-    spells = List.copyOf(spells);
-    sights = List.copyOf(sights);
-    mishaps = List.copyOf(mishaps);
+    outages = List.copyOf(outages);
+    samples = List.copyOf(samples);
+    voidReasons = List.copyOf(voidReasons);
   }
 
   long beginNanos() {

@@ -39,19 +39,22 @@ public record RunSummary(
     List<String> reasons,
     List<String> notLookedAt,
     Verdict verdict) {
-  public static RunSummary of(RunEvidence evidence) {
+  /// @param notLookedAt what the verdict says nothing about, beyond what the evidence shows
+  public static RunSummary of(RunEvidence evidence, List<String> notLookedAt) {
     Duration length = Duration.ofNanos(evidence.endNanos() - evidence.beginNanos());
     List<String> reasons = VoidReasons.in(evidence, length);
     List<AvailabilityChecker.Standstill> all =
         AvailabilityChecker.of(
-            evidence.history(), PlacementRecorder.of(evidence.sights()), evidence.spells());
+            evidence.history(), PlacementRecorder.of(evidence.samples()), evidence.outages());
     Map<Integer, AvailabilityChecker.Standstill> standstills =
         AvailabilityChecker.longestByShard(all);
+    Map<Integer, Duration> lengths = new TreeMap<>();
+    standstills.forEach((shard, standstill) -> lengths.put(shard, standstill.length()));
     HistoryCheck judgement =
         evidence
             .judgement()
             .and(AvailabilityChecker.violations(standstills.values(), evidence))
-            .and(MembershipChecker.in(evidence.sights(), evidence.faults()))
+            .and(MembershipChecker.in(evidence.samples(), evidence.faults()))
             .and(DataLossChecker.in(evidence.history(), evidence.replicas()));
     boolean violated = !judgement.violations().isEmpty() || !evidence.differences().isEmpty();
     return new RunSummary(
@@ -71,34 +74,12 @@ public record RunSummary(
             .collect(
                 Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting())),
         writePauses(evidence),
-        standstills.values().stream()
-            .collect(
-                Collectors.toMap(
-                    AvailabilityChecker.Standstill::shard,
-                    AvailabilityChecker.Standstill::length,
-                    (one, _) -> one,
-                    TreeMap::new)),
+        lengths,
         AvailabilityChecker.longestByFault(all, evidence.faults()),
         judgement,
         reasons,
-        CoverageGaps.of(evidence),
+        Stream.concat(CoverageGaps.of(evidence).stream(), notLookedAt.stream()).toList(),
         violated ? Verdict.VIOLATED : reasons.isEmpty() ? Verdict.OK : Verdict.VOID);
-  }
-
-  /// This, with more that the verdict says nothing about.
-  public RunSummary notLookingAt(List<String> more) {
-    return new RunSummary(
-        evidence,
-        length,
-        operations,
-        faults,
-        writePauses,
-        standstills,
-        standstillsByFault,
-        judgement,
-        reasons,
-        Stream.concat(notLookedAt.stream(), more.stream()).toList(),
-        verdict);
   }
 
   private static Map<Integer, Duration> writePauses(RunEvidence evidence) {

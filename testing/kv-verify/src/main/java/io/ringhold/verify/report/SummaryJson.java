@@ -16,10 +16,6 @@ public final class SummaryJson {
 
   /// @param transactions the figures of those workloads
   public static Json.Struct json(RunSummary summary, Map<String, Long> transactions) {
-    return json(summary).with("transactions", numbers(transactions));
-  }
-
-  public static Json.Struct json(RunSummary summary) {
     RunEvidence evidence = summary.evidence();
     var operations = Json.object();
     summary.operations().forEach((kind, byOutcome) -> operations.with(kind, numbers(byOutcome)));
@@ -53,7 +49,8 @@ public final class SummaryJson {
                 summary.violations().stream()
                     .limit(VIOLATIONS_MAX)
                     .<Json>map(SummaryJson::violation)
-                    .toList()));
+                    .toList()))
+        .with("transactions", numbers(transactions));
   }
 
   private static Json.Struct violation(Violation violation) {

@@ -16,7 +16,7 @@ final class TimelineChart {
   private static final int SLICES = 400;
   private static final int PLOT_HEIGHT = 150;
   private static final int GAP = 30;
-  private static final int LANE_HEIGHT = 18;
+  private static final int ROW_HEIGHT = 18;
   private static final double MILLIS_MIN = 0.1;
 
   private final Timeline timeline;
@@ -35,13 +35,13 @@ final class TimelineChart {
 
   private String draw(List<FaultLog.Event> faults) {
     List<String> kinds = faults.stream().map(FaultLog.Event::kind).distinct().sorted().toList();
-    int lanesTop = 2 * (PLOT_HEIGHT + GAP) + GAP / 2;
-    int height = lanesTop + Math.max(1, kinds.size()) * LANE_HEIGHT + GAP;
+    int rowsTop = 2 * (PLOT_HEIGHT + GAP) + GAP / 2;
+    int height = rowsTop + Math.max(1, kinds.size()) * ROW_HEIGHT + GAP;
     add("<svg viewBox=\"0 0 %d %d\" role=\"img\">", WIDTH, height);
     throughput(GAP / 2);
     latencies(GAP / 2 + PLOT_HEIGHT + GAP);
-    for (int lane = 0; lane < kinds.size(); lane++) {
-      lane(kinds.get(lane), faults, lanesTop + lane * LANE_HEIGHT);
+    for (int row = 0; row < kinds.size(); row++) {
+      row(kinds.get(row), faults, rowsTop + row * ROW_HEIGHT);
     }
     times(height - 6);
     return drawing.append("</svg>").toString();
@@ -91,7 +91,7 @@ final class TimelineChart {
         color, String.join(" ", points));
   }
 
-  private void lane(String kind, List<FaultLog.Event> faults, int top) {
+  private void row(String kind, List<FaultLog.Event> faults, int top) {
     text(0, top + 12, kind);
     for (FaultLog.Event fault : faults) {
       if (fault.kind().equals(kind)) {
@@ -102,7 +102,7 @@ final class TimelineChart {
             begin,
             top + 2,
             Math.max(1.5, end - begin),
-            LANE_HEIGHT - 5,
+            ROW_HEIGHT - 5,
             HtmlReport.escaped(
                 "%s: %s, %.1f s"
                     .formatted(

@@ -1,6 +1,8 @@
 package io.ringhold.verify.report;
 
 import io.ringhold.verify.ReplicaComparison;
+import io.ringhold.verify.check.RunningMaximum;
+import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
 import java.time.Duration;
@@ -18,7 +20,7 @@ final class VoidReasons {
   private VoidReasons() {}
 
   static List<String> in(RunEvidence evidence, Duration length) {
-    List<String> missing = new ArrayList<>(evidence.mishaps());
+    List<String> missing = new ArrayList<>(evidence.voidReasons());
     double perSecond =
         evidence.history().size() / Math.max(1e-3, length.toNanos() / 1e9) / evidence.clients();
     if (perSecond < OPERATIONS_PER_SECOND_MIN) {
@@ -53,9 +55,17 @@ final class VoidReasons {
                 .formatted(fault.kind(), fault.fault()));
       }
     }
-    var load = new InFlightIndex(evidence.history());
+    var latestEnds = new RunningMaximum<Long>(Long::longValue);
+    for (Operation operation : evidence.history()) {
+      // Nobody waits for ever for one that has no end.
+      long start = operation.startNanos();
+      latestEnds.mark(
+          start, operation.endNanos() == Operation.NEVER ? start : operation.endNanos());
+    }
+    // A fault that meets no operation shows little.
     for (FaultLog.Event fault : evidence.faults()) {
-      if (!load.isUnderWay(fault.beginNanos(), fault.endNanos())) {
+      Long latestEnd = latestEnds.atOrBefore(fault.endNanos());
+      if (latestEnd == null || latestEnd < fault.beginNanos()) {
         missing.add(
             "nothing was under way during: %s %s (%s)"
                 .formatted(fault.kind(), fault.fault(), fault.what()));

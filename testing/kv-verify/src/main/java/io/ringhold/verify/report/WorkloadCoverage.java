@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Checks that enough operations succeeded for each workload, kind of operation and shard.
 ///
@@ -50,10 +51,7 @@ final class WorkloadCoverage {
     var work = new WorkloadCoverage();
     history.forEach(work::noteWritten);
     history.forEach(work::count);
-    List<String> numbers = new ArrayList<>();
-    for (int shard = 0; shard < shards; shard++) {
-      numbers.add(Integer.toString(shard));
-    }
+    List<String> numbers = IntStream.range(0, shards).mapToObj(Integer::toString).toList();
     List<String> missing = new ArrayList<>();
     require(OF_WORKLOAD_MIN, "workload", work.ofWorkload.keySet(), work.ofWorkload, missing);
     require(OF_KIND_MIN, "kind", KINDS, work.ofKind, missing);

@@ -52,7 +52,7 @@ final class AvailableRun {
 
   /// @param healing how long the replicas took to become equal
   /// @param asked each of these kinds must be among the faults
-  /// @param mishaps why the run does not show all that it should
+  /// @param voidReasons why the run does not show all that it should
   record Result(
       long operations,
       long unknown,
@@ -62,7 +62,7 @@ final class AvailableRun {
       FaultChoice asked,
       Map<String, Long> faults,
       List<String> violations,
-      List<String> mishaps) {
+      List<String> voidReasons) {
     Verdict verdict() {
       if (!violations.isEmpty()) {
         return Verdict.VIOLATED;
@@ -72,7 +72,7 @@ final class AvailableRun {
 
     private List<String> reasons() {
       return Stream.concat(
-              mishaps.stream(),
+              voidReasons.stream(),
               asked.kinds().stream()
                   .map(FaultKind::word)
                   .filter(kind -> !faults.containsKey(kind))
@@ -116,13 +116,13 @@ final class AvailableRun {
 
   private final StrongRun.Plan plan;
   private final RunProgress progress;
-  private final EarlyStop halt;
+  private final EarlyStop stop;
   private final Queue<AvailableOperation> history = new ConcurrentLinkedQueue<>();
   private final List<String> violations = new ArrayList<>();
-  private final List<String> mishaps = new ArrayList<>();
+  private final List<String> voidReasons = new ArrayList<>();
 
-  AvailableRun(StrongRun.Plan plan, RunProgress progress, EarlyStop halt) {
-    this.halt = halt;
+  AvailableRun(StrongRun.Plan plan, RunProgress progress, EarlyStop stop) {
+    this.stop = stop;
     this.plan = plan;
     this.progress = progress;
   }
@@ -131,8 +131,8 @@ final class AvailableRun {
     return Testbed.with(plan, this::on);
   }
 
-  private Result on(Testbed stage) throws IOException, InterruptedException {
-    ProcessCluster cluster = stage.cluster();
+  private Result on(Testbed testbed) throws IOException, InterruptedException {
+    ProcessCluster cluster = testbed.cluster();
     progress.phase("starting %d servers".formatted(plan.nodes()));
     cluster.start();
     List<KvClient> connections =
@@ -145,26 +145,26 @@ final class AvailableRun {
         new AvailableWorkload(
             connections.stream().map(one -> one.available(KEYSPACE)).toList(), this::record);
     try (var faults = FaultLog.create(plan.out().resolve("faults.jsonl"));
-        var patient = cluster.client();
-        var nemesis = stage.nemesis(plan, faults, _ -> {}, progress)) {
-      halt.whenAsked(nemesis::hurry);
-      KvAdmin admin = patient.admin();
+        var client = cluster.client();
+        var nemesis = testbed.nemesis(plan, faults, _ -> {}, progress)) {
+      stop.whenAsked(nemesis::hurry);
+      KvAdmin admin = client.admin();
       create(admin);
       clients.start(Math.max(plan.clients(), AvailableWorkload.MIN), plan.seed());
       progress.phase("letting things go wrong");
       nemesis.start();
-      if (!halt.sleep(plan.length())) {
-        mishaps.add(EarlyStop.reason(plan.length()));
+      if (!stop.sleep(plan.length())) {
+        voidReasons.add(EarlyStop.reason(plan.length()));
       }
       progress.phase("healing everything");
       nemesis.stop();
-      mishaps.addAll(nemesis.failures());
+      voidReasons.addAll(nemesis.failures());
       nemesis
           .violations()
           .forEach(stuck -> violations.add(stuck.subject() + ": " + stuck.message()));
       clients.stop();
       Duration healing = awaitEqualReplicas(admin);
-      readEverything(clients, patient.available(KEYSPACE));
+      readEverything(clients, client.available(KEYSPACE));
       cluster
           .nodes()
           .forEach(
@@ -251,7 +251,7 @@ final class AvailableRun {
       }
     }
     if (unread.get() > 0) {
-      mishaps.add("%d keys could not be read at the end".formatted(unread.get()));
+      voidReasons.add("%d keys could not be read at the end".formatted(unread.get()));
     }
   }
 
@@ -285,6 +285,6 @@ final class AvailableRun {
             .collect(
                 Collectors.groupingBy(FaultLog.Event::kind, TreeMap::new, Collectors.counting())),
         violations,
-        mishaps);
+        voidReasons);
   }
 }

@@ -31,7 +31,7 @@ final class EarlyStop {
     var _ = askedAtNanos.thenRun(action);
   }
 
-  /// Returns whether all the time has passed without a halt.
+  /// Returns whether all the time has passed without an early stop.
   boolean sleep(Duration time) throws InterruptedException {
     try {
       askedAtNanos.get(time.toNanos(), TimeUnit.NANOSECONDS);
@@ -59,7 +59,7 @@ final class EarlyStop {
                 .formatted(planned.toSeconds(), file));
   }
 
-  /// Why a run that was halted is not OK.
+  /// Why a run that was stopped early is not OK.
   static String reason(Duration planned) {
     return "a signal ended the run early; it was planned for %d s".formatted(planned.toSeconds());
   }

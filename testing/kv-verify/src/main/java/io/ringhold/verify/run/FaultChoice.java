@@ -26,7 +26,7 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVa
   }
 
   /// @param words of `--nemesis`; none = the usual kinds
-  static FaultChoice of(List<String> words, List<FaultPrerequisite> needs) {
+  static FaultChoice of(List<String> words, List<FaultPrerequisite> prerequisites) {
     Set<FaultKind> named = EnumSet.noneOf(FaultKind.class);
     Set<FaultKind> possible = EnumSet.noneOf(FaultKind.class);
     if (words.isEmpty()) {
@@ -42,12 +42,12 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVa
     possible.addAll(named);
     List<String> leftOut = new ArrayList<>();
     List<String> inVain = new ArrayList<>();
-    for (FaultPrerequisite need : needs) {
-      List<FaultKind> hit = possible.stream().filter(need.of()::contains).toList();
-      if (!hit.isEmpty() && !need.met().getAsBoolean()) {
+    for (FaultPrerequisite prerequisite : prerequisites) {
+      List<FaultKind> hit = possible.stream().filter(prerequisite.of()::contains).toList();
+      if (!hit.isEmpty() && !prerequisite.met().getAsBoolean()) {
         possible.removeAll(hit);
-        note(hit.stream().filter(kind -> !named.contains(kind)).toList(), need, leftOut);
-        note(hit.stream().filter(named::contains).toList(), need, inVain);
+        note(hit.stream().filter(kind -> !named.contains(kind)).toList(), prerequisite, leftOut);
+        note(hit.stream().filter(named::contains).toList(), prerequisite, inVain);
       }
     }
     possible.addAll(named);
@@ -62,9 +62,10 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVa
                     .formatted(String.join(", ", FaultKind.words()), word)));
   }
 
-  private static void note(List<FaultKind> kinds, FaultPrerequisite need, List<String> notes) {
+  private static void note(
+      List<FaultKind> kinds, FaultPrerequisite prerequisite, List<String> notes) {
     if (!kinds.isEmpty()) {
-      notes.add(words(kinds) + ": " + need.otherwise());
+      notes.add(words(kinds) + ": " + prerequisite.otherwise());
     }
   }
 

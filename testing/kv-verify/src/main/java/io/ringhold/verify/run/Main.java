@@ -33,10 +33,10 @@ public final class Main {
   /// Not by a shutdown hook, beside which those run that kill the servers. A second signal leaves
   /// it to them.
   private static EarlyStop bySignals() {
-    var halt = new EarlyStop();
-    onSignal("INT", () -> signalled(halt, INTERRUPTED));
-    onSignal("TERM", () -> signalled(halt, TERMINATED));
-    return halt;
+    var stop = new EarlyStop();
+    onSignal("INT", () -> signalled(stop, INTERRUPTED));
+    onSignal("TERM", () -> signalled(stop, TERMINATED));
+    return stop;
   }
 
   /// By reflection, because javac warns of `sun.misc.Signal` and no annotation silences that.
@@ -59,8 +59,8 @@ public final class Main {
     }
   }
 
-  private static void signalled(EarlyStop halt, int exitCode) {
-    if (halt.ask(System.nanoTime()).compareTo(SAME_SIGNAL) > 0) {
+  private static void signalled(EarlyStop stop, int exitCode) {
+    if (stop.ask(System.nanoTime()).compareTo(SAME_SIGNAL) > 0) {
       System.exit(exitCode);
     }
   }

@@ -19,7 +19,7 @@ import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.nemesis.FaultKind;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
-import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import io.ringhold.verify.nemesis.StallSampler;
 import io.ringhold.verify.report.RunEvidence;
 import io.ringhold.verify.report.RunSummary;
@@ -60,7 +60,8 @@ final class StrongRun {
   /// @param until ends the load of a foreign cluster when it exists; it has to within `length`
   /// @param level what the clients' reads ask for, though they are judged as linearizable
   /// @param transactionClients 0 leaves the workloads of transactions out
-  /// @param restores how many moments are rebuilt from a backup and the log; needs transactions
+  /// @param restores how many moments are rebuilt from a backup and the log; prerequisites
+  ///   transactions
   /// @param out directory for history, fault log and the servers' data
   record Plan(
       String commit,
@@ -92,16 +93,16 @@ final class StrongRun {
 
   private final Plan plan;
   private final Watcher watcher;
-  private final EarlyStop halt;
+  private final EarlyStop stop;
   private final Queue<Operation> history = new ConcurrentLinkedQueue<>();
-  private final List<String> mishaps = new ArrayList<>();
+  private final List<String> voidReasons = new ArrayList<>();
   private List<Nemesis.Intended> intended = List.of();
   private List<Violation> stuck = List.of();
-  private List<Sight> sights = List.of();
+  private List<StateSample> samples = List.of();
   private TxnFindings findings = TxnFindings.NONE;
 
-  StrongRun(Plan plan, Watcher watcher, EarlyStop halt) {
-    this.halt = halt;
+  StrongRun(Plan plan, Watcher watcher, EarlyStop stop) {
+    this.stop = stop;
     this.plan = plan;
     this.watcher = watcher;
   }
@@ -116,8 +117,8 @@ final class StrongRun {
     return findings;
   }
 
-  private RunSummary on(Testbed stage) throws IOException, InterruptedException {
-    ProcessCluster cluster = stage.cluster();
+  private RunSummary on(Testbed testbed) throws IOException, InterruptedException {
+    ProcessCluster cluster = testbed.cluster();
     try (var writer = HistoryWriter.create(plan.out.resolve("history.jsonl"));
         var faults = FaultLog.create(plan.out.resolve("faults.jsonl"))) {
       watcher.phase("starting %d servers".formatted(plan.nodes));
@@ -126,11 +127,11 @@ final class StrongRun {
         if (transactions != null && plan.restores > 0) {
           transactions.archiveIn(plan.out.resolve(BACKUP));
         }
-        loadAndHarm(stage, faults, writer, transactions);
+        loadAndHarm(testbed, faults, writer, transactions);
         ReplicaComparison replicas = compare(() -> ReplicaComparison.of(cluster));
         List<Violation> deaths = deaths(cluster);
         if (transactions != null) {
-          transactions.restore(plan.restores, () -> !halt.isAsked());
+          transactions.restore(plan.restores, () -> !stop.isAsked());
           judge(transactions);
         }
         return judge(plan.nodes, plan.shards, faults, replicas, deaths);
@@ -151,9 +152,9 @@ final class StrongRun {
 
   private void judge(TxnWorkloadRunner transactions) throws IOException {
     findings = transactions.judge();
-    mishaps.addAll(transactions.mishaps());
+    voidReasons.addAll(transactions.voidReasons());
     if (!plan.isForeign() && plan.length.compareTo(TIME_FOR_TRANSACTIONS) >= 0) {
-      findings.lacking().forEach(what -> mishaps.add("no " + what + " succeeded"));
+      findings.lacking().forEach(what -> voidReasons.add("no " + what + " succeeded"));
     }
   }
 
@@ -172,7 +173,7 @@ final class StrongRun {
     try {
       return comparison.get();
     } catch (ConditionTimeoutException | KvException e) {
-      mishaps.add("the replicas could not be compared: " + e.getMessage());
+      voidReasons.add("the replicas could not be compared: " + e.getMessage());
       return null;
     }
   }
@@ -193,7 +194,7 @@ final class StrongRun {
       try (var load = new WorkloadRunner(cluster, options(keyspace), recording(writer));
           var transactions = transactions(cluster, keyspace + "-txn")) {
         load.start();
-        halt.awaitEnd(plan.length, plan.until).ifPresent(mishaps::add);
+        stop.awaitEnd(plan.length, plan.until).ifPresent(voidReasons::add);
         end(load, transactions);
         if (transactions != null) {
           judge(transactions);
@@ -227,51 +228,51 @@ final class StrongRun {
       transactions.stop();
     }
     if (!load.readEverything()) {
-      mishaps.add("the final scan of all keys did not succeed");
+      voidReasons.add("the final scan of all keys did not succeed");
     }
   }
 
   private void loadAndHarm(
-      Testbed stage,
+      Testbed testbed,
       FaultLog faults,
       HistoryWriter writer,
       @Nullable TxnWorkloadRunner transactions)
       throws IOException, InterruptedException {
     Consumer<Operation> recording = recording(writer);
-    try (var load = new WorkloadRunner(stage.cluster().options(), options(""), recording);
-        var nemesis = stage.nemesis(plan, faults, recording, watcher);
-        var stalls = new StallSampler(stage.cluster(), faults)) {
+    try (var load = new WorkloadRunner(testbed.cluster().options(), options(""), recording);
+        var nemesis = testbed.nemesis(plan, faults, recording, watcher);
+        var stalls = new StallSampler(testbed.cluster(), faults)) {
       stalls.start();
-      halt.whenAsked(nemesis::hurry);
+      stop.whenAsked(nemesis::hurry);
       load.start();
       Duration healed = plan.length.dividedBy(PARTS_HEALED);
-      if (halt.sleep(CALM)) {
+      if (stop.sleep(CALM)) {
         watcher.phase("letting things go wrong");
         nemesis.start();
-        halt.sleep(plan.length.minus(CALM).minus(healed));
+        stop.sleep(plan.length.minus(CALM).minus(healed));
         awaitEachKind(nemesis);
       }
       watcher.phase("healing everything");
       nemesis.stop();
-      if (!halt.sleep(healed)) {
-        mishaps.add(EarlyStop.reason(plan.length));
+      if (!stop.sleep(healed)) {
+        voidReasons.add(EarlyStop.reason(plan.length));
       }
       end(load, transactions);
-      mishaps.addAll(nemesis.failures());
+      voidReasons.addAll(nemesis.failures());
       stuck = Stream.concat(nemesis.violations().stream(), stalls.violations().stream()).toList();
       intended = nemesis.intended();
-      sights = nemesis.sights();
+      samples = nemesis.samples();
     }
   }
 
   /// The changes of the cluster come one after the other, and amid other faults one of them can
   /// take minutes. So a run may take up to twice its length, rather than end without some of them.
   private void awaitEachKind(Nemesis nemesis) throws InterruptedException {
-    if (nemesis.lacksAKind() && !halt.isAsked()) {
+    if (nemesis.lacksAKind() && !stop.isAsked()) {
       watcher.phase("overtime for the kinds of faults that have not taken place");
       nemesis.beginOvertime();
       long secondsLeft = plan.length.toSeconds();
-      while (secondsLeft > 0 && nemesis.lacksAKind() && halt.sleep(Duration.ofSeconds(1))) {
+      while (secondsLeft > 0 && nemesis.lacksAKind() && stop.sleep(Duration.ofSeconds(1))) {
         secondsLeft--;
       }
     }
@@ -307,12 +308,12 @@ final class StrongRun {
             plan.faults.leftOut(),
             intended,
             faults.events(),
-            faults.spells(),
-            sights,
-            mishaps,
+            faults.outages(),
+            samples,
+            voidReasons,
             replicas,
             judgement(operations, split).and(findings.violations()).and(deaths).and(stuck));
-    return RunSummary.of(evidence).notLookingAt(notLookedAt);
+    return RunSummary.of(evidence, notLookedAt);
   }
 
   private HistoryCheck judgement(List<Operation> operations, boolean split) {

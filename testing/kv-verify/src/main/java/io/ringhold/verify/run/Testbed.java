@@ -25,12 +25,12 @@ record Testbed(
     @Nullable NetworkNamespaces network,
     @Nullable PowerCutDisks disks,
     @Nullable FaketimeClocks clocks) {
-  interface Play<T> {
-    T on(Testbed stage) throws IOException, InterruptedException;
+  interface Run<T> {
+    T on(Testbed testbed) throws IOException, InterruptedException;
   }
 
   /// Ends all servers afterwards.
-  static <T> T with(StrongRun.Plan plan, Play<T> play) throws IOException, InterruptedException {
+  static <T> T with(StrongRun.Plan plan, Run<T> run) throws IOException, InterruptedException {
     Path data = plan.out().resolve("servers");
     try (var network = NetworkNamespaces.arePossible() ? NetworkNamespaces.create() : null) {
       Set<FaultKind> kinds = plan.faults().kinds();
@@ -48,7 +48,7 @@ record Testbed(
           var cluster =
               new ProcessCluster(
                   data, plan.nodes(), plan.shards(), clocks == null ? where : clocks)) {
-        return play.on(new Testbed(cluster, network, disks, clocks));
+        return run.on(new Testbed(cluster, network, disks, clocks));
       }
     }
   }

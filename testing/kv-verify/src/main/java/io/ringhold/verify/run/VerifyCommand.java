@@ -28,13 +28,11 @@ import io.ringhold.verify.report.Verdict;
 import io.ringhold.verify.txn.TxnFindings;
 import io.ringhold.verify.txn.TxnWorkloadRunner;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -45,6 +43,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// The command `kv verify`, which checks its options, starts a run and prints the verdict.
 @Command(
     name = "kv verify",
     mixinStandardHelpOptions = true,
@@ -61,7 +60,7 @@ final class VerifyCommand implements Callable<Integer> {
   private static final int VIOLATIONS_SHOWN = 5;
 
   private final Console console;
-  private final Supplier<EarlyStop> halts;
+  private final Supplier<EarlyStop> stops;
 
   @Option(
       names = "--endpoints",
@@ -181,9 +180,9 @@ final class VerifyCommand implements Callable<Integer> {
     this(console, EarlyStop::new);
   }
 
-  /// @param halts is asked when a run begins
-  VerifyCommand(Console console, Supplier<EarlyStop> halts) {
-    this.halts = halts;
+  /// @param stops is asked when a run begins
+  VerifyCommand(Console console, Supplier<EarlyStop> stops) {
+    this.stops = stops;
     this.credentials = new CredentialOptions(console);
     this.console = console;
   }
@@ -268,7 +267,7 @@ final class VerifyCommand implements Callable<Integer> {
     Map<String, Long> transactions;
     try (var progress = RunProgress.start(console, plan.length())) {
       announce(plan, progress);
-      var run = new StrongRun(plan, progress, halt(progress));
+      var run = new StrongRun(plan, progress, stop(progress));
       summary = run.carryOut();
       transactions = run.findings().figures();
     }
@@ -299,7 +298,7 @@ final class VerifyCommand implements Callable<Integer> {
     AvailableRun.Result result;
     try (var progress = RunProgress.start(console, plan.length())) {
       announce(plan, progress);
-      result = new AvailableRun(plan, progress, halt(progress)).carryOut();
+      result = new AvailableRun(plan, progress, stop(progress)).carryOut();
     }
     Files.writeString(plan.out().resolve("summary.json"), result.json() + "\n");
     if (result.verdict() == Verdict.OK) {
@@ -310,11 +309,11 @@ final class VerifyCommand implements Callable<Integer> {
     return exitCode(result.verdict());
   }
 
-  private EarlyStop halt(RunProgress progress) {
-    EarlyStop halt = halts.get();
-    halt.whenAsked(() ->
+  private EarlyStop stop(RunProgress progress) {
+    EarlyStop stop = stops.get();
+    stop.whenAsked(() ->
         progress.phase("ending early, with a report; a second signal ends at once, without one"));
-    return halt;
+    return stop;
   }
 
   private void announce(StrongRun.Plan plan, RunProgress progress) {
@@ -378,8 +377,7 @@ final class VerifyCommand implements Callable<Integer> {
         staleReads ? ReadLevel.STALE : ReadLevel.LINEARIZABLE,
         noTransactions
             ? 0
-            : Objects.requireNonNullElse(
-                transactionClients, TxnWorkloadRunner.clientsBeside(clients)),
+            : requireNonNullElse(transactionClients, TxnWorkloadRunner.clientsBeside(clients)),
         restores,
         directory.toAbsolutePath().normalize());
   }
@@ -392,7 +390,7 @@ final class VerifyCommand implements Callable<Integer> {
               .directory(console.home().toFile())
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
-      String said = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+      String said = new String(git.getInputStream().readAllBytes(), UTF_8).strip();
       return git.waitFor() == 0 ? said : "unknown";
     } catch (IOException _) {
       return "unknown";

@@ -29,35 +29,35 @@ final class ListAppendWorkload {
     generations = new AtomicIntegerArray(LISTS_IN_USE + 2 * KEYS_MAX * extraClients);
   }
 
-  TxnRecord step(TxnWorkloadClient caller) {
-    return caller.random.nextInt(STEPS_PER_PLAIN) == 0
-        ? caller.step(Kind.PLAIN, draft -> plain(caller, draft))
-        : caller.step(Kind.LISTS, draft -> transaction(caller, draft));
+  TxnRecord step(TxnWorkloadClient client) {
+    return client.random.nextInt(STEPS_PER_PLAIN) == 0
+        ? client.step(Kind.PLAIN, draft -> plain(client, draft))
+        : client.step(Kind.LISTS, draft -> transaction(client, draft));
   }
 
-  private void plain(TxnWorkloadClient caller, TxnRecordBuilder draft) {
-    Random random = caller.random;
-    get(caller, draft, random.nextInt(generations.length()), random.nextInt(2));
-    caller.put(draft);
+  private void plain(TxnWorkloadClient client, TxnRecordBuilder draft) {
+    Random random = client.random;
+    get(client, draft, random.nextInt(generations.length()), random.nextInt(2));
+    client.put(draft);
   }
 
-  private void transaction(TxnWorkloadClient caller, TxnRecordBuilder draft) {
-    Random random = caller.random;
+  private void transaction(TxnWorkloadClient client, TxnRecordBuilder draft) {
+    Random random = client.random;
     int keys = random.nextInt(2, KEYS_MAX + 1);
     for (int place : random.ints(0, generations.length()).distinct().limit(keys).toArray()) {
       switch (random.nextInt(4)) {
         case 0 -> draft.asks.add(key(place, generations.get(place)));
-        case 1 -> get(caller, draft, place, 0);
-        default -> get(caller, draft, place, random.nextInt(1, 3));
+        case 1 -> get(client, draft, place, 0);
+        default -> get(client, draft, place, random.nextInt(1, 3));
       }
     }
-    caller.commit(draft);
+    client.commit(draft);
   }
 
-  private void get(TxnWorkloadClient caller, TxnRecordBuilder draft, int place, int appends) {
+  private void get(TxnWorkloadClient client, TxnRecordBuilder draft, int place, int appends) {
     int generation = generations.get(place);
     String key = key(place, generation);
-    List<Long> list = caller.get(draft, key);
+    List<Long> list = client.get(draft, key);
     if (list.size() >= ELEMENTS_MAX) {
       var _ = generations.compareAndSet(place, generation, generation + 1);
     }

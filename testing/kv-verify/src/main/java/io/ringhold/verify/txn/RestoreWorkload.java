@@ -38,7 +38,7 @@ final class RestoreWorkload implements AutoCloseable {
   private static final String GAP = "ends earlier or has a gap";
 
   /// @param steps one for each moment that was tried; those in gaps have failed
-  record Restores(List<TxnRecord> steps, List<Violation> violations, List<String> mishaps) {}
+  record Restores(List<TxnRecord> steps, List<Violation> violations, List<String> voidReasons) {}
 
   private final KvClientOptions cluster;
   private final Path directory;
@@ -163,7 +163,7 @@ final class RestoreWorkload implements AutoCloseable {
       }
     }
     if (done < wanted) {
-      restores.mishaps.add(
+      restores.voidReasons.add(
           "only %d of %d moments were restored, and %d were in gaps of the log; the last error of backup or log: %s"
               .formatted(done, wanted, restores.steps.size() - done, lastError));
     }

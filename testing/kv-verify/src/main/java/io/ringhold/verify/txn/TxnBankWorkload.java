@@ -17,53 +17,53 @@ final class TxnBankWorkload {
   private TxnBankWorkload() {}
 
   /// Returns whether the accounts exist now.
-  static boolean open(TxnWorkloadClient caller) {
+  static boolean open(TxnWorkloadClient client) {
     TxnRecord opening =
-        caller.step(
+        client.step(
             Kind.TRANSFER,
             draft -> {
               for (String account : ACCOUNTS) {
                 draft.checks.put(account, TxnRecordBuilder.ABSENT);
                 draft.puts.put(account, List.of(BALANCE));
               }
-              caller.commit(draft);
+              client.commit(draft);
             });
     return opening.isAcknowledged() || opening.note().equals("CONDITION_FAILED");
   }
 
-  static TxnRecord transfer(TxnWorkloadClient caller) {
-    int[] pair = caller.random.ints(0, ACCOUNTS.size()).distinct().limit(2).toArray();
-    long amount = 1L + caller.random.nextInt(AMOUNT_MAX);
-    return caller.step(
+  static TxnRecord transfer(TxnWorkloadClient client) {
+    int[] pair = client.random.ints(0, ACCOUNTS.size()).distinct().limit(2).toArray();
+    long amount = 1L + client.random.nextInt(AMOUNT_MAX);
+    return client.step(
         Kind.TRANSFER,
         draft -> {
-          add(caller, draft, ACCOUNTS.get(pair[0]), -amount);
-          add(caller, draft, ACCOUNTS.get(pair[1]), amount);
+          add(client, draft, ACCOUNTS.get(pair[0]), -amount);
+          add(client, draft, ACCOUNTS.get(pair[1]), amount);
           draft.writes.putAll(draft.puts);
-          caller.commit(draft);
+          client.commit(draft);
         });
   }
 
   private static void add(
-      TxnWorkloadClient caller, TxnRecordBuilder draft, String account, long amount) {
-    long balance = caller.get(draft, account).stream().mapToLong(number -> number).sum();
+      TxnWorkloadClient client, TxnRecordBuilder draft, String account, long amount) {
+    long balance = client.get(draft, account).stream().mapToLong(number -> number).sum();
     draft.puts.put(account, List.of(balance + amount));
   }
 
-  static TxnRecord audit(TxnWorkloadClient caller) {
-    return caller.step(
+  static TxnRecord audit(TxnWorkloadClient client) {
+    return client.step(
         Kind.AUDIT,
         draft -> {
           draft.asks.addAll(ACCOUNTS);
-          caller.commit(draft);
+          client.commit(draft);
         });
   }
 
-  static TxnRecord snapshot(TxnWorkloadClient caller) {
-    return caller.step(
+  static TxnRecord snapshot(TxnWorkloadClient client) {
+    return client.step(
         Kind.SNAPSHOT,
-        caller.random.nextBoolean()
-            ? draft -> caller.snapshot(draft, PREFIX)
-            : draft -> caller.snapshotInPages(draft, PREFIX, PAGE_SIZE));
+        client.random.nextBoolean()
+            ? draft -> client.snapshot(draft, PREFIX)
+            : draft -> client.snapshotInPages(draft, PREFIX, PAGE_SIZE));
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.verify.txn;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -20,7 +21,7 @@ final class TxnRecordBuilder {
   final List<String> asks = new ArrayList<>();
   final Map<String, List<Long>> puts = new LinkedHashMap<>();
 
-  // What is recorded: see Step.
+  // What is recorded: see TxnRecord.
   final Map<String, List<Long>> reads = new LinkedHashMap<>();
   final Map<String, List<Long>> writes = new LinkedHashMap<>();
   TxnRecord.Outcome outcome = TxnRecord.Outcome.OK;
@@ -52,22 +53,19 @@ final class TxnRecordBuilder {
   TxnRequest.Builder request(String keyspace) {
     var request = TxnRequest.newBuilder();
     checks.forEach((key, version) -> {
-      var check = TxnRequest.Check.newBuilder().setKeyspace(keyspace).setKey(bytes(key));
+      var check = TxnRequest.Check.newBuilder().setKeyspace(keyspace).setKey(copyFromUtf8(key));
       request.addChecks(version == ABSENT ? check.setIfAbsent(true) : check.setIfVersion(version));
     });
     for (String key : asks) {
-      request.addReads(TxnRequest.Read.newBuilder().setKeyspace(keyspace).setKey(bytes(key)));
+      request.addReads(
+          TxnRequest.Read.newBuilder().setKeyspace(keyspace).setKey(copyFromUtf8(key)));
     }
     puts.forEach((key, numbers) ->
         request.addWrites(
             TxnRequest.Write.newBuilder()
                 .setKeyspace(keyspace)
-                .setKey(bytes(key))
+                .setKey(copyFromUtf8(key))
                 .setPut(ByteString.copyFrom(TxnRecord.value(numbers)))));
     return request;
-  }
-
-  private static ByteString bytes(String key) {
-    return ByteString.copyFromUtf8(key);
   }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
-import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.TxnRequest;
@@ -21,7 +20,7 @@ import io.ringhold.client.ScanRange;
 import io.ringhold.client.TxnResult;
 import io.ringhold.verify.txn.TxnRecord.Outcome;
 import io.ringhold.verify.workload.RandomNodeClient;
-import java.security.SecureRandom;
+import io.ringhold.verify.workload.WorkloadProtos;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ final class TxnWorkloadClient {
   private final RandomNodeClient nodes;
   private final ClusterMap map;
   private final String keyspace;
-  private final ByteString clientId;
+  private final ByteString clientId = WorkloadProtos.newClientId();
   private long requests;
 
   /// @param map says which keys are in one shard at first
@@ -56,9 +55,6 @@ final class TxnWorkloadClient {
     this.map = map;
     this.keyspace = keyspace;
     random = new Random(seed);
-    byte[] id = new byte[16];
-    new SecureRandom().nextBytes(id);
-    clientId = ByteString.copyFrom(id);
   }
 
   TxnRecord step(TxnRecord.Kind kind, Consumer<TxnRecordBuilder> calls) {
@@ -149,16 +145,8 @@ final class TxnWorkloadClient {
 
   private void commitAnywhere(TxnRecordBuilder draft) {
     requests++;
-    TxnRequest request =
-        draft
-            .request(keyspace)
-            .setIdentity(
-                RequestIdentity.newBuilder()
-                    .setClientId(clientId)
-                    .setRequestId(requests)
-                    .setAcknowledgedBelow(requests)
-                    .setIssuedAtMs(System.currentTimeMillis()))
-            .build();
+    var identity = WorkloadProtos.identity(clientId, requests, requests);
+    TxnRequest request = draft.request(keyspace).setIdentity(identity).build();
     TxnResponse answer = answer(request);
     for (int i = 0; i < draft.asks.size(); i++) {
       GetResponse read = answer.getReads(i);

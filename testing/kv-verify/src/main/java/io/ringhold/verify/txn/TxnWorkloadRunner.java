@@ -1,5 +1,7 @@
 package io.ringhold.verify.txn;
 
+import static io.ringhold.verify.workload.RandomNodeClient.addresses;
+
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Keyspace;
@@ -56,7 +58,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   private final WorkloadRunner.Options options;
   private final Path out;
   private final Consumer<String> progress;
-  private final KvClient patient;
+  private final KvClient retrying;
   private final KvClient kv;
   private final ClusterMap map;
   private final RandomNodeClient nodes;
@@ -65,9 +67,9 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final CountDownLatch opened = new CountDownLatch(1);
   private final CountDownLatch stopping = new CountDownLatch(1);
-  private final List<String> mishaps = new ArrayList<>();
+  private final List<String> voidReasons = new ArrayList<>();
   private final List<Violation> unrestorable = new ArrayList<>();
-  private @Nullable RestoreWorkload archive;
+  private @Nullable RestoreWorkload backups;
   private Instant end = Instant.EPOCH;
 
   /// @param options with a keyspace that does not exist yet
@@ -81,14 +83,10 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     this.options = options;
     this.out = out;
     this.progress = progress;
-    patient = KvClient.connect(cluster.withDeadline(TIMEOUT));
-    map = patient.clusterMap();
+    retrying = KvClient.connect(cluster.withDeadline(TIMEOUT));
+    map = retrying.clusterMap();
     kv = KvClient.connect(cluster.withDeadline(DEADLINE).withAttemptTimeout(ATTEMPT_TIMEOUT));
     nodes = new RandomNodeClient(cluster, addresses(map), () -> addresses(kv.clusterMap()));
-  }
-
-  private static List<String> addresses(ClusterMap map) {
-    return map.nodes().stream().map(ClusterMap.Node::address).toList();
   }
 
   /// Returns how many clients run transactions by default, beside so many others.
@@ -99,8 +97,8 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   public void start(int count) {
     clients.add(
         threads.submit(() -> {
-          TxnWorkloadClient caller = caller(kv, 0);
-          while (!hasKeyspace() || !TxnBankWorkload.open(caller)) {
+          TxnWorkloadClient client = client(0);
+          while (!hasKeyspace() || !TxnBankWorkload.open(client)) {
             if (isStoppedWithin(PAUSE)) {
               return false;
             }
@@ -115,10 +113,10 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   public void archiveIn(Path directory) throws IOException, InterruptedException {
     progress.accept("making a backup");
     if (opened.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-      archive = new RestoreWorkload(cluster.withDeadline(DEADLINE), directory, progress);
-      archive.start();
+      backups = new RestoreWorkload(cluster.withDeadline(DEADLINE), directory, progress);
+      backups.start();
     } else {
-      mishaps.add("no backup was made, since the bank could not be opened");
+      voidReasons.add("no backup was made, since the bank could not be opened");
     }
   }
 
@@ -154,20 +152,19 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   }
 
   private void startClient(Function<TxnWorkloadClient, TxnRecord> workload, Duration pause) {
-    TxnWorkloadClient caller = caller(kv, clients.size() + 1);
+    TxnWorkloadClient client = client(clients.size() + 1);
     clients.add(
         threads.submit(() -> {
           do {
-            history.add(workload.apply(caller));
+            history.add(workload.apply(client));
           } while (!isStoppedWithin(pause));
           return true;
         }));
   }
 
   /// The other clients of the run take the seeds above its own.
-  private TxnWorkloadClient caller(KvClient client, int number) {
-    return new TxnWorkloadClient(
-        client, nodes, map, options.keyspace(), options.seed() - 1 - number);
+  private TxnWorkloadClient client(int number) {
+    return new TxnWorkloadClient(kv, nodes, map, options.keyspace(), options.seed() - 1 - number);
   }
 
   private boolean isStoppedWithin(Duration time) throws InterruptedException {
@@ -190,22 +187,23 @@ public final class TxnWorkloadRunner implements AutoCloseable {
       readAll(Kind.FINAL_BANK, TxnBankWorkload.PREFIX);
       readAll(Kind.FINAL_LISTS, ListAppendWorkload.PREFIX);
     }
-    if (archive != null) {
-      archive.finish();
+    if (backups != null) {
+      backups.finish();
     }
   }
 
   /// From a snapshot, since a transaction of unknown outcome may still commit meanwhile.
   private void readAll(Kind kind, String prefix) throws InterruptedException {
-    TxnWorkloadClient caller = caller(kv, 0);
+    TxnWorkloadClient client = client(0);
     for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {
-      TxnRecord step = caller.step(kind, draft -> caller.snapshot(draft, prefix));
+      TxnRecord step = client.step(kind, draft -> client.snapshot(draft, prefix));
       if (step.isAcknowledged()) {
         history.add(step);
         return;
       }
       if (System.nanoTime() - began > TIMEOUT.toNanos()) {
-        mishaps.add("the final snapshot of %s did not succeed: %s".formatted(prefix, step.note()));
+        voidReasons.add(
+            "the final snapshot of %s did not succeed: %s".formatted(prefix, step.note()));
         return;
       }
     }
@@ -214,25 +212,25 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   /// After [#stop]. It needs no cluster.
   public void restore(int moments, BooleanSupplier goesOn)
       throws IOException, InterruptedException {
-    if (archive != null) {
+    if (backups != null) {
       var restores =
-          archive.restore(options.keyspace(), moments, end, new Random(options.seed()), goesOn);
+          backups.restore(options.keyspace(), moments, end, new Random(options.seed()), goesOn);
       history.addAll(restores.steps());
       unrestorable.addAll(restores.violations());
-      mishaps.addAll(restores.mishaps());
+      voidReasons.addAll(restores.voidReasons());
     }
   }
 
   public void dropKeyspace() {
-    KvAdmin admin = patient.admin();
+    KvAdmin admin = retrying.admin();
     if (hasKeyspace(admin.cluster().known())) {
       EpochRetry.change(admin, epoch -> admin.dropKeyspace(options.keyspace(), epoch));
     }
   }
 
   /// Why the run may not show what it was meant to show.
-  public List<String> mishaps() {
-    return List.copyOf(mishaps);
+  public List<String> voidReasons() {
+    return List.copyOf(voidReasons);
   }
 
   /// Saves the history, and judges it.
@@ -250,11 +248,11 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   public void close() {
     stopping.countDown();
     threads.shutdownNow();
-    if (archive != null) {
-      archive.close();
+    if (backups != null) {
+      backups.close();
     }
     nodes.close();
     kv.close();
-    patient.close();
+    retrying.close();
   }
 }

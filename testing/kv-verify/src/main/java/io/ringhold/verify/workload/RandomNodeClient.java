@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
+import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.KvException;
@@ -46,6 +47,10 @@ public final class RandomNodeClient implements AutoCloseable {
     this.connecting = KvClient.channels(options);
     this.addresses = addresses;
     connect(known);
+  }
+
+  public static List<String> addresses(ClusterMap map) {
+    return map.nodes().stream().map(ClusterMap.Node::address).toList();
   }
 
   private void connect(List<String> addresses) {

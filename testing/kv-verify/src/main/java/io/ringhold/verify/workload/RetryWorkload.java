@@ -4,13 +4,11 @@ import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.client.Condition;
 import io.ringhold.verify.history.Action;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// A workload that tests exactly-once writes: it sends the same put several times under one request
@@ -23,7 +21,7 @@ final class RetryWorkload implements Workload {
 
   /// The requests of one client.
   private static final class Session {
-    final ByteString clientId = newClientId();
+    final ByteString clientId = WorkloadProtos.newClientId();
     final Deque<Sent> sent = new ArrayDeque<>();
     long requests;
   }
@@ -33,17 +31,6 @@ final class RetryWorkload implements Workload {
 
   RetryWorkload(int number) {
     key = "retry/" + number;
-  }
-
-  /// Of no seed: the cluster remembers the requests of an earlier run, whose seed may lead to the
-  /// same numbers, and answers them again.
-  static ByteString newClientId() {
-    UUID id = UUID.randomUUID();
-    return ByteString.copyFrom(
-        ByteBuffer.allocate(16)
-            .putLong(id.getMostSignificantBits())
-            .putLong(id.getLeastSignificantBits())
-            .flip());
   }
 
   @Override
@@ -68,12 +55,7 @@ final class RetryWorkload implements Workload {
     long id = ++session.requests;
     return new Sent(
         new Action.Put(key, client.unique(), Condition.NONE),
-        RequestIdentity.newBuilder()
-            .setClientId(session.clientId)
-            .setRequestId(id)
-            .setAcknowledgedBelow(Math.max(1, id - REMEMBERED))
-            .setIssuedAtMs(System.currentTimeMillis())
-            .build());
+        WorkloadProtos.identity(session.clientId, id, Math.max(1, id - REMEMBERED)));
   }
 
   private static void send(WorkloadClient client, Sent sent) {

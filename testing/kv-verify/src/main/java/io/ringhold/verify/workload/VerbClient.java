@@ -1,7 +1,6 @@
 package io.ringhold.verify.workload;
 
 import com.google.protobuf.ByteString;
-import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.verify.history.Operation;
@@ -31,7 +30,7 @@ final class VerbClient {
   private final OperationRecorder recorder;
   private final Random random;
   private final AtomicLong increments;
-  private final ByteString clientId = RetryWorkload.newClientId();
+  private final ByteString clientId = WorkloadProtos.newClientId();
   private boolean isSupported;
   private int folders;
   private int steps;
@@ -80,13 +79,7 @@ final class VerbClient {
     long id = increments.incrementAndGet();
     var verb =
         new Verb(Verb.Name.INCREMENT, Verb.SHARED + id / INCREMENTS_PER_KEY + "/", List.of("a"), 1);
-    var identity =
-        RequestIdentity.newBuilder()
-            .setClientId(clientId)
-            .setRequestId(id)
-            .setAcknowledgedBelow(id)
-            .setIssuedAtMs(System.currentTimeMillis())
-            .build();
+    var identity = WorkloadProtos.identity(clientId, id, id);
     for (int attempt = 0; attempt < 2; attempt++) {
       recorder.record("increment " + id, verb, () -> calls.incrementAtAnyNode(verb, identity));
     }

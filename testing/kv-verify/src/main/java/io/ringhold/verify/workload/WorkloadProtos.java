@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.Condition;
 import io.ringhold.api.v1.ReadLevel;
+import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.client.Receipt;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Outcome;
+import java.security.SecureRandom;
 
 /// Converts history types to and from the protobuf messages of [RandomNodeClient].
 public final class WorkloadProtos {
@@ -63,5 +65,22 @@ public final class WorkloadProtos {
   static Outcome.Found found(io.ringhold.api.v1.Entry wire) {
     return new Outcome.Found(
         wire.getKey().toStringUtf8(), wire.getValue().toStringUtf8(), wire.getVersion());
+  }
+
+  /// Of no seed: the cluster remembers the requests of an earlier run, whose seed may lead to the
+  /// same numbers, and answers them again.
+  public static ByteString newClientId() {
+    byte[] id = new byte[16];
+    new SecureRandom().nextBytes(id);
+    return ByteString.copyFrom(id);
+  }
+
+  public static RequestIdentity identity(ByteString client, long request, long acknowledgedBelow) {
+    return RequestIdentity.newBuilder()
+        .setClientId(client)
+        .setRequestId(request)
+        .setAcknowledgedBelow(acknowledgedBelow)
+        .setIssuedAtMs(System.currentTimeMillis())
+        .build();
   }
 }

@@ -1,5 +1,7 @@
 package io.ringhold.verify.workload;
 
+import static io.ringhold.verify.workload.RandomNodeClient.addresses;
+
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
@@ -63,10 +65,6 @@ public final class WorkloadRunner implements AutoCloseable {
     this.kvs = Stream.generate(() -> KvClient.connect(hasty)).limit(MAPS).toList();
     this.nodes =
         new RandomNodeClient(cluster, addresses(map), () -> addresses(kvs.getFirst().clusterMap()));
-  }
-
-  private static List<String> addresses(ClusterMap map) {
-    return map.nodes().stream().map(ClusterMap.Node::address).toList();
   }
 
   public void start() {

@@ -1,9 +1,9 @@
 package io.ringhold.verify.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.verify.NodeEnvironment;
-import io.ringhold.fixtures.Prerequisite;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +43,7 @@ class FaketimeClocksTest {
 
   @Test
   void aRunningProcessSeesAnotherTimeAndWaitsAsLongAsBefore() throws Exception {
-    Prerequisite.require(FaketimeClocks.arePossible(), FaketimeClocks.howToGetThem());
+    assumeTrue(FaketimeClocks.arePossible(), FaketimeClocks.howToGetThem());
     long pid;
     try (var clocks = FaketimeClocks.over(NodeEnvironment.loopback(), directory)) {
       NodeEnvironment.Place place = clocks.next();

@@ -27,7 +27,7 @@ class FaultWaiterTest {
   private final List<String> told = new ArrayList<>();
   private final Map<Long, Runnable> atSecond = new HashMap<>();
   private Duration now = Duration.ZERO;
-  private final FaultWaiter patience = new FaultWaiter(() -> now.toNanos(), this::pass, told::add);
+  private final FaultWaiter waiter = new FaultWaiter(() -> now.toNanos(), this::pass, told::add);
 
   private void pass(Duration time) {
     now = now.plus(time);
@@ -37,12 +37,12 @@ class FaultWaiterTest {
   private GaveUp waitInVain(On on) {
     return catchThrowableOfType(
         GaveUp.class,
-        () -> patience.until("the removal of a", on, SECOND, () -> new NotYet<>("it has shard 3")));
+        () -> waiter.until("the removal of a", on, SECOND, () -> new NotYet<>("it has shard 3")));
   }
 
   @Test
   void theClusterHasNinetySecondsAfterAllWasHealed() {
-    atSecond.put(40L, patience::healed);
+    atSecond.put(40L, waiter::healed);
     GaveUp gaveUp = waitInVain(On.CLUSTER);
     assertThat(gaveUp)
         .hasMessage(
@@ -56,7 +56,7 @@ class FaultWaiterTest {
 
   @Test
   void aWaitThatBeginsLaterHasAllItsTime() {
-    patience.healed();
+    waiter.healed();
     pass(Duration.ofSeconds(80));
     assertThat(waitInVain(On.CLUSTER)).hasMessageStartingWith("waited 90 s");
   }
@@ -69,25 +69,25 @@ class FaultWaiterTest {
 
   @Test
   void norForAWaitOnAnotherFault() {
-    patience.healed();
+    waiter.healed();
     assertThat(waitInVain(On.ANOTHER_FAULT).clusterHadItsTime()).isFalse();
   }
 
   @Test
   void norWhenTheRunIsEndedEarly() {
-    patience.healed();
-    patience.hurry();
+    waiter.healed();
+    waiter.hurry();
     assertThat(waitInVain(On.CLUSTER).clusterHadItsTime()).isFalse();
     assertThat(now).isEqualTo(FaultWaiter.IN_A_HURRY);
   }
 
   @Test
   void aFaultThatHasNoVictimYetIsCalledOffWhenAllIsHealed(@TempDir Path root) throws Exception {
-    atSecond.put(5L, patience::healed);
+    atSecond.put(5L, waiter::healed);
     try (var cluster = new ProcessCluster(root, 3, 1);
         var client = cluster.client()) {
-      assertThatThrownBy(() ->
-              new RetryingAdmin(client.admin(), client.admin(), patience).pick(Optional::empty))
+      assertThatThrownBy(
+              () -> new RetryingAdmin(client.admin(), client.admin(), waiter).pick(Optional::empty))
           .isInstanceOf(InterruptedException.class);
     }
     assertThat(now.toSeconds()).isEqualTo(5);
@@ -104,7 +104,7 @@ class FaultWaiterTest {
         assertThat(victims.of(node)).isEmpty();
         wipe.lose();
       }
-      new RetryingAdmin(client.admin(), client.admin(), patience).claim(victims, node).close();
+      new RetryingAdmin(client.admin(), client.admin(), waiter).claim(victims, node).close();
       assertThat(now).isZero();
       assertThat(victims.of(cluster.variant("no member", node, _ -> {}))).isEmpty();
     }

@@ -1,9 +1,9 @@
 package io.ringhold.verify.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.verify.NodeEnvironment;
-import io.ringhold.fixtures.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ class PowerCutDisksTest {
 
   @Test
   void aPowerCutTakesWhatWasNotSyncedAndNothingElse() throws Exception {
-    Prerequisite.require(PowerCutDisks.arePossible(), PowerCutDisks.howToGetThem());
+    assumeTrue(PowerCutDisks.arePossible(), PowerCutDisks.howToGetThem());
     Process writer =
         onDisk(
             """
@@ -35,7 +35,7 @@ class PowerCutDisksTest {
 
   @Test
   void aKilledProcessLosesNothing() throws Exception {
-    Prerequisite.require(PowerCutDisks.arePossible(), PowerCutDisks.howToGetThem());
+    assumeTrue(PowerCutDisks.arePossible(), PowerCutDisks.howToGetThem());
     assertThat(told("echo new > added; kill -9 $$")).isEmpty();
     assertThat(told("cat added")).containsExactly("new");
   }

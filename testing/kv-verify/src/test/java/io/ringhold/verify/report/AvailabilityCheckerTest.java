@@ -9,7 +9,7 @@ import io.ringhold.client.Receipt;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
-import io.ringhold.verify.nemesis.FaultLog.Spell;
+import io.ringhold.verify.nemesis.FaultLog.OutageSpan;
 import io.ringhold.verify.nemesis.Outage;
 import io.ringhold.verify.nemesis.PlacementRecorder;
 import io.ringhold.verify.nemesis.PlacementRecorder.Placement;
@@ -28,7 +28,7 @@ class AvailabilityCheckerTest {
   private static final Set<String> BCD = Set.of("b", "c", "d");
 
   private final List<Operation> history = new ArrayList<>();
-  private final List<Spell> spells = new ArrayList<>();
+  private final List<OutageSpan> outages = new ArrayList<>();
   private final List<Placement> placements = new ArrayList<>();
 
   private void put(double begin, double end, Outcome outcome) {
@@ -62,7 +62,7 @@ class AvailabilityCheckerTest {
   }
 
   private void harm(Outage outage, double begin, double end) {
-    spells.add(new Spell(outage, (long) (begin * SECOND), (long) (end * SECOND)));
+    outages.add(new OutageSpan(outage, (long) (begin * SECOND), (long) (end * SECOND)));
   }
 
   private static Outage down(String... nodes) {
@@ -71,7 +71,7 @@ class AvailabilityCheckerTest {
 
   private Duration longest() {
     var standstill =
-        AvailabilityChecker.longestByShard(AvailabilityChecker.of(history, placements, spells))
+        AvailabilityChecker.longestByShard(AvailabilityChecker.of(history, placements, outages))
             .get(0);
     return standstill == null ? Duration.ZERO : standstill.length();
   }
@@ -160,7 +160,7 @@ class AvailabilityCheckerTest {
     }
     assertThat(longest()).isEqualTo(Duration.ofSeconds(20));
     assertThat(
-            AvailabilityChecker.longestByShard(AvailabilityChecker.of(history, placements, spells))
+            AvailabilityChecker.longestByShard(AvailabilityChecker.of(history, placements, outages))
                 .values())
         .singleElement()
         .returns(true, AvailabilityChecker.Standstill::writes);
@@ -201,7 +201,8 @@ class AvailabilityCheckerTest {
   void twoOfFourAreNoMajorityWhileBothReplicasOfAMoveMayVote(Move.Phase phase, int seconds) {
     var move = new Move(1, 0, "a", "d", phase, "", "", 0, 0, 0, 0);
     var state = States.state(1, States.members(), List.copyOf(ABC), List.of(move));
-    placements.addAll(PlacementRecorder.of(List.of(new PlacementRecorder.Sight(state, 0, 0))));
+    placements.addAll(
+        PlacementRecorder.of(List.of(new PlacementRecorder.StateSample(state, 0, 0))));
     answerNobodyForTwentySeconds();
     harm(down("a", "d"), 1, 19);
     assertThat(longest()).hasSeconds(seconds);

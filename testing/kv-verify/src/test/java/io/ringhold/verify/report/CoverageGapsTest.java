@@ -13,6 +13,7 @@ import io.ringhold.verify.history.Verb;
 import io.ringhold.verify.nemesis.FaultKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class CoverageGapsTest {
@@ -42,7 +43,7 @@ class CoverageGapsTest {
             "the loss of unsynced bytes when a server is killed",
             "reads of level session, bounded_ms, stale",
             "time to live");
-    assertThat(SummaryJson.json(summary).toString())
+    assertThat(SummaryJson.json(summary, Map.of()).toString())
         .contains("\"not_looked_at\":[\"faults of the kinds");
   }
 
@@ -51,9 +52,10 @@ class CoverageGapsTest {
     run.leftOut = List.of("loss, slow: no root");
     RunSummary summary = run.summary();
     assertThat(summary.verdict()).isEqualTo(Verdict.OK);
-    assertThat(SummaryJson.json(summary).toString())
+    assertThat(SummaryJson.json(summary, Map.of()).toString())
         .contains("\"faults_left_out\":[\"loss, slow: no root\"]");
-    assertThat(HtmlReport.of(summary)).contains("left out</h2><ul><li>loss, slow: no root");
+    assertThat(HtmlReport.of(summary, Map.of()))
+        .contains("left out</h2><ul><li>loss, slow: no root");
   }
 
   @Test

@@ -11,7 +11,7 @@ import io.ringhold.client.ClusterState.MemberState;
 import io.ringhold.client.Move;
 import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.nemesis.FaultLog;
-import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,11 +23,11 @@ class MembershipCheckerTest {
   private static final List<String> ABC = List.of("a", "b", "c");
 
   private static List<String> changes(List<FaultLog.Event> faults, ClusterState... states) {
-    List<Sight> sights =
+    List<StateSample> samples =
         IntStream.range(0, states.length)
-            .mapToObj(i -> new Sight(states[i], 10 + 10 * i, 15 + 10 * i))
+            .mapToObj(i -> new StateSample(states[i], 10 + 10 * i, 15 + 10 * i))
             .toList();
-    return MembershipChecker.in(sights, faults).stream().map(Violation::message).toList();
+    return MembershipChecker.in(samples, faults).stream().map(Violation::message).toList();
   }
 
   private static FaultLog.Event fault(String kind, Set<String> members, long begin, long end) {

@@ -9,7 +9,7 @@ import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
-import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ final class PlantedRun {
   List<String> leftOut = List.of();
   List<Nemesis.Intended> intended = List.of();
   List<FaultLog.Event> faults = List.of();
-  List<Sight> sights = List.of();
+  List<StateSample> samples = List.of();
   @Nullable ReplicaComparison replicas;
 
   private final TreeMap<String, Outcome.Found> stored = new TreeMap<>();
@@ -152,9 +152,10 @@ final class PlantedRun {
             intended,
             faults,
             List.of(),
-            sights,
+            samples,
             List.of(),
             replicas,
-            HistoryCheck.of(history)));
+            HistoryCheck.of(history)),
+        List.of());
   }
 }

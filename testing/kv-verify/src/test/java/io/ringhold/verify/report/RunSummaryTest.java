@@ -11,9 +11,10 @@ import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
-import io.ringhold.verify.nemesis.PlacementRecorder.Sight;
+import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RunSummaryTest {
@@ -59,7 +60,7 @@ class RunSummaryTest {
   @Test
   void aShardThatStandsStillThoughAMajorityIsInReachIsAViolation() {
     var run = new PlantedRun(30_000, 10_000, 21_000);
-    run.sights = List.of(new Sight(States.state(1), 0, 30_000 * MILLI));
+    run.samples = List.of(new StateSample(States.state(1), 0, 30_000 * MILLI));
     run.history.add(
         new Operation(
             2,
@@ -77,7 +78,7 @@ class RunSummaryTest {
         .extracting(Violation::message)
         .asString()
         .startsWith("no write was answered for 11.0 s, from 10.0 s after the beginning");
-    assertThat(SummaryJson.json(summary).toString())
+    assertThat(SummaryJson.json(summary, Map.of()).toString())
         .contains("\"2\":11001},\"replica_differences", "\"standstill\":1");
   }
 
@@ -96,7 +97,7 @@ class RunSummaryTest {
 
   @Test
   void theReportIsOnePageThatNeedsNothingElse() {
-    String page = HtmlReport.of(killed(new PlantedRun()).summary());
+    String page = HtmlReport.of(killed(new PlantedRun()).summary(), Map.of());
     assertThat(page)
         .contains("<svg", "kill leader", "color-scheme", "Not looked at: faults of the kinds")
         .doesNotContain("http");
@@ -105,7 +106,7 @@ class RunSummaryTest {
   @Test
   void aStandstillIsPutDownToTheFaultsThatWereActiveOrHadJustEnded() {
     var run = new PlantedRun(23_000, 10_000, 21_000);
-    run.sights = List.of(new Sight(States.state(1), 0, 23_000 * MILLI));
+    run.samples = List.of(new StateSample(States.state(1), 0, 23_000 * MILLI));
     run.history.add(
         new Operation(
             2,
@@ -123,9 +124,10 @@ class RunSummaryTest {
     assertThat(summary.violations().getFirst().message())
         .endsWith(
             "faults: kill leader (node-1) from 7.0 to 9.0 s, clock ahead (node-1) from 12.0 to 13.0 s");
-    assertThat(SummaryJson.json(summary).toString())
+    assertThat(SummaryJson.json(summary, Map.of()).toString())
         .contains(
             "\"longest_standstill_ms_by_fault\":{\"clock\":11001,\"kill\":11001,\"loss\":0,\"pause\":0}");
-    assertThat(HtmlReport.of(summary)).contains("by kind of fault", "<td>kill<td class=n>11,001");
+    assertThat(HtmlReport.of(summary, Map.of()))
+        .contains("by kind of fault", "<td>kill<td class=n>11,001");
   }
 }

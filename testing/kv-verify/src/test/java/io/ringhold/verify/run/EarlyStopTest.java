@@ -12,14 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
 class EarlyStopTest {
   @Test
   void itEndsEverySleepAndTellsEachListenerOnce() throws Exception {
-    var halt = new EarlyStop();
+    var stop = new EarlyStop();
     var told = new AtomicInteger();
-    halt.whenAsked(told::incrementAndGet);
-    assertThat(halt.sleep(Duration.ZERO)).isTrue();
-    assertThat(halt.ask(5)).isZero();
-    assertThat(halt.ask(12)).isEqualTo(Duration.ofNanos(7));
-    halt.whenAsked(told::incrementAndGet);
-    assertThat(halt.sleep(Duration.ofDays(1))).isFalse();
+    stop.whenAsked(told::incrementAndGet);
+    assertThat(stop.sleep(Duration.ZERO)).isTrue();
+    assertThat(stop.ask(5)).isZero();
+    assertThat(stop.ask(12)).isEqualTo(Duration.ofNanos(7));
+    stop.whenAsked(told::incrementAndGet);
+    assertThat(stop.sleep(Duration.ofDays(1))).isFalse();
     assertThat(told).hasValue(2);
   }
 

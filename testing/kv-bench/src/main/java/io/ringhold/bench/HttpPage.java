@@ -7,17 +7,17 @@ import java.net.Proxy;
 import java.net.URI;
 
 /// Fetches an HTTP page from a local server, and sums Prometheus series in it.
-record Page(String text) {
+record HttpPage(String text) {
   private static final int TIMEOUT_MILLIS = 10_000;
 
   /// Throws when the answer is an error, too.
-  static Page at(int port, String path) throws IOException {
+  static HttpPage at(int port, String path) throws IOException {
     var url = URI.create("http://127.0.0.1:" + port + path).toURL();
     var connection = url.openConnection(Proxy.NO_PROXY);
     connection.setConnectTimeout(TIMEOUT_MILLIS);
     connection.setReadTimeout(TIMEOUT_MILLIS);
     try (var in = connection.getInputStream()) {
-      return new Page(new String(in.readAllBytes(), UTF_8));
+      return new HttpPage(new String(in.readAllBytes(), UTF_8));
     }
   }
 

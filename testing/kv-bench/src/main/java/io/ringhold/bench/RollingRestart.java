@@ -8,11 +8,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Benchmarks a rolling restart: the longest write pause and the failures that clients see.
-record Roll(String store, long pauseMillis, long failed, long requests) implements Finding {
+record RollingRestart(String store, long pauseMillis, long failed, long requests)
+    implements Finding {
   private static final int CLIENTS = 64;
   private static final Duration BEFORE_AND_AFTER = Duration.ofSeconds(3);
 
-  static Roll of(Cluster cluster, Records records) throws IOException, InterruptedException {
+  static RollingRestart of(Cluster cluster, Records records)
+      throws IOException, InterruptedException {
     Subject subject = cluster.subject();
     cluster.awaitWhole();
     var pause = new Pause(System.nanoTime());
@@ -27,7 +29,7 @@ record Roll(String store, long pauseMillis, long failed, long requests) implemen
               Workload.PUT.request(subject.store(), records, ThreadLocalRandom.current());
               pause.acknowledged(System.nanoTime());
             } catch (RuntimeException e) {
-              subject.complain(e);
+              subject.logFirstFailure(e);
               failed.increment();
             }
           }
@@ -46,7 +48,7 @@ record Roll(String store, long pauseMillis, long failed, long requests) implemen
         over.set(true);
       }
     }
-    return new Roll(subject.name(), longest.toMillis(), failed.sum(), requests.sum());
+    return new RollingRestart(subject.name(), longest.toMillis(), failed.sum(), requests.sum());
   }
 
   @Override
