@@ -118,48 +118,49 @@ final class NodeBoot {
       throws IOException, StartRefused, InterruptedException {
     Path root = configured.dataDirectory();
     ClusterView view = ClusterView.under(root);
-    NodeSettings plan = configured.inZone(zone(configured, view, data.storeId()));
+    NodeSettings settings = configured.inZone(zone(configured, view, data.storeId()));
     ReplicaManifest manifest = ReplicaManifest.under(root);
     PeerClients peers = started(new PeerClients(new ClusterAddressBook(view), certificates));
-    GrpcPeerCalls peerCalls = new GrpcPeerCalls(plan.cluster(), peers);
-    Member self = plan.self(data.storeId());
-    SetBackCheck setBack = started(new SetBackCheck(plan, data, view, holder));
-    if (setBack.earlierFinding().orElse(null) instanceof DiskRollbackMarker note) {
-      holder.introduce(introduction(plan.self(note.nextStoreId()), plan, view, Optional.empty()));
-      setBack.awaitRecovery(note, peerCalls);
+    GrpcPeerCalls peerCalls = new GrpcPeerCalls(settings.cluster(), peers);
+    Member self = settings.self(data.storeId());
+    DiskRollbackCheck rollback = started(new DiskRollbackCheck(settings, data, view, holder));
+    if (DiskRollbackMarker.read(data.root()).orElse(null) instanceof DiskRollbackMarker marker) {
+      holder.introduce(
+          introduction(settings.self(marker.nextStoreId()), settings, view, Optional.empty()));
+      rollback.awaitRecovery(marker, peerCalls);
       return false;
     }
-    setBack.answerPeers();
-    Optional<InitialCluster> roster = enter(plan, self, data, view, manifest, peerCalls, peers);
+    rollback.answerPeers();
+    Optional<InitialCluster> roster = enter(settings, self, data, view, manifest, peerCalls, peers);
     LogShardNames.takeFrom(view::state);
-    if (!setBack.passes(peers, timing, refused)) {
+    if (!rollback.passes(peers, timing, refused)) {
       return false;
     }
     DiskGuard disk = new DiskGuard(root, config.diskFreeMibMin() << 20);
-    RaftNode raft = raft(plan, data, view, peers, disk);
+    RaftNode raft = raft(settings, data, view, peers, disk);
     holder.opensShardsOf(raft);
     open(raft, view.state(), manifest, roster);
-    serve(plan, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));
+    serve(settings, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));
     LOG.log(
         Level.INFO,
         "store={0} serves {1} shards of cluster {2}; clients connect to {3}",
         data.storeId(),
         raft.replicas().stream().filter(r -> r.shard() != ShardGroup.META).count(),
-        plan.cluster(),
+        settings.cluster(),
         self.grpcAddress());
     return true;
   }
 
   /// As configured, else from [ClusterInfo]. When that says nothing in time, the node stays where
   /// the cluster knows it to be: without its zone it would take part in no spread over zones.
-  private String zone(NodeSettings plan, ClusterView view, String storeId)
+  private String zone(NodeSettings settings, ClusterView view, String storeId)
       throws IOException, InterruptedException {
-    if (!plan.zone().isEmpty() || config.machine().isEmpty()) {
-      return plan.zone();
+    if (!settings.zone().isEmpty() || config.machine().isEmpty()) {
+      return settings.zone();
     }
     String machine = config.machine().get();
     holder.waiting("the node waits to be told the zone of machine " + machine);
-    Optional<String> told = plan.clusterInfo().awaitZone(machine, ZONE_TIMEOUT);
+    Optional<String> told = settings.clusterInfo().awaitZone(machine, ZONE_TIMEOUT);
     if (told.isPresent()) {
       return told.get();
     }
@@ -182,7 +183,7 @@ final class NodeBoot {
 
   /// Blocks until the node belongs to the cluster: because it has before, founds it, or is let in.
   private Optional<InitialCluster> enter(
-      NodeSettings plan,
+      NodeSettings settings,
       Member self,
       DataDirectory data,
       ClusterView view,
@@ -191,17 +192,19 @@ final class NodeBoot {
       PeerClients peers)
       throws IOException, StartRefused, InterruptedException {
     Optional<InitialCluster> written = InitialCluster.read(data.root());
-    holder.introduce(introduction(self, plan, view, written));
+    holder.introduce(introduction(self, settings, view, written));
     Optional<InitialCluster> roster = Optional.empty();
-    if (plan.founds() && (!view.isKnown() || written.isPresent())) {
-      var others = new HelloCalls(peers, plan.cluster(), plan.node());
+    if (settings.founds() && (!view.isKnown() || written.isPresent())) {
+      var others = new HelloCalls(peers, settings.cluster(), settings.node());
       roster =
-          new ClusterBootstrap(plan.founding(), data, others, plan.clusterInfo()).awaitRoster();
-      holder.introduce(introduction(self, plan, view, roster));
+          new ClusterBootstrap(settings.founding(), data, others, settings.clusterInfo())
+              .awaitRoster();
+      holder.introduce(introduction(self, settings, view, roster));
     }
     if (roster.isPresent()) {
       if (!manifest.isWritten()) {
-        manifest.found(roster.get().groupsOf(plan.node()).stream().map(ShardGroup::shard).toList());
+        manifest.found(
+            roster.get().groupsOf(settings.node()).stream().map(ShardGroup::shard).toList());
       }
       view.offer(roster.get().firstState(KeyspaceResolver.DEFAULT));
     }
@@ -209,7 +212,7 @@ final class NodeBoot {
       requireWelcome(view.state(), self, manifest);
     } else {
       holder.waiting("the node waits to be let into the cluster");
-      view.offer(new ClusterJoin(self, plan.seeds(), peerCalls).await());
+      view.offer(new ClusterJoin(self, settings.seeds(), peerCalls).await());
     }
     return roster;
   }
@@ -232,7 +235,11 @@ final class NodeBoot {
   }
 
   private RaftNode raft(
-      NodeSettings plan, DataDirectory data, ClusterView view, PeerClients peers, DiskGuard disk)
+      NodeSettings settings,
+      DataDirectory data,
+      ClusterView view,
+      PeerClients peers,
+      DiskGuard disk)
       throws IOException {
     Path root = data.root();
     RaftEvents events = new RaftEvents();
@@ -250,7 +257,7 @@ final class NodeBoot {
         started(
             new RaftNode(
                 new RaftNode.Options(
-                    plan.node(),
+                    settings.node(),
                     data.storeId(),
                     config.host(),
                     config.raftPort(),
@@ -262,7 +269,7 @@ final class NodeBoot {
                 peers,
                 new ReplicaTransfers.Options(
                     root,
-                    new RemoteCheckpoints(peers, plan.node()),
+                    new RemoteCheckpoints(peers, settings.node()),
                     () -> view.state().moves().bytesPerSecond()),
                 InstantSource.system()));
     events.connect(raft);
@@ -295,11 +302,12 @@ final class NodeBoot {
         });
   }
 
-  private void serve(NodeSettings plan, Member self, Optional<InitialCluster> roster, Parts parts)
+  private void serve(
+      NodeSettings settings, Member self, Optional<InitialCluster> roster, Parts parts)
       throws IOException, StartRefused {
     ClusterView view = parts.view();
     MetaGroup meta = new MetaGroup(parts.raft(), view);
-    ClusterController mover =
+    ClusterController controller =
         started(
             new ClusterController(
                 meta,
@@ -315,12 +323,13 @@ final class NodeBoot {
     var replicaCalls =
         new AvailableReplicaCalls(self.storeId(), view, parts.peers(), parts.peerCalls());
     AvailableNode available =
-        started(new AvailableNode(self, plan.dataDirectory(), view, parts.disk(), replicaCalls));
+        started(
+            new AvailableNode(self, settings.dataDirectory(), view, parts.disk(), replicaCalls));
     available.start();
     started(new AvailableMeters(Metrics.globalRegistry, available::report));
     Requests requests = requests(self, parts, meta, available);
     holder.serve(
-        introduction(self, plan, view, roster),
+        introduction(self, settings, view, roster),
         new ServingNode(
             self,
             view,
@@ -330,14 +339,14 @@ final class NodeBoot {
             parts.peers(),
             parts.disk(),
             meta,
-            mover,
+            controller,
             reconciler,
             parts.peerCalls(),
             available));
     reconciler.start();
-    mover.start();
+    controller.start();
     var search =
-        new ClusterStateDiscovery(view, plan.seeds(), new GrpcDocumentSearch(parts.peers()));
+        new ClusterStateDiscovery(view, settings.seeds(), new GrpcDocumentSearch(parts.peers()));
     PeriodicRunner searching =
         started(new PeriodicRunner(Thread.ofVirtual().name("document-search")));
     searching.every(
@@ -393,15 +402,15 @@ final class NodeBoot {
   }
 
   private static ClusterBootstrap.Introduction introduction(
-      Member self, NodeSettings plan, ClusterView view, Optional<InitialCluster> roster) {
+      Member self, NodeSettings settings, ClusterView view, Optional<InitialCluster> roster) {
     return new ClusterBootstrap.Introduction(
-        plan.cluster(),
-        plan.node(),
+        settings.cluster(),
+        settings.node(),
         self.storeId(),
         self.zone(),
         view.isKnown() || roster.isPresent(),
         roster,
-        ConfiguredMember.text(plan.founders()));
+        ConfiguredMember.text(settings.founders()));
   }
 
   private <T extends AutoCloseable> T started(T part) {

@@ -7,8 +7,6 @@ import jakarta.enterprise.event.Observes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /// Checks that the node's ports are free before Quarkus opens them. Quarkus would report a taken
 /// one with a stack trace, and go on without the gRPC port as if the node could be reached.
@@ -24,12 +22,10 @@ public class PortCheck {
     if (LaunchMode.current() != LaunchMode.NORMAL) {
       return; // tests let the system choose
     }
-    Map<String, Integer> ports = new LinkedHashMap<>();
-    ports.put("ringhold.grpc-port", config.grpcPort());
-    ports.put("ringhold.raft-port", config.raftPort());
-    ports.put("ringhold.http-port", config.httpPort());
-    ports.put("ringhold.management-port", config.managementPort());
-    ports.forEach(this::requireFree);
+    requireFree("ringhold.grpc-port", config.grpcPort());
+    requireFree("ringhold.raft-port", config.raftPort());
+    requireFree("ringhold.http-port", config.httpPort());
+    requireFree("ringhold.management-port", config.managementPort());
   }
 
   private void requireFree(String setting, int port) {

@@ -210,12 +210,10 @@ public final class Errors {
   private static Failure judged(
       Outcome.ConditionFailed failed, String reason, String message, Map<String, String> more) {
     Map<String, String> metadata = new HashMap<>(more);
-    metadata.putAll(
-        Map.of(
-            "operation", Integer.toString(failed.operation()),
-            "current_version", Long.toString(failed.currentVersion()),
-            "shard", Integer.toString(failed.receipt().shard()),
-            "index", Long.toString(failed.receipt().index())));
+    metadata.put("operation", Integer.toString(failed.operation()));
+    metadata.put("current_version", Long.toString(failed.currentVersion()));
+    metadata.put("shard", Integer.toString(failed.receipt().shard()));
+    metadata.put("index", Long.toString(failed.receipt().index()));
     return new Failure(
         new Failure.Facts(Kind.FAILED_PRECONDITION, reason, message, metadata, null, failed));
   }
@@ -243,13 +241,15 @@ public final class Errors {
     String what =
         "node %s could not flush shards %s; nothing is lost, their writes stay in the log. "
             .formatted(node, shards);
-    return refused(
-        isDiskFull
-            ? Refusal.of(
-                Refusal.Reason.DISK_FULL, what + "Its disk is full: free space or enlarge it")
-            : Refusal.of(
-                Refusal.Reason.SHARD_UNAVAILABLE,
-                what + "Try again. If this lasts, see kv health and the node's log"));
+    return isDiskFull
+        ? refused(
+            Refusal.of(
+                Refusal.Reason.DISK_FULL, what + "Its disk is full: free space or enlarge it"))
+        : shardUnavailable(what + "Try again. If this lasts, see kv health and the node's log");
+  }
+
+  public static Failure shardUnavailable(String message) {
+    return refused(Refusal.of(Refusal.Reason.SHARD_UNAVAILABLE, message));
   }
 
   public static Failure readsTooMuch(long limit) {
@@ -383,7 +383,7 @@ public final class Errors {
   }
 
   private static int certainty(Failure failure) {
-    if (failure.judgement() != null) {
+    if (failure.failedCondition() != null) {
       // Only this says that no earlier attempt was applied either, and clients rely on it.
       return 3;
     }

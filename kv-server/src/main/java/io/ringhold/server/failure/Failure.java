@@ -68,7 +68,7 @@ public final class Failure extends RuntimeException {
   }
 
   /// Null unless a condition did not hold.
-  public Outcome.@Nullable ConditionFailed judgement() {
+  public Outcome.@Nullable ConditionFailed failedCondition() {
     return facts.outcome() instanceof Outcome.ConditionFailed failed ? failed : null;
   }
 

@@ -26,7 +26,7 @@ public record ServingNode(
     PeerClients peers,
     DiskGuard disk,
     MetaGroup meta,
-    ClusterController mover,
+    ClusterController controller,
     NodeReconciler reconciler,
     ControlPlaneClient peerCalls,
     AvailableNode available) {

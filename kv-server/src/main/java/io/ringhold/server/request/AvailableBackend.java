@@ -44,7 +44,7 @@ public record AvailableBackend(
   private static final Receipt NO_RECEIPT = new Receipt(0, 0, 0);
 
   In in(Keyspace keyspace, Caller caller) {
-    return new In(this, keyspace, requireNonNull(keyspace.available()), caller.line().deadline());
+    return new In(this, keyspace, requireNonNull(keyspace.available()), caller.call().deadline());
   }
 
   /// One request to one keyspace.

@@ -18,44 +18,45 @@ import org.jspecify.annotations.Nullable;
 /// The client behind a request: its identity, its call's context and its routing options.
 ///
 /// @param endsHere see [DispatchContext]
-/// @param cohort null if each read needs a check of its own
-public record Caller(Identity who, boolean endsHere, CallContext line, @Nullable ReadBatch cohort) {
-  public Caller(Identity who, boolean endsHere, CallContext line) {
-    this(who, endsHere, line, null);
+/// @param readBatch null if each read needs a check of its own
+public record Caller(
+    Identity who, boolean endsHere, CallContext call, @Nullable ReadBatch readBatch) {
+  public Caller(Identity who, boolean endsHere, CallContext call) {
+    this(who, endsHere, call, null);
   }
 
-  DispatchContext trip() {
+  DispatchContext dispatchContext() {
     return new DispatchContext(
-        line.deadline(), endsHere, line::hasGone, cohort == null ? new ReadBatch() : cohort);
+        call.deadline(), endsHere, call::hasGone, readBatch == null ? new ReadBatch() : readBatch);
   }
 
   /// For a request of several shards, whose sender cannot be sent on to one leader.
   public Caller anywhere() {
-    return new Caller(who, false, line, cohort);
+    return new Caller(who, false, call, readBatch);
   }
 
   /// For a request whose reads are one [ReadBatch].
   Caller together() {
-    return new Caller(who, endsHere, line, new ReadBatch());
+    return new Caller(who, endsHere, call, new ReadBatch());
   }
 
   /// For work that may block, when this thread must not. It is not begun for a caller that has
   /// gone.
-  public <T> CompletableFuture<Result<T>> aside(BlockingTask<T> work) {
+  public <T> CompletableFuture<Result<T>> runAsync(BlockingTask<T> work) {
     return CompletableFuture.supplyAsync(
         () ->
-            line.hasGone()
+            call.hasGone()
                 ? new Result.Failed<>(Errors.refused(Refusal.ABANDONED))
-                : Result.of(() -> line.within(work)),
+                : Result.of(() -> call.within(work)),
         Thread::startVirtualThread);
   }
 
   /// Works on all parts at once, and waits for them.
-  <P, T> List<Result<T>> sideBySide(List<P> parts, Function<P, Result<T>> work)
+  <P, T> List<Result<T>> inParallel(List<P> parts, Function<P, Result<T>> work)
       throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Callable<Result<T>>> tasks = new ArrayList<>();
-      parts.forEach(part -> tasks.add(() -> line.within(() -> work.apply(part))));
+      parts.forEach(part -> tasks.add(() -> call.within(() -> work.apply(part))));
       return threads.invokeAll(tasks).stream()
           .map(ended ->
               ended.state() == Future.State.FAILED

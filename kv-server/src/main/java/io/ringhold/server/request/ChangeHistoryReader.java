@@ -117,17 +117,17 @@ public final class ChangeHistoryReader {
       throw Errors.verbRefused("UNKNOWN_SHARD", "the meta group has no history");
     }
     archivedAtMs.accumulateAndGet(query.archivedAtMs(), Math::max);
-    var trip = new DispatchContext(time.after(TIMEOUT), endsHere);
+    var dispatch = new DispatchContext(time.after(TIMEOUT), endsHere);
     OptionalInt recorded =
         keyspaces.allows(Feature.KEYSPACE_HISTORY)
             ? query.source().filter().keyspace()
             : OptionalInt.empty();
     return leaders.history(
         query,
-        trip,
+        dispatch,
         replica -> {
           try {
-            return replica.history(query, bounds, recorded, nowMs.getAsLong(), trip.deadline());
+            return replica.history(query, bounds, recorded, nowMs.getAsLong(), dispatch.deadline());
           } catch (Failure failure) {
             gone.increment(failure.is(Errors.HISTORY_GONE) ? 1 : 0);
             throw failure;

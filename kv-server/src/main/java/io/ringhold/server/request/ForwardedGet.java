@@ -15,17 +15,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A get that needs no thread of its own: one that is forwarded, or one of the level `leader`.
+/// Serves a get without a thread of its own, if it is forwarded or has the read level `leader`.
 record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadLevel level) {
 
   /// Does nothing and returns empty if the get is of another kind, or if it may have to wait for
   /// the meta group or the audit log.
   Optional<CompletableFuture<Result<UserEntry.Found>>> begin(String name) {
     ShardDispatcher shards = requests.strong().shards();
-    RequestAuthorizer gate = requests.gate();
+    RequestAuthorizer authorizer = requests.authorizer();
     boolean mayBeOffered =
         level instanceof ReadLevel.Leader || (!caller.endsHere() && shards.isElsewhere(key));
-    if (!mayBeOffered || gate.audits(caller.who())) {
+    if (!mayBeOffered || authorizer.audits(caller.who())) {
       return Optional.empty();
     }
     Keyspace keyspace = requests.keyspaces().find(name).orElse(null);
@@ -33,19 +33,20 @@ record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadL
       return Optional.empty();
     }
     try {
-      KeyAccess use =
+      KeyAccess access =
           KeyAccess.read(
               RequestLimits.storageKey(
                   KeyspaceResolver.offering(keyspace, Requests.verbOfGet(level)), key));
-      if (gate.denial(caller.who(), List.of(use)) != null) {
+      if (authorizer.denial(caller.who(), List.of(access)) != null) {
         return Optional.empty();
       }
-      gate.admit(caller.who());
-      gate.charge(caller.who(), 1, key::length);
+      authorizer.admit(caller.who());
+      authorizer.charge(caller.who(), 1, key::length);
       var offered =
-          shards.offerGet(keyspace, key, StrongBackend.orLinearizable(level), caller.trip());
+          shards.offerGet(
+              keyspace, key, StrongBackend.orLinearizable(level), caller.dispatchContext());
       return Optional.of(
-          Result.ofChain(offered.thenCompose(answer -> finish(keyspace, use, answer))));
+          Result.ofChain(offered.thenCompose(answer -> finish(keyspace, access, answer))));
     } catch (Failure why) {
       return Optional.of(completedFuture(new Result.Failed<>(why)));
     }
@@ -53,22 +54,22 @@ record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadL
 
   /// Without an answer, or without memory for it, the key is read again by a thread that can wait.
   private CompletableFuture<Result<UserEntry.Found>> finish(
-      Keyspace keyspace, KeyAccess use, Optional<QueryResult> answer) {
+      Keyspace keyspace, KeyAccess access, Optional<QueryResult> answer) {
     if (answer.isPresent()) {
       var found = UserEntry.Found.of(key, Errors.answered(answer.get(), QueryResult.Value.class));
       long bytes = key.length() + found.bytes();
-      ResponseMemory memory = caller.line().memory();
-      if (memory.finds(bytes)) {
+      ResponseMemory memory = caller.call().memory();
+      if (memory.tryReserve(bytes)) {
         memory.sends(bytes);
-        return completedFuture(new Result.Done<>(charged(use, () -> found)));
+        return completedFuture(new Result.Done<>(charged(access, () -> found)));
       }
     }
     BlockingTask<UserEntry.Found> again = () -> requests.strong().get(caller, keyspace, key, level);
-    return caller.aside(
-        () -> charged(use, Requests.withinMemory(caller, key, again, UserEntry.Found::bytes)));
+    return caller.runAsync(
+        () -> charged(access, Requests.withinMemory(caller, key, again, UserEntry.Found::bytes)));
   }
 
-  private UserEntry.Found charged(KeyAccess use, BlockingTask<UserEntry.Found> read) {
-    return requests.gate().finish(caller.who(), use, read, UserEntry.Found::bytes);
+  private UserEntry.Found charged(KeyAccess access, BlockingTask<UserEntry.Found> read) {
+    return requests.authorizer().finish(caller.who(), access, read, UserEntry.Found::bytes);
   }
 }

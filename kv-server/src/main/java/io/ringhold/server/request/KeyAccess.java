@@ -67,7 +67,7 @@ record KeyAccess(
         operation.condition() instanceof Condition.IfHeld fence ? fence.lease() : null);
   }
 
-  /// A view, since nobody looks at the uses of a caller that is trusted.
+  /// A view, since nobody looks at the accesses of a caller that is trusted.
   static List<KeyAccess> of(Command.Write write) {
     return Lists.transform(write.operations(), KeyAccess::of);
   }

@@ -37,7 +37,7 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
   /// have been created.
   public Keyspace named(Caller caller, String name) throws InterruptedException {
     Optional<Keyspace> known = find(name);
-    if (known.isEmpty() && !refresh.until(caller.line().deadline())) {
+    if (known.isEmpty() && !refresh.until(caller.call().deadline())) {
       throw Errors.metaUnavailable(
           "node %s knows no keyspace '%s', and cannot ask the meta group whether there is one by now; nothing was changed, try again later"
               .formatted(node, name));
@@ -72,15 +72,15 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
         "ranges, increments and changes of a time to live in transactions and batches");
   }
 
-  boolean allows(Feature feature) {
+  public boolean allows(Feature feature) {
     return state.get().allows(feature);
   }
 
-  private void require(Feature feature, String verbs) {
+  private void require(Feature feature, String what) {
     if (!allows(feature)) {
       throw Errors.notReady(
           "%s work once all nodes have reported feature level %d; nothing was changed. A new cluster needs a few seconds for that. Otherwise upgrade all nodes"
-              .formatted(verbs, feature.level()));
+              .formatted(what, feature.level()));
     }
   }
 }

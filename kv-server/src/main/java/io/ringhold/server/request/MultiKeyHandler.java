@@ -31,11 +31,11 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
       throws InterruptedException {
     Keyspace keyspace = keyspace();
     RequestLimits.require("the request", keys.size(), RequestLimits.BATCH_OPERATIONS_MAX, "keys");
-    List<KeyAccess> uses =
+    List<KeyAccess> accesses =
         keys.stream().map(key -> KeyAccess.read(RequestLimits.storageKey(keyspace, key))).toList();
     BlockingTask<List<UserEntry.Found>> read =
-        () -> caller.line().memory().answer(0, () -> readFirst(keyspace, keys, level));
-    return requests.gate().passFirst(caller.who(), uses, read, UserEntry.Found::bytes);
+        () -> caller.call().memory().answer(0, () -> readFirst(keyspace, keys, level));
+    return requests.authorizer().passFirst(caller.who(), accesses, read, UserEntry.Found::bytes);
   }
 
   private List<UserEntry.Found> readFirst(
@@ -48,11 +48,11 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
       // More at once as the values prove small, so that little is read in vain.
       int next = answers.size();
       int end = Math.min(keys.size(), next + Math.clamp(next, GETS_AT_FIRST, GETS_AT_ONCE_MAX));
-      for (var result : caller.sideBySide(keys.subList(next, end), get)) {
+      for (var result : caller.inParallel(keys.subList(next, end), get)) {
         UserEntry.Found found = result.orThrow();
         long foundBytes = keys.get(answers.size()).length() + found.bytes();
         // On this thread: without room, the whole answer is given up.
-        caller.line().memory().grows(foundBytes);
+        caller.call().memory().grows(foundBytes);
         bytes += foundBytes;
         answers.add(found);
         if (bytes >= ANSWER_BYTES) {
@@ -101,7 +101,7 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
     }
     requests.keyspaces().requireEdits();
     requests
-        .gate()
+        .authorizer()
         .permit(caller.who(), List.of(KeyAccess.delete(RequestLimits.range(keyspace, start, end))));
     // The scan admits the whole step.
     int limit = requests.operationsAtOnce(caller, RequestLimits.BATCH_OPERATIONS_MAX);

@@ -64,10 +64,10 @@ public final class PagedScan {
   private final Caller caller;
   private final Options options;
   private final Keyspace keyspace;
-  private final KeyAccess use;
+  private final KeyAccess access;
   private final ResponseMemory memory;
-  private final @Nullable SnapshotToken cut;
-  private final String cutText;
+  private final @Nullable SnapshotToken token;
+  private final String tokenText;
   private final ScatterScan scan;
   private long rowsLeft;
   private long lastPageBytes;
@@ -87,33 +87,34 @@ public final class PagedScan {
         options.snapshot() != null ? Verb.SNAPSHOT : isOrdered ? Verb.READ_LEVEL : Verb.SCAN;
     keyspace = requests.keyspaces().named(caller, options.keyspace(), verb);
     KeyRange range = RequestLimits.range(keyspace, options.start(), options.end());
-    use = KeyAccess.read("scan", range);
-    memory = caller.line().memory();
+    access = KeyAccess.read("scan", range);
+    memory = caller.call().memory();
     Direction direction = options.reverse() ? Direction.REVERSE : Direction.FORWARD;
     KeyRange pinned =
         extent == null
             ? range
             : keyspace.range(extent.from(), requireNonNullElse(extent.to(), Bytes.EMPTY));
-    cut = options.snapshot() instanceof String snapshot ? cut(snapshot, pinned) : null;
-    if (cut != null && !cut.covers(range)) {
+    token = options.snapshot() instanceof String snapshot ? token(snapshot, pinned) : null;
+    if (token != null && !token.covers(range)) {
       throw Errors.invalid(
           "INVALID_POSITION",
           "this snapshot was taken for one key or {tag}, and the range has other keys; nothing was read. Take a snapshot of a range that has all keys that you need");
     }
-    cutText = cut == null ? "" : cut.text();
+    tokenText = token == null ? "" : token.text();
     opensSnapshot = "".equals(options.snapshot());
     scan =
-        new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, new Reader());
+        new ScatterScan(
+            token == null ? sharding() : token.sharding(), range, direction, new Reader());
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
   }
 
-  private SnapshotToken cut(String snapshot, KeyRange pinned) {
+  private SnapshotToken token(String snapshot, KeyRange pinned) {
     if (options.level() != null && !(options.level() instanceof ReadLevel.Linearizable)) {
       throw Errors.invalid(
           "INVALID_RANGE",
           "a snapshot is linearizable; ask for it or for a weaker level, not both");
     }
-    SnapshotToken found = snapshot.isEmpty() ? newCut(pinned) : SnapshotToken.of(snapshot);
+    SnapshotToken found = snapshot.isEmpty() ? takeSnapshot(pinned) : SnapshotToken.of(snapshot);
     if (keyspace.id() >= found.nextKeyspace()) {
       throw Errors.newerThanSnapshot(keyspace.name());
     }
@@ -121,21 +122,22 @@ public final class PagedScan {
   }
 
   /// It can hold up all writes for a moment, so its first page is permitted and charged in advance.
-  private SnapshotToken newCut(KeyRange pinned) {
-    RequestAuthorizer gate = requests.gate();
-    gate.permit(caller.who(), List.of(use));
+  private SnapshotToken takeSnapshot(KeyRange pinned) {
+    RequestAuthorizer authorizer = requests.authorizer();
+    authorizer.permit(caller.who(), List.of(access));
     requests.keyspaces().requireTransactions();
-    gate.admit(caller.who());
-    gate.charge(caller.who(), 1, () -> 0);
+    authorizer.admit(caller.who());
+    authorizer.charge(caller.who(), 1, () -> 0);
     long nextKeyspace = requests.keyspaces().state().get().nextId();
     OptionalLong hash =
         requests.keyspaces().allows(Feature.SINGLE_SHARD_READS)
             ? StorageKeys.commonHash(pinned)
             : OptionalLong.empty();
     Result<SnapshotToken> taken =
-        Result.of(() -> requests.strong().snapshots().take(nextKeyspace, hash, caller.trip()));
+        Result.of(
+            () -> requests.strong().snapshots().take(nextKeyspace, hash, caller.dispatchContext()));
     if (taken instanceof Result.Failed<SnapshotToken>) {
-      gate.log(caller.who(), List.of(use), taken);
+      authorizer.log(caller.who(), List.of(access), taken);
     }
     return taken.orThrow();
   }
@@ -154,13 +156,14 @@ public final class PagedScan {
   /// A scan is charged for the pages that its caller gets, not for what it reads ahead. After a
   /// failure the page can be asked for again.
   public Result<Page> next() {
-    RequestAuthorizer gate = requests.gate();
+    RequestAuthorizer authorizer = requests.authorizer();
     Result<Page> page =
         Result.of(() ->
             page(
                 opensSnapshot
-                    ? gate.finish(caller.who(), use, this::withinMemory, PagedScan::bytes)
-                    : gate.pass(caller.who(), use, 0, this::withinMemory, PagedScan::bytes)));
+                    ? authorizer.finish(caller.who(), access, this::withinMemory, PagedScan::bytes)
+                    : authorizer.pass(
+                        caller.who(), access, 0, this::withinMemory, PagedScan::bytes)));
     if (page instanceof Result.Done<Page>) {
       opensSnapshot = false;
     } else if (opensSnapshot || isEndOfSnapshot(page)) {
@@ -180,8 +183,8 @@ public final class PagedScan {
 
   /// Frees all parts of its snapshot, if it reads one.
   public void endSnapshot() {
-    if (cut != null) {
-      requests.strong().snapshots().end(cut);
+    if (token != null) {
+      requests.strong().snapshots().end(token);
     }
   }
 
@@ -197,7 +200,7 @@ public final class PagedScan {
 
   private ScatterScan.Page withinMemory() throws InterruptedException {
     memory.shrinksTo(scan.bytesReadAhead());
-    if (!memory.finds(RequestLimits.PAGE_BYTES_MAX)) {
+    if (!memory.tryReserve(RequestLimits.PAGE_BYTES_MAX)) {
       scan.forgetReadAhead(); // others may wait for just that
       memory.shrinksTo(0);
     }
@@ -207,15 +210,13 @@ public final class PagedScan {
   /// When a shard is split on the way, it takes a moment until this node knows the new one.
   private ScatterScan.Page merge() throws InterruptedException {
     // A page has at most the quota of one second.
-    long quota = requests.gate().quotaOf(caller.who()).bytesPerSecond();
-    long bytes =
-        quota == 0 ? RequestLimits.PAGE_BYTES_MAX : Math.min(RequestLimits.PAGE_BYTES_MAX, quota);
+    long bytes = requests.bytesAtOnce(caller, RequestLimits.PAGE_BYTES_MAX);
     while (true) {
       try {
         return scan.next(Math.min(rowsLeft, RequestLimits.PAGE_ROWS_MAX), bytes);
       } catch (Failure failure) {
         if (!failure.isRefusal(Refusal.Reason.SHARD_SPLIT)
-            || requests.time().until(caller.line().deadline()) < SPLIT_PAUSE.toNanos()) {
+            || requests.time().until(caller.call().deadline()) < SPLIT_PAUSE.toNanos()) {
           throw failure;
         }
         requests.time().pass(SPLIT_PAUSE);
@@ -233,20 +234,20 @@ public final class PagedScan {
         entries,
         keyspace.mode() == Mode.STRONG ? page.receipts() : List.of(),
         last == null || options.reverse() ? last : last.next(),
-        cutText);
+        tokenText);
   }
 
   private QueryResult.Page readStrong(int shard, Query.Scan query) throws InterruptedException {
-    return cut == null
+    return token == null
         ? requests.strong().scan(caller, shard, query, options.level())
-        : requests.strong().snapshots().page(cut, shard, query, caller.trip());
+        : requests.strong().snapshots().page(token, shard, query, caller.dispatchContext());
   }
 
   private final class Reader implements ScatterScan.ShardReader {
     @Override
     public Optional<String> nodeOf(int shard) {
-      if (cut != null) {
-        return requests.strong().snapshots().otherNode(cut, shard);
+      if (token != null) {
+        return requests.strong().snapshots().otherNode(token, shard);
       }
       return keyspace.mode() == Mode.STRONG
           ? requests.strong().shards().routes().forRead(shard, false).otherNode()
@@ -260,7 +261,7 @@ public final class PagedScan {
       ReadLevel level = options.level();
       QueryResult.Page part =
           keyspace.mode() == Mode.STRONG
-              ? caller.line().within(() -> readStrong(shard, query))
+              ? caller.call().within(() -> readStrong(shard, query))
               : requests.available().in(keyspace, caller).scan(shard, query, level != null);
       if (options.keysOnly()) {
         // Older nodes and AVAILABLE replicas send values all the same.

@@ -110,7 +110,7 @@ record PerShardWriter(
           : List.of(new Ended(whole.positions(), result));
     }
     List<Result<List<Ended>>> results =
-        caller.sideBySide(parts, part -> Result.of(() -> write(part, identity, caller.anywhere())));
+        caller.inParallel(parts, part -> Result.of(() -> write(part, identity, caller.anywhere())));
     List<Ended> ended = new ArrayList<>();
     for (int p = 0; p < parts.size(); p++) {
       switch (results.get(p)) {
@@ -138,11 +138,11 @@ record PerShardWriter(
   /// A shard numbers operations within its part; the caller numbers them within the whole batch.
   /// Parts that repeat one judgement were one part at an attempt before a split.
   private static Failure inWhole(Failure failure, List<Lost> all) {
-    if (!(failure.judgement() instanceof Outcome.ConditionFailed failed)) {
+    if (!(failure.failedCondition() instanceof Outcome.ConditionFailed failed)) {
       return failure;
     }
     return all.stream()
-        .filter(part -> failed.equals(part.why().judgement()))
+        .filter(part -> failed.equals(part.why().failedCondition()))
         .flatMap(part -> part.positions().stream())
         .sorted()
         .skip(failed.operation())

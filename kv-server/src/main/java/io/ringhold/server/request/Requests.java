@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nowMs the time that most nodes agree on
 public record Requests(
     KeyspaceResolver keyspaces,
-    RequestAuthorizer gate,
+    RequestAuthorizer authorizer,
     StrongBackend strong,
     AvailableBackend available,
     ChangeHistoryReader histories,
@@ -66,7 +66,7 @@ public record Requests(
       Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
     return new ForwardedGet(this, caller, key, level)
         .begin(name)
-        .orElseGet(() -> caller.aside(() -> get(caller, name, key, level).orThrow()));
+        .orElseGet(() -> caller.runAsync(() -> get(caller, name, key, level).orThrow()));
   }
 
   /// @param r 0 for that of the keyspace
@@ -81,14 +81,14 @@ public record Requests(
 
   private <T> T read(
       Caller caller, Keyspace keyspace, Bytes key, BlockingTask<T> read, ToLongFunction<T> bytes) {
-    KeyAccess use = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
-    return gate.pass(
-        caller.who(), use, key.length(), withinMemory(caller, key, read, bytes), bytes);
+    KeyAccess access = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
+    return authorizer.pass(
+        caller.who(), access, key.length(), withinMemory(caller, key, read, bytes), bytes);
   }
 
   static <T> BlockingTask<T> withinMemory(
       Caller caller, Bytes key, BlockingTask<T> read, ToLongFunction<T> bytes) {
-    ResponseMemory memory = caller.line().memory();
+    ResponseMemory memory = caller.call().memory();
     BlockingTask<T> counted =
         () -> {
           T found = read.make();
@@ -127,8 +127,9 @@ public record Requests(
       var turn =
           new ContentionRequest(
               RequestLimits.storageKey(keyspace, asked.key()), asked.ticket(), asked.step());
-      BlockingTask<Boolean> work = () -> strong.leaders().take(keyspace, turn, caller.trip());
-      return gate.pass(
+      BlockingTask<Boolean> work =
+          () -> strong.leaders().take(keyspace, turn, caller.dispatchContext());
+      return authorizer.pass(
           caller.who(), KeyAccess.read(turn.key()), asked.key().length(), work, _ -> 0);
     });
   }
@@ -155,7 +156,7 @@ public record Requests(
       var path = new WritePath(this, caller);
       path.admit(keyspace, List.of(command), /* mayBlock= */ true);
       BlockingTask<Outcome.Written> acquire =
-          () -> strong.leaders().acquire(keyspace, command, waitMs, caller.trip());
+          () -> strong.leaders().acquire(keyspace, command, waitMs, caller.dispatchContext());
       return path.execute(command, () -> StrongWrite.Done.of(acquire.make())).orThrow();
     });
   }
@@ -166,10 +167,12 @@ public record Requests(
       Keyspace keyspace = keyspaces.named(caller, name, Verb.LEASE);
       var renew = new Command.Renew(RequestLimits.storageKey(keyspace, key), token);
       keyspaces.requireLeasesAndHistories();
-      KeyAccess use = KeyAccess.write("put", renew.lease(), true);
+      KeyAccess access = KeyAccess.write("put", renew.lease(), true);
       BlockingTask<StrongWrite.Done> work =
-          () -> StrongWrite.Done.of(strong.leaders().renew(keyspace, renew, caller.trip()));
-      return gate.pass(caller.who(), use, key.length(), work, _ -> 0);
+          () ->
+              StrongWrite.Done.of(
+                  strong.leaders().renew(keyspace, renew, caller.dispatchContext()));
+      return authorizer.pass(caller.who(), access, key.length(), work, _ -> 0);
     });
   }
 
@@ -177,7 +180,7 @@ public record Requests(
   public Result<SiblingValues> update(Caller caller, AvailableWrite update) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, update.keyspace(), update.verb());
-      KeyAccess use =
+      KeyAccess access =
           KeyAccess.write(
               "update", RequestLimits.storageKey(keyspace, update.key()), update.takesAway());
       RequestLimits.require(
@@ -190,11 +193,14 @@ public record Requests(
       BlockingTask<SiblingValues> work =
           () -> {
             SiblingValues values = keys.update(update, quorums, nowMs.getAsLong());
-            return gate.permits(caller.who(), Permission.READ, use) ? values : SiblingValues.HIDDEN;
+            return authorizer.permits(caller.who(), Permission.READ, access)
+                ? values
+                : SiblingValues.HIDDEN;
           };
       long bytes = (long) update.key().length() + update.change().bytes();
-      SiblingValues values = gate.pass(caller.who(), use, bytes, work, SiblingValues::bytes);
-      caller.line().memory().sends(values.bytes());
+      SiblingValues values =
+          authorizer.pass(caller.who(), access, bytes, work, SiblingValues::bytes);
+      caller.call().memory().sends(values.bytes());
       return values;
     });
   }
@@ -284,18 +290,18 @@ public record Requests(
 
   /// For a request that makes many others: it is refused before the first one.
   public void admit(Caller caller) {
-    gate.admit(caller.who());
+    authorizer.admit(caller.who());
   }
 
   /// How many operations a caller should have under way: the quota of one second.
   public int operationsAtOnce(Caller caller, int atMost) {
-    long quota = gate.quotaOf(caller.who()).operationsPerSecond();
+    long quota = authorizer.quotaOf(caller.who()).operationsPerSecond();
     return quota == 0 ? atMost : (int) Math.min(atMost, quota);
   }
 
   /// Like [#operationsAtOnce], for bytes.
   public long bytesAtOnce(Caller caller, long atMost) {
-    long quota = gate.quotaOf(caller.who()).bytesPerSecond();
+    long quota = authorizer.quotaOf(caller.who()).bytesPerSecond();
     return quota == 0 ? atMost : Math.min(atMost, quota);
   }
 
@@ -309,7 +315,7 @@ public record Requests(
   ///
   /// @param expiresAtMs 0 = never
   public Operation replacing(Bytes key, Bytes value, long version, long expiresAtMs) {
-    long keptMs = keyspaces.state().get().allows(Feature.TRANSACTIONS) ? expiresAtMs : 0;
+    long keptMs = keyspaces.allows(Feature.TRANSACTIONS) ? expiresAtMs : 0;
     return new Operation.Put(
         key, value, new Condition.IfVersion(version), ttlMsUntil(expiresAtMs), keptMs);
   }

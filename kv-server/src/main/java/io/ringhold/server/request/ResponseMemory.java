@@ -19,7 +19,7 @@ public interface ResponseMemory {
   void shrinksTo(long bytes);
 
   /// Takes room for what is going to be read, if there is some.
-  boolean finds(long bytes);
+  boolean tryReserve(long bytes);
 
   /// Counts an answer that must be sent in any case, because the call may have written.
   void sends(long bytes);

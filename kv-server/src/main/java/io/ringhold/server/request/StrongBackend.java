@@ -32,19 +32,20 @@ public record StrongBackend(
   /// @param level null is linearizable; the same below
   UserEntry.Found get(Caller caller, Keyspace keyspace, Bytes key, @Nullable ReadLevel level)
       throws InterruptedException {
-    QueryResult answer = shards.get(keyspace, key, orLinearizable(level), caller.trip());
+    QueryResult answer = shards.get(keyspace, key, orLinearizable(level), caller.dispatchContext());
     return UserEntry.Found.of(key, Errors.answered(answer, QueryResult.Value.class));
   }
 
   QueryResult.Page scan(Caller caller, int shard, Query.Scan query, @Nullable ReadLevel level)
       throws InterruptedException {
     return Errors.answered(
-        shards.scan(shard, query, orLinearizable(level), caller.trip()), QueryResult.Page.class);
+        shards.scan(shard, query, orLinearizable(level), caller.dispatchContext()),
+        QueryResult.Page.class);
   }
 
   Outcome.Written write(Caller caller, Keyspace keyspace, Command.Write write)
       throws InterruptedException {
-    return Errors.written(shards.write(keyspace, write, caller.trip()));
+    return Errors.written(shards.write(keyspace, write, caller.dispatchContext()));
   }
 
   static ReadLevel orLinearizable(@Nullable ReadLevel level) {

@@ -44,56 +44,55 @@ final class TransactionHandler {
       keyspaces.computeIfAbsent(
           item.keyspace(), name -> requests.keyspaces().find(name).orElse(null));
       if (items.size() > KEYS_WITHOUT_THREAD_MAX || !keyspaces.containsKey(item.keyspace())) {
-        return startAside(asked);
+        return startAsync(asked);
       }
     }
     Txn txn = Result.of(() -> stored(asked)).orThrow();
-    List<KeyAccess> uses = uses(txn);
-    return requests.gate().denial(caller.who(), uses) == null
-        ? commit(asked, txn, uses)
-        : startAside(asked);
+    List<KeyAccess> accesses = accesses(txn);
+    return requests.authorizer().denial(caller.who(), accesses) == null
+        ? commit(asked, txn, accesses)
+        : startAsync(asked);
   }
 
   /// A thread can ask the meta group for a keyspace, and write a denial to the audit log.
-  private CompletableFuture<Transaction.Done> startAside(Transaction asked) {
+  private CompletableFuture<Transaction.Done> startAsync(Transaction asked) {
     return caller
-        .aside(() -> {
+        .runAsync(() -> {
           Txn txn = stored(asked);
-          List<KeyAccess> uses = uses(txn);
-          requests.gate().permit(caller.who(), uses);
-          return commit(asked, txn, uses);
+          List<KeyAccess> accesses = accesses(txn);
+          requests.authorizer().permit(caller.who(), accesses);
+          return commit(asked, txn, accesses);
         })
         .thenCompose(Result::orThrow);
   }
 
   private CompletableFuture<Transaction.Done> commit(
-      Transaction asked, Txn txn, List<KeyAccess> uses) {
-    RequestAuthorizer gate = requests.gate();
+      Transaction asked, Txn txn, List<KeyAccess> accesses) {
+    RequestAuthorizer authorizer = requests.authorizer();
     requests.keyspaces().requireTransactions();
     for (var write : asked.writes()) {
       if (write.what() instanceof TxnWrite.Put || write.what() instanceof TxnWrite.Increment) {
         WritePath.requireRoom(requireNonNull(keyspaces.get(write.keyspace())));
       }
     }
-    gate.admit(caller.who());
-    gate.charge(caller.who(), uses.size(), () -> bytes(txn));
-    var ended =
-        CompletableFuture.completedFuture(new TxnCommit(requests, txn, asked.identity()))
-            .thenCompose(commit -> commit.start(caller, place -> place, place -> place));
+    authorizer.admit(caller.who());
+    authorizer.charge(caller.who(), accesses.size(), () -> bytes(txn));
+    var commit = new TxnCommit(requests, caller, txn, asked.identity(), at -> at, at -> at);
+    var ended = CompletableFuture.completedFuture(commit).thenCompose(TxnCommit::start);
+    BlockingTask<Transaction.Done> outcome = () -> BlockingTask.await(ended);
     return ended.handleAsync(
-        (_, _) ->
-            charge(txn, gate.logged(caller.who(), uses, () -> BlockingTask.await(ended)).orThrow()),
-        gate.audits(caller.who()) ? Thread::startVirtualThread : Runnable::run);
+        (_, _) -> charge(txn, authorizer.logged(caller.who(), accesses, outcome).orThrow()),
+        authorizer.audits(caller.who()) ? Thread::startVirtualThread : Runnable::run);
   }
 
   private Transaction.Done charge(Txn txn, Transaction.Done done) {
     long readBytes = done.reads().stream().mapToLong(UserEntry.Found::bytes).sum();
     boolean copies = txn.writes().stream().anyMatch(TxnWrite.SetTtl.class::isInstance);
     requests
-        .gate()
+        .authorizer()
         .charge(caller.who(), 0, () -> readBytes + (copies ? done.writes().number() : 0));
-    caller.line().memory().shrinksTo(0);
-    caller.line().memory().sends(readBytes);
+    caller.call().memory().shrinksTo(0);
+    caller.call().memory().sends(readBytes);
     return done;
   }
 
@@ -211,15 +210,15 @@ final class TransactionHandler {
     };
   }
 
-  private static List<KeyAccess> uses(Txn txn) {
-    List<KeyAccess> uses = new ArrayList<>();
+  private static List<KeyAccess> accesses(Txn txn) {
+    List<KeyAccess> accesses = new ArrayList<>();
     for (TxnCondition check : txn.conditions()) {
-      uses.add(
+      accesses.add(
           check instanceof TxnCondition.IfCount is
               ? KeyAccess.read("check", is.range())
               : KeyAccess.check(check.key()));
     }
-    txn.reads().forEach(key -> uses.add(KeyAccess.read(key)));
+    txn.reads().forEach(key -> accesses.add(KeyAccess.read(key)));
     for (TxnWrite write : txn.writes()) {
       String verb =
           switch (write) {
@@ -228,9 +227,9 @@ final class TransactionHandler {
             case TxnWrite.Increment _ -> "increment";
             case TxnWrite.SetTtl _ -> "ttl";
           };
-      uses.add(KeyAccess.write(verb, write.key(), !(write instanceof TxnWrite.Put)));
+      accesses.add(KeyAccess.write(verb, write.key(), !(write instanceof TxnWrite.Put)));
     }
-    return uses;
+    return accesses;
   }
 
   /// Of the user's keys, each once, and values.

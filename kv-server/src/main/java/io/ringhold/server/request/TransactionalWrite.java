@@ -63,7 +63,7 @@ final class TransactionalWrite {
     return command;
   }
 
-  static boolean isWide(Command.Write command, StrongWrite.Scope scope) {
+  static boolean isNeeded(Command.Write command, StrongWrite.Scope scope) {
     for (Operation operation : command.operations()) {
       if (hasDistantLease(operation)
           || (operation instanceof Operation.Edit && scope != StrongWrite.Scope.SINGLE)
@@ -105,11 +105,10 @@ final class TransactionalWrite {
   StrongWrite.Done commit(Requests requests, Caller caller) throws InterruptedException {
     List<Integer> places = List.copyOf(operationOfKey.values());
     var txn = new Txn(checks, List.of(), places.stream().map(this::write).toList());
-    StrongWrite.Done done =
-        BlockingTask.await(
-                new TxnCommit(requests, txn, command.identity())
-                    .start(caller, operationOfCheck::get, places::get))
-            .writes();
+    var commit =
+        new TxnCommit(
+            requests, caller, txn, command.identity(), operationOfCheck::get, places::get);
+    StrongWrite.Done done = BlockingTask.await(commit.start()).writes();
     Map<Bytes, Integer> writeOfKey = new HashMap<>();
     txn.writes().forEach(write -> writeOfKey.put(write.key(), writeOfKey.size()));
     List<Integer> writes =

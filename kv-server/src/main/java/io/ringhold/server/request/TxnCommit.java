@@ -33,30 +33,35 @@ import org.jspecify.annotations.Nullable;
 /// Commits an authorized transaction, and converts its outcome to the client's result or error.
 ///
 /// @param txn with storage keys
-record TxnCommit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
+/// @param ofCheck maps the position of a condition to the one that an error names
+/// @param ofWrite the same for a write
+record TxnCommit(
+    Requests requests,
+    Caller caller,
+    Txn txn,
+    @Nullable RequestIdentity identity,
+    IntUnaryOperator ofCheck,
+    IntUnaryOperator ofWrite) {
   /// A request from further in the future would wait behind all others, and be remembered as long.
   private static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
-  /// @param ofCheck maps the position of a condition to the one that an error names
-  /// @param ofWrite the same for a write
-  CompletableFuture<Transaction.Done> start(
-      Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite) {
+  CompletableFuture<Transaction.Done> start() {
     if (!txn.ranges().isEmpty()
         || (txn.writes().size() > 1 && txn.writes().stream().anyMatch(Edit.class::isInstance))) {
       requests.keyspaces().requireRangesAndManyEdits();
     }
     // One that writes nothing may run again, so its retry does not look for the first answer.
     if (identity != null && !txn.writes().isEmpty()) {
-      return idOf(identity, caller).thenCompose(id -> runAs(id, caller, ofCheck, ofWrite));
+      return idOf(identity).thenCompose(this::runAs);
     }
     Function<Long, CompletableFuture<Transaction.Done>> runAt =
-        atMs -> runAs(coordinators().newId(txn, atMs), caller, ofCheck, ofWrite);
+        atMs -> runAs(coordinators().newId(txn, atMs));
     var first = runAt.apply(requests.nowMs().getAsLong());
     // A shard may be further ahead than this node knew. No other call had that id, so nothing was
     // applied then.
     return first.exceptionallyCompose(thrown ->
         thrown.getCause() instanceof Failure why && why.is(Errors.SESSION_EXPIRED)
-            ? shardTimeMs(caller).thenCompose(runAt)
+            ? shardTimeMs().thenCompose(runAt)
             : first);
   }
 
@@ -64,26 +69,25 @@ record TxnCommit(Requests requests, Txn txn, @Nullable RequestIdentity identity)
     return requests.strong().coordinators();
   }
 
-  private CompletableFuture<Long> shardTimeMs(Caller caller) {
-    return BlockingTask.fork(() -> coordinators().shardTimeMs(txn, caller.trip()));
+  private CompletableFuture<Long> shardTimeMs() {
+    return BlockingTask.fork(() -> coordinators().shardTimeMs(txn, caller.dispatchContext()));
   }
 
-  private CompletableFuture<Transaction.Done> runAs(
-      TxnId id, Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite) {
+  private CompletableFuture<Transaction.Done> runAs(TxnId id) {
     boolean anchorMayCommitLast = requests.keyspaces().allows(Feature.ANCHOR_COMMITS_LAST);
     return coordinators()
-        .commit(id, txn, anchorMayCommitLast, caller.trip(), caller.line().memory()::finds)
-        .thenApply(answered -> done(id, answered, ofCheck, ofWrite));
+        .commit(
+            id,
+            txn,
+            anchorMayCommitLast,
+            caller.dispatchContext(),
+            caller.call().memory()::tryReserve)
+        .thenApply(answered -> done(id, answered));
   }
 
-  private Transaction.Done done(
-      TxnId id,
-      TxnCoordinators.Answered answered,
-      IntUnaryOperator ofCheck,
-      IntUnaryOperator ofWrite) {
+  private Transaction.Done done(TxnId id, TxnCoordinators.Answered answered) {
     return switch (answered.answer()) {
-      case TxnAnswer.Failed failed ->
-          throw failure(failed, receipt(answered, failed.key()), ofCheck, ofWrite);
+      case TxnAnswer.Failed failed -> throw failure(failed, receipt(answered, failed.key()));
       case TxnAnswer.Committed(var _, var found) -> {
         List<TxnWriteResult> written =
             txn.writes().stream()
@@ -111,7 +115,7 @@ record TxnCommit(Requests requests, Txn txn, @Nullable RequestIdentity identity)
         .sum();
   }
 
-  private CompletableFuture<TxnId> idOf(RequestIdentity identity, Caller caller) {
+  private CompletableFuture<TxnId> idOf(RequestIdentity identity) {
     // The time is part of a transaction's name, so with another one a retry would be applied again.
     if (!identity.isTimed()) {
       throw Errors.invalid(
@@ -121,7 +125,7 @@ record TxnCommit(Requests requests, Txn txn, @Nullable RequestIdentity identity)
     long nowMs = requests.nowMs().getAsLong();
     if (identity.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {
       // The client may have dated it by a shard whose time is ahead of the clocks.
-      return shardTimeMs(caller).thenApply(shardMs -> idAt(identity, Math.max(nowMs, shardMs)));
+      return shardTimeMs().thenApply(shardMs -> idAt(identity, Math.max(nowMs, shardMs)));
     }
     return CompletableFuture.completedFuture(idAt(identity, nowMs));
   }
@@ -161,11 +165,7 @@ record TxnCommit(Requests requests, Txn txn, @Nullable RequestIdentity identity)
         receipt);
   }
 
-  private Failure failure(
-      TxnAnswer.Failed failed,
-      Receipt receipt,
-      IntUnaryOperator ofCheck,
-      IntUnaryOperator ofWrite) {
+  private Failure failure(TxnAnswer.Failed failed, Receipt receipt) {
     boolean isWrite = failed.place() < 0;
     List<Bytes> keys =
         isWrite

@@ -69,7 +69,7 @@ public final class Watcher {
   /// The hash of all watched keys, if they have the same.
   private final OptionalLong hash;
 
-  private final KeyAccess use;
+  private final KeyAccess access;
   private final WatchResumeToken position;
   private final Deadline end;
   private final Semaphore news = new Semaphore(0);
@@ -84,18 +84,18 @@ public final class Watcher {
     this.options = options;
     histories = requests.histories();
     time = requests.time();
-    memory = caller.line().memory();
+    memory = caller.call().memory();
     keyspace = requests.keyspaces().named(caller, options.keyspace(), Verb.WATCH);
     range = RequestLimits.range(keyspace, options.start(), options.end());
     hash = StorageKeys.commonHash(range);
-    use = KeyAccess.read("watch", range);
+    access = KeyAccess.read("watch", range);
     position =
         new WatchResumeToken(requests.keyspaces().state().get().clusterId() + "/" + keyspace.id());
     end = time.after(LIFETIME);
   }
 
   Watcher begin() {
-    return requests.gate().pass(caller.who(), use, 0, this::findPosition, _ -> 0);
+    return requests.authorizer().pass(caller.who(), access, 0, this::findPosition, _ -> 0);
   }
 
   private Watcher findPosition() throws InterruptedException {
@@ -202,7 +202,7 @@ public final class Watcher {
   private List<ChangeEvent> await(Deadline due) throws InterruptedException {
     do {
       news.drainPermits();
-      requests.gate().enter(caller.who(), use);
+      requests.authorizer().enter(caller.who(), access);
       var named = requests.keyspaces().find(keyspace.name());
       if (named.isEmpty() || named.get().id() != keyspace.id()) {
         throw Errors.unknownKeyspace(keyspace.name());
@@ -217,8 +217,8 @@ public final class Watcher {
   }
 
   private <T> T count(long bytes, BlockingTask<T> work) {
-    requests.gate().charge(caller.who(), 1, () -> bytes);
-    return requests.gate().logged(caller.who(), List.of(use), work).orThrow();
+    requests.authorizer().charge(caller.who(), 1, () -> bytes);
+    return requests.authorizer().logged(caller.who(), List.of(access), work).orThrow();
   }
 
   /// The shards take turns, so a busy one does not starve the others.

@@ -23,11 +23,11 @@ record WritePath(Requests requests, Caller caller) {
     Keyspace known = requests.keyspaces().find(write.keyspace()).orElse(null);
     if (known != null
         && write.scope() == StrongWrite.Scope.SINGLE
-        && !requests.gate().audits(caller.who())) {
+        && !requests.authorizer().audits(caller.who())) {
       try {
         Command.Write command =
             RequestLimits.command(KeyspaceResolver.offering(known, write.verb()), write);
-        if (!TransactionalWrite.isWide(command, write.scope())
+        if (!TransactionalWrite.isNeeded(command, write.scope())
             && admit(known, List.of(command), /* mayBlock= */ false)) {
           return Result.ofChain(offer(known, command));
         }
@@ -35,7 +35,7 @@ record WritePath(Requests requests, Caller caller) {
         return completedFuture(new Result.Failed<>(why));
       }
     }
-    return caller.aside(() -> {
+    return caller.runAsync(() -> {
       Keyspace keyspace = requests.keyspaces().named(caller, write.keyspace(), write.verb());
       return write(keyspace, RequestLimits.command(keyspace, write), write.scope());
     });
@@ -43,15 +43,15 @@ record WritePath(Requests requests, Caller caller) {
 
   StrongWrite.Done write(Keyspace keyspace, Command.Write command, StrongWrite.Scope scope)
       throws InterruptedException {
-    TransactionalWrite wide =
-        TransactionalWrite.isWide(command, scope) ? new TransactionalWrite(command) : null;
+    TransactionalWrite txn =
+        TransactionalWrite.isNeeded(command, scope) ? new TransactionalWrite(command) : null;
     boolean divided =
-        wide == null
+        txn == null
             && PerShardWriter.mayBeDivided(requests.strong().shards(), command, scope, caller);
     admit(keyspace, List.of(command), /* mayBlock= */ true);
-    if (wide != null) {
+    if (txn != null) {
       requests.keyspaces().requireTransactions();
-      return commit(wide).orThrow();
+      return commit(txn).orThrow();
     }
     return divided
         ? new PerShardWriter(
@@ -64,10 +64,10 @@ record WritePath(Requests requests, Caller caller) {
   List<Result<StrongWrite.Done>> writeEach(Keyspace keyspace, List<Command.Write> commands)
       throws InterruptedException {
     admit(keyspace, commands, /* mayBlock= */ true);
-    return caller.sideBySide(
+    return caller.inParallel(
         commands,
         command ->
-            TransactionalWrite.isWide(command, StrongWrite.Scope.SINGLE)
+            TransactionalWrite.isNeeded(command, StrongWrite.Scope.SINGLE)
                 ? commit(new TransactionalWrite(command))
                 : send(keyspace, command));
   }
@@ -77,13 +77,13 @@ record WritePath(Requests requests, Caller caller) {
   boolean admit(Keyspace keyspace, List<Command.Write> commands, boolean mayBlock) {
     for (Command.Write command : commands) {
       if (mayBlock) {
-        requests.gate().permit(caller.who(), KeyAccess.of(command));
-      } else if (requests.gate().denial(caller.who(), KeyAccess.of(command)) != null) {
+        requests.authorizer().permit(caller.who(), KeyAccess.of(command));
+      } else if (requests.authorizer().denial(caller.who(), KeyAccess.of(command)) != null) {
         return false;
       }
       requirePossible(keyspace, command);
     }
-    requests.gate().admit(caller.who());
+    requests.authorizer().admit(caller.who());
     return true;
   }
 
@@ -96,12 +96,12 @@ record WritePath(Requests requests, Caller caller) {
     return requests
         .strong()
         .shards()
-        .offer(keyspace, command, caller.trip())
+        .offer(keyspace, command, caller.dispatchContext())
         .thenCompose(outcome ->
             outcome.isPresent()
                 ? completedFuture(
                     finish(command, () -> StrongWrite.Done.of(Errors.written(outcome.get()))))
-                : caller.aside(() -> finish(command, blocking).orThrow()));
+                : caller.runAsync(() -> finish(command, blocking).orThrow()));
   }
 
   /// Sends an admitted command to its shard.
@@ -110,8 +110,8 @@ record WritePath(Requests requests, Caller caller) {
         command, () -> StrongWrite.Done.of(requests.strong().write(caller, keyspace, command)));
   }
 
-  private Result<StrongWrite.Done> commit(TransactionalWrite wide) {
-    return execute(wide.command(), () -> wide.commit(requests, caller));
+  private Result<StrongWrite.Done> commit(TransactionalWrite txn) {
+    return execute(txn.command(), () -> txn.commit(requests, caller));
   }
 
   /// Charges an admitted command, does its work, and audits the result.
@@ -153,19 +153,19 @@ record WritePath(Requests requests, Caller caller) {
 
   private void charge(Command.Write command) {
     LongSupplier bytes = () -> command.operations().stream().mapToLong(RequestLimits::bytes).sum();
-    requests.gate().charge(caller.who(), command.operations().size(), bytes);
+    requests.authorizer().charge(caller.who(), command.operations().size(), bytes);
   }
 
   private Result<StrongWrite.Done> finish(
       Command.Write command, BlockingTask<StrongWrite.Done> work) {
     Result<StrongWrite.Done> result =
-        requests.gate().logged(caller.who(), KeyAccess.of(command), work);
+        requests.authorizer().logged(caller.who(), KeyAccess.of(command), work);
     // Only the shard knows how long the values are that it has written again.
     if (result instanceof Result.Done<StrongWrite.Done>(var done)
         && (command.operations().size() > 1
             || command.operations().getFirst()
                 instanceof Operation.Edit(var _, ReadModifyWrite.Ttl _, var _))) {
-      requests.gate().charge(caller.who(), 0, done::number);
+      requests.authorizer().charge(caller.who(), 0, done::number);
     }
     return result;
   }

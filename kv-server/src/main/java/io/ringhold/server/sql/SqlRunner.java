@@ -27,14 +27,14 @@ public final class SqlRunner {
   public Sql.Result run(Caller caller, Supplier<Sql.Call> call) throws InterruptedException {
     requests.admit(caller);
     if (!running.tryAcquire(
-        requests.time().until(caller.line().deadline()) / 2, TimeUnit.NANOSECONDS)) {
+        requests.time().until(caller.call().deadline()) / 2, TimeUnit.NANOSECONDS)) {
       throw Errors.overloaded(
           "node %s is busy with other SQL statements; nothing was done"
               .formatted(requests.keyspaces().node()));
     }
     var opened = new AtomicReference<StatementStore>();
     try {
-      caller.line().memory().requireRoom();
+      caller.call().memory().requireRoom();
       Sql.Result result =
           Sql.run(
               withoutTag(call.get()),

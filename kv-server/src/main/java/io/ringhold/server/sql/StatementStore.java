@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +101,7 @@ final class StatementStore implements Store {
 
   @Override
   public List<Entry> get(Bytes key) throws InterruptedException {
-    caller.line().memory().shrinksTo(0); // the statement is done with the value before
+    caller.call().memory().shrinksTo(0); // the statement is done with the value before
     if (snapshot != null) {
       return scan(new KeyRange(key, key.next()), false).next();
     }
@@ -141,7 +140,7 @@ final class StatementStore implements Store {
 
   @Override
   public List<Optional<Entry>> getAgain(List<Bytes> keys) throws InterruptedException {
-    caller.line().memory().shrinksTo(0);
+    caller.call().memory().shrinksTo(0);
     return withinQuota(() -> requests.getMany(caller, keyspace, keys, null)).stream()
         .map(found -> Optional.ofNullable(found.entry()).flatMap(one -> rows(one).findFirst()))
         .toList();
@@ -161,7 +160,7 @@ final class StatementStore implements Store {
 
   @Override
   public boolean hasTransactions() {
-    return requests.keyspaces().state().get().allows(Feature.TRANSACTIONS);
+    return requests.keyspaces().allows(Feature.TRANSACTIONS);
   }
 
   @Override
@@ -173,7 +172,7 @@ final class StatementStore implements Store {
       return Optional.empty();
     } catch (Failure why) {
       if (why.is(Errors.CONDITION_FAILED)
-          && why.judgement() instanceof Outcome.ConditionFailed failed) {
+          && why.failedCondition() instanceof Outcome.ConditionFailed failed) {
         return Optional.of(changes.get(failed.operation()));
       }
       throw why;
@@ -184,11 +183,8 @@ final class StatementStore implements Store {
     List<Operation> operations = changes.stream().map(this::operation).toList();
     StrongWrite.Scope scope =
         changes.size() == 1 ? StrongWrite.Scope.SINGLE : StrongWrite.Scope.ATOMIC;
-    try {
-      return requests.write(caller, new StrongWrite(keyspace, operations, null, scope)).get();
-    } catch (ExecutionException e) {
-      throw Errors.of(requireNonNullElse(e.getCause(), e));
-    }
+    return BlockingTask.await(
+        requests.write(caller, new StrongWrite(keyspace, operations, null, scope)));
   }
 
   /// Gives up well before the deadline, at which the outcome of a write would be unknown.
@@ -196,7 +192,7 @@ final class StatementStore implements Store {
   public void awaitRetry() throws InterruptedException {
     Time time = requests.time();
     if (lastRetry == null) {
-      long half = time.until(caller.line().deadline()) / 2;
+      long half = time.until(caller.call().deadline()) / 2;
       lastRetry = time.after(Duration.ofNanos(Math.min(RETRYING_MAX.toNanos(), half)));
     }
     if (time.until(lastRetry) == 0) {

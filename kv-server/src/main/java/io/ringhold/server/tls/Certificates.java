@@ -52,7 +52,7 @@ public final class Certificates {
   private static final String IDENTITY = "ringhold.identity";
 
   /// What the names of the cluster's own begin with.
-  private final String home;
+  private final String uriPrefix;
 
   private final String nodeUri;
   private final AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
@@ -72,8 +72,8 @@ public final class Certificates {
       throws StartRefused {
     this.plaintext = plaintext;
     this.directory = directory;
-    this.home = "ringhold://" + cluster + "/";
-    this.nodeUri = home + "node";
+    this.uriPrefix = "ringhold://" + cluster + "/";
+    this.nodeUri = uriPrefix + "node";
     try {
       anyone = trust(AdvancedTlsX509TrustManager.newBuilder());
       nodes =
@@ -133,12 +133,11 @@ public final class Certificates {
     return builder.setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION).build();
   }
 
-  private void use(TlsMaterial credentials) throws GeneralSecurityException, IOException {
-    X509Certificate[] authorities = credentials.authorities().toArray(X509Certificate[]::new);
+  private void use(TlsMaterial material) throws GeneralSecurityException, IOException {
+    X509Certificate[] authorities = material.authorities().toArray(X509Certificate[]::new);
     anyone.updateTrustCredentials(authorities);
     nodes.updateTrustCredentials(authorities);
-    own.updateIdentityCredentials(
-        credentials.chain().toArray(X509Certificate[]::new), credentials.key());
+    own.updateIdentityCredentials(material.chain().toArray(X509Certificate[]::new), material.key());
   }
 
   /// For the ports that read the files themselves. If the action throws, it is retried.
@@ -236,11 +235,11 @@ public final class Certificates {
       if (uri.equals(nodeUri)) {
         return Identity.NODE;
       }
-      if (uri.equals(home + "admin")) {
+      if (uri.equals(uriPrefix + "admin")) {
         return Identity.ADMIN;
       }
-      if (uri.startsWith(home + "user/")) {
-        return Identity.user(uri.substring((home + "user/").length()));
+      if (uri.startsWith(uriPrefix + "user/")) {
+        return Identity.user(uri.substring((uriPrefix + "user/").length()));
       }
     }
     return Identity.ANONYMOUS;

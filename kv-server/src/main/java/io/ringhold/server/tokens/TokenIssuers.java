@@ -41,7 +41,7 @@ public final class TokenIssuers {
   private final Optional<Path> file;
   private final long lookAgainMs;
   private final LongSupplier clockMs;
-  private volatile Believed believed = new Believed(List.of());
+  private volatile Trusted trusted = new Trusted(List.of());
   private String text = "";
   private volatile long lookedAtMs;
 
@@ -54,8 +54,8 @@ public final class TokenIssuers {
   }
 
   /// @param verified tokens of these issuers
-  private record Believed(List<JwtIssuer> issuers, Map<String, Verified> verified) {
-    Believed(List<JwtIssuer> issuers) {
+  private record Trusted(List<JwtIssuer> issuers, Map<String, Verified> verified) {
+    Trusted(List<JwtIssuer> issuers) {
       this(issuers, new ConcurrentHashMap<>());
     }
   }
@@ -77,14 +77,14 @@ public final class TokenIssuers {
       lookedAtMs = now;
       reread();
     }
-    Believed believed = this.believed;
-    Verified known = believed.verified().get(token);
+    Trusted trusted = this.trusted;
+    Verified known = trusted.verified().get(token);
     if (known == null || known.expiresAtMs() <= now) {
-      known = verify(token, believed.issuers());
-      if (believed.verified().size() >= REMEMBERED_MAX) {
-        believed.verified().clear();
+      known = verify(token, trusted.issuers());
+      if (trusted.verified().size() >= REMEMBERED_MAX) {
+        trusted.verified().clear();
       }
-      believed.verified().put(token, known);
+      trusted.verified().put(token, known);
     }
     return Identity.user(known.user());
   }
@@ -112,10 +112,10 @@ public final class TokenIssuers {
       String now = Files.readString(file.get());
       if (!now.equals(text)) {
         text = now;
-        believed = new Believed(JwtIssuer.read(now, clockMs));
+        trusted = new Trusted(JwtIssuer.read(now, clockMs));
       }
     } catch (NoSuchFileException _) {
-      believed = new Believed(List.of());
+      trusted = new Trusted(List.of());
       text = "";
     } catch (IOException | ParseException | RuntimeException e) {
       LOG.log(

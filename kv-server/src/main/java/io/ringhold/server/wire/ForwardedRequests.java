@@ -154,7 +154,7 @@ public final class ForwardedRequests {
   public static TurnRequest turn(Keyspace keyspace, ContentionRequest turn) {
     return TurnRequest.newBuilder()
         .setKeyspace(keyspace.name())
-        .setKey(Responses.wrap(Keyspace.userKey(turn.key())))
+        .setKey(userKey(turn.key()))
         .setTicket(turn.ticket())
         .setStep(TurnRequest.Step.valueOf(turn.step().name()))
         .build();

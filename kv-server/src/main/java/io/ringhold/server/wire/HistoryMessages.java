@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.v1.Change;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.ChangeEvent;
 import io.ringhold.server.shard.ChangeHistory;
@@ -20,11 +20,10 @@ public final class HistoryMessages {
   private HistoryMessages() {}
 
   public static ReadHistoryRequest request(ChangeHistory.Query query) {
-    Arc arc = query.source().arc();
-    var shard = ShardArc.newBuilder().setShard(query.source().shard());
+
     var request =
         ReadHistoryRequest.newBuilder()
-            .setArc(shard.setStart(arc.start()).setEnd(arc.end()))
+            .setArc(Responses.arc(query.source().shard(), query.source().arc()))
             .setOldValues(query.source().oldValues())
             .setWait(query.waits())
             .setRecordMs(query.recordMs())
@@ -61,10 +60,7 @@ public final class HistoryMessages {
     ShardArc arc = request.getArc();
     return new ChangeHistory.Query(
         new ChangeHistory.Source(
-            arc.getShard(),
-            new Arc(arc.getStart(), arc.getEnd()),
-            request.getOldValues(),
-            filter(request)),
+            arc.getShard(), Responses.arc(arc), request.getOldValues(), filter(request)),
         request.hasAfterVersion()
             ? OptionalLong.of(request.getAfterVersion())
             : OptionalLong.empty(),
@@ -94,9 +90,9 @@ public final class HistoryMessages {
         page.getMore());
   }
 
-  public static io.ringhold.api.v1.Change change(ChangeEvent change) {
+  public static Change change(ChangeEvent change) {
     var sent =
-        io.ringhold.api.v1.Change.newBuilder()
+        Change.newBuilder()
             .setKey(Responses.wrap(change.key()))
             .setVersion(change.version())
             .setWrittenAtMs(change.writtenAtMs())
@@ -113,7 +109,7 @@ public final class HistoryMessages {
     return sent.build();
   }
 
-  private static ChangeEvent change(io.ringhold.api.v1.Change sent) {
+  private static ChangeEvent change(Change sent) {
     return new ChangeEvent(
         RequestReader.bytes(sent.getKey()),
         sent.hasValue() ? RequestReader.bytes(sent.getValue()) : null,

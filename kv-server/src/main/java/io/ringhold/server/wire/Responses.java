@@ -2,6 +2,7 @@ package io.ringhold.server.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.DeleteResponse;
 import io.ringhold.api.v1.EditResponse;
@@ -10,6 +11,7 @@ import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.Receipt;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.storage.Versioned;
@@ -17,7 +19,7 @@ import java.util.Collections;
 import java.util.List;
 
 /// Decodes the gRPC responses to forwarded requests, and converts the fields that responses share:
-/// receipts, expiry times and bytes.
+/// receipts, arcs, expiry times and bytes.
 public final class Responses {
   private Responses() {}
 
@@ -80,6 +82,14 @@ public final class Responses {
   public static io.ringhold.server.shard.Receipt receipt(Receipt receipt) {
     return new io.ringhold.server.shard.Receipt(
         receipt.getShard(), receipt.getTerm(), receipt.getIndex());
+  }
+
+  public static Arc arc(ShardArc arc) {
+    return new Arc(arc.getStart(), arc.getEnd());
+  }
+
+  public static ShardArc.Builder arc(int shard, Arc arc) {
+    return ShardArc.newBuilder().setShard(shard).setStart(arc.start()).setEnd(arc.end());
   }
 
   /// Stored bytes are never changed, so they need no copy.

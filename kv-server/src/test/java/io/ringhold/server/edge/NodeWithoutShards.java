@@ -145,10 +145,17 @@ public final class NodeWithoutShards implements AutoCloseable {
         available);
   }
 
-  public Requests requests(KeyspaceResolver keyspaces, RequestAuthorizer gate) throws Exception {
+  public Requests requests(KeyspaceResolver keyspaces, RequestAuthorizer authorizer)
+      throws Exception {
     Requests its = serving().requests();
     return new Requests(
-        keyspaces, gate, its.strong(), its.available(), its.histories(), its.time(), its.nowMs());
+        keyspaces,
+        authorizer,
+        its.strong(),
+        its.available(),
+        its.histories(),
+        its.time(),
+        its.nowMs());
   }
 
   public Router router() throws Exception {

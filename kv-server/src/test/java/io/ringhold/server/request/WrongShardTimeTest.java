@@ -116,7 +116,7 @@ class WrongShardTimeTest {
     requests =
         new Requests(
             its.keyspaces(),
-            its.gate(),
+            its.authorizer(),
             strong,
             its.available(),
             its.histories(),
@@ -181,7 +181,7 @@ class WrongShardTimeTest {
   private List<Long> commit(@Nullable RequestIdentity identity) throws InterruptedException {
     var txn = new Txn(List.of(), List.of(), List.of(putIn(0), putIn(1)));
     return BlockingTask.await(
-            new TxnCommit(requests, txn, identity).start(caller, at -> at, at -> at))
+            new TxnCommit(requests, caller, txn, identity, at -> at, at -> at).start())
         .writes()
         .versions();
   }

@@ -29,6 +29,7 @@ import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.edge.calls.EpochSyncInterceptor;
 import io.ringhold.server.edge.calls.MetaLeaderRouter;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.membership.ParallelCalls;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.RequestReader;
@@ -36,12 +37,7 @@ import io.ringhold.server.wire.Responses;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /// Handles the admin RPCs for users and roles, on the leader of the meta group.
@@ -123,12 +119,14 @@ public final class AccessCalls {
     List<Grant> grants =
         request.getRole().getGrantsList().stream().map(AccessCalls::grant).toList();
     return change(
-        node, request.getEpoch(), verbs -> verbs.setRole(request.getRole().getName(), grants));
+        node,
+        request.getEpoch(),
+        commands -> commands.setRole(request.getRole().getName(), grants));
   }
 
   static ChangeResponse dropRole(ServingNode node, DropRoleRequest request)
       throws InterruptedException {
-    return change(node, request.getEpoch(), verbs -> verbs.dropRole(request.getName()));
+    return change(node, request.getEpoch(), commands -> commands.dropRole(request.getName()));
   }
 
   static ChangeResponse setUser(ServingNode node, SetUserRequest request)
@@ -136,7 +134,7 @@ public final class AccessCalls {
     return change(
         node,
         request.getEpoch(),
-        verbs -> verbs.setUser(request.getName(), request.getRolesList()));
+        commands -> commands.setUser(request.getName(), request.getRolesList()));
   }
 
   static ChangeResponse addPassword(ServingNode node, AddPasswordRequest request)
@@ -145,25 +143,26 @@ public final class AccessCalls {
     return change(
         node,
         request.getEpoch(),
-        verbs -> verbs.addPassword(request.getUser(), hash, request.getOnly()));
+        commands -> commands.addPassword(request.getUser(), hash, request.getOnly()));
   }
 
   static ChangeResponse limitUser(ServingNode node, LimitUserRequest request)
       throws InterruptedException {
     Quota quota = new Quota(request.getOperationsPerSecond(), request.getBytesPerSecond());
-    return change(node, request.getEpoch(), verbs -> verbs.limitUser(request.getUser(), quota));
+    return change(
+        node, request.getEpoch(), commands -> commands.limitUser(request.getUser(), quota));
   }
 
   static ChangeResponse dropUser(ServingNode node, DropUserRequest request)
       throws InterruptedException {
-    return change(node, request.getEpoch(), verbs -> verbs.dropUser(request.getName()));
+    return change(node, request.getEpoch(), commands -> commands.dropUser(request.getName()));
   }
 
   private static ChangeResponse change(
-      ServingNode node, long epoch, Function<AccessCommands, ClusterDecision> verb)
+      ServingNode node, long epoch, Function<AccessCommands, ClusterDecision> command)
       throws InterruptedException {
     return announce(
-        node, MetaLeaderRouter.changed(node, epoch, now -> verb.apply(AccessCommands.on(now))));
+        node, MetaLeaderRouter.changed(node, epoch, now -> command.apply(AccessCommands.on(now))));
   }
 
   /// The answer to a change of permissions.
@@ -180,22 +179,13 @@ public final class AccessCalls {
     // The change is made: the answer must reach the caller before its deadline.
     long nanos = Math.min(TELLING_MAX.toNanos(), CallRunner.deadline().remainingNanos() / 2);
     Deadline deadline = Deadline.in(Duration.ofNanos(nanos));
-    List<Callable<Optional<String>>> others =
+    List<Member> others =
         state
             .belonging()
             .filter(member -> !member.storeId().equals(node.self().storeId()))
-            .<Callable<Optional<String>>>map(member ->
-                () ->
-                    isTold(node, member, state.epoch(), deadline)
-                        ? Optional.empty()
-                        : Optional.of(member.name()))
             .toList();
-    try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
-      return all.invokeAll(others).stream()
-          .map(Future::resultNow)
-          .flatMap(Optional::stream)
-          .toList();
-    }
+    var told = ParallelCalls.ask(others, member -> isTold(node, member, state.epoch(), deadline));
+    return others.stream().filter(one -> !told.getOrDefault(one, false)).map(Member::name).toList();
   }
 
   private static boolean isTold(ServingNode node, Member member, long epoch, Deadline deadline)

@@ -24,6 +24,7 @@ import io.ringhold.server.edge.calls.MethodTable;
 import io.ringhold.server.edge.calls.OperationMetrics;
 import io.ringhold.server.edge.calls.ResponseStream;
 import io.ringhold.server.edge.connections.LargeFrames;
+import io.ringhold.server.edge.peer.ShardReads;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
@@ -32,8 +33,6 @@ import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.request.RequestLimits;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
-import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.wire.HistoryMessages;
 import io.ringhold.server.wire.Responses;
 import java.util.List;
 import java.util.Map;
@@ -43,20 +42,20 @@ import java.util.concurrent.ConcurrentHashMap;
 @GrpcService
 public class AdminService implements BindableService {
   private final NodeHolder nodes;
-  private final OperationMetrics times;
+  private final OperationMetrics metrics;
   private final RecentLogEvents events;
   private final NodeKeyCounts counts;
   private final BackupCalls backups = new BackupCalls();
   private final Map<Integer, Long> backupBeganAtMs = new ConcurrentHashMap<>();
 
-  AdminService(NodeHolder nodes, OperationMetrics times, RecentLogEvents events) {
+  AdminService(NodeHolder nodes, OperationMetrics metrics, RecentLogEvents events) {
     this.events = events;
     this.counts =
         new NodeKeyCounts(() ->
             nodes.servingOrNull() instanceof ServingNode node
                 ? node.requests().nowMs().getAsLong()
                 : 0);
-    this.times = times;
+    this.metrics = metrics;
     this.nodes = nodes;
   }
 
@@ -123,10 +122,10 @@ public class AdminService implements BindableService {
     }
     var status =
         NodeStatusReports.of(nodes, request)
-            .setTraffic(times.traffic(request.getSubjects() && isCalledByAdministrator()))
+            .setTraffic(metrics.traffic(request.getSubjects() && isCalledByAdministrator()))
             .putAllBackupBeganAtMs(backupBeganAtMs);
     if (request.getTimeline()) {
-      status.setTimeline(times.timeline());
+      status.setTimeline(metrics.timeline());
     }
     if (request.getEvents()) {
       status.addAllEvents(events.all());
@@ -181,14 +180,7 @@ public class AdminService implements BindableService {
     CallRunner.reading(
         answer,
         request.getWait() ? 0 : RequestLimits.PAGE_BYTES_MAX,
-        () ->
-            HistoryMessages.response(
-                request.getArc(),
-                nodes
-                    .serving()
-                    .requests()
-                    .histories()
-                    .read(HistoryMessages.query(request), CallRunner.caller().endsHere())));
+        () -> ShardReads.history(nodes.serving(), request, CallRunner.caller().endsHere()));
   }
 
   private void openBackup(
@@ -202,10 +194,8 @@ public class AdminService implements BindableService {
   static Replica replica(ServingNode node, int shard) {
     Replica replica = node.raft().replica(shard);
     if (replica == null) {
-      throw Errors.refused(
-          Refusal.of(
-              Refusal.Reason.SHARD_UNAVAILABLE,
-              "node %s serves no replica of shard %d".formatted(node.name(), shard)));
+      throw Errors.shardUnavailable(
+          "node %s serves no replica of shard %d".formatted(node.name(), shard));
     }
     return replica;
   }

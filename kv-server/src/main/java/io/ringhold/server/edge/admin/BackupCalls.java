@@ -93,7 +93,7 @@ final class BackupCalls {
   private static BackupDigest prepareDigest(Replica replica, ShardCheckpoint.Builder checkpoint)
       throws InterruptedException {
     try (Snapshot snapshot = replica.snapshot()) {
-      Arc arc = new Arc(checkpoint.getArc().getStart(), checkpoint.getArc().getEnd());
+      Arc arc = Responses.arc(checkpoint.getArc());
       replica.requireOwner(arc);
       // The snapshot can hold a part of the next log entry, which has a later time.
       awaitFresh(replica);
@@ -159,14 +159,13 @@ final class BackupCalls {
 
   private static ShardCheckpoint.Builder describe(Checkpoint checkpoint, ShardArc arc) {
     var described = ShardCheckpoint.newBuilder().setArc(arc).setVersion(checkpoint.lastSequence());
-    checkpoint
-        .files()
-        .forEach(file ->
-            described
-                .addFilesBuilder()
-                .setName(file.name())
-                .setTable(Objects.toString(file.table(), ""))
-                .setBytes(file.bytes()));
+    for (Checkpoint.File file : checkpoint.files()) {
+      described
+          .addFilesBuilder()
+          .setName(file.name())
+          .setTable(Objects.toString(file.table(), ""))
+          .setBytes(file.bytes());
+    }
     ShardMachine.leasedKeys(arc.getShard(), checkpoint.attachment())
         .forEach(key -> described.addLeasedKeys(Responses.wrap(key)));
     return described;
@@ -193,10 +192,7 @@ final class BackupCalls {
   }
 
   private static Failure failure(ServingNode node, Exception cause) {
-    return Errors.refused(
-        Refusal.of(
-            Refusal.Reason.SHARD_UNAVAILABLE,
-            "node %s cannot serve the backup: %s"
-                .formatted(node.name(), Causes.withContext(cause))));
+    return Errors.shardUnavailable(
+        "node %s cannot serve the backup: %s".formatted(node.name(), Causes.withContext(cause)));
   }
 }

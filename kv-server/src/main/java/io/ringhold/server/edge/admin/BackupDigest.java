@@ -9,7 +9,7 @@ import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StateDigest;
 import org.jspecify.annotations.Nullable;
 
-/// The digest of a replica for one backup. It is computed in pieces, so the backup sets its speed.
+/// Hashes a replica's entries to verify a backup. It works in pieces, so the backup sets its speed.
 final class BackupDigest implements AutoCloseable {
   private static final int PIECE_BYTES = 128 << 10;
 

@@ -43,22 +43,23 @@ public final class ClusterChangeCalls {
       throws InterruptedException {
     NodeStatusSurvey survey = NodeStatusSurvey.of(node);
     return change(
-        node, request.getEpoch(), verbs -> verbs.drain(request.getNode(), survey.facts()));
+        node, request.getEpoch(), commands -> commands.drain(request.getNode(), survey.facts()));
   }
 
   public static ChangeResponse undrain(ServingNode node, NodeRequest request)
       throws InterruptedException {
-    return change(node, request.getEpoch(), verbs -> verbs.undrain(request.getNode()));
+    return change(node, request.getEpoch(), commands -> commands.undrain(request.getNode()));
   }
 
   static ChangeResponse beginMaintenance(ServingNode node, NodeRequest request)
       throws InterruptedException {
-    return change(node, request.getEpoch(), verbs -> verbs.beginMaintenance(request.getNode()));
+    return change(
+        node, request.getEpoch(), commands -> commands.beginMaintenance(request.getNode()));
   }
 
   static ChangeResponse endMaintenance(ServingNode node, NodeRequest request)
       throws InterruptedException {
-    return change(node, request.getEpoch(), verbs -> verbs.endMaintenance(request.getNode()));
+    return change(node, request.getEpoch(), commands -> commands.endMaintenance(request.getNode()));
   }
 
   /// Drained is what is proven: the node says that it holds nothing, and no group names its disk.
@@ -74,10 +75,10 @@ public final class ClusterChangeCalls {
     return change(
         node,
         request.getEpoch(),
-        verbs -> {
-          ClusterDecision decision = verbs.remove(request.getNode(), holds, named);
+        commands -> {
+          ClusterDecision decision = commands.remove(request.getNode(), holds, named);
           if (member != null && decision instanceof ClusterDecision.Refused(_, var why)) {
-            node.mover().removalWaits(member.name(), why);
+            node.controller().removalWaits(member.name(), why);
           }
           return decision;
         });
@@ -105,10 +106,11 @@ public final class ClusterChangeCalls {
     return change(
         node,
         request.getEpoch(),
-        verbs ->
+        commands ->
             request.getForce()
-                ? verbs.replaceByForce(request.getNode(), request.getReplacement(), survey.facts())
-                : verbs.replace(request.getNode(), request.getReplacement(), survey.facts()));
+                ? commands.replaceByForce(
+                    request.getNode(), request.getReplacement(), survey.facts())
+                : commands.replace(request.getNode(), request.getReplacement(), survey.facts()));
   }
 
   static RebalanceResponse rebalance(ServingNode node, RebalanceRequest request)
@@ -121,11 +123,11 @@ public final class ClusterChangeCalls {
     // If the document changes during the survey, the epoch refuses what was decided on it.
     NodeStatusSurvey survey = new NodeStatusSurvey(before, NodeStatusSurvey.of(node).byStore());
     ShardLoads loads = LoadReports.of(survey, HealthReports.judged(survey).level());
-    LoadRebalancePlan weighing = LoadRebalancePlan.of(loads, System.currentTimeMillis());
-    ClusterDecision decision = new ClusterDecision.Accepted(weighing.next());
+    LoadRebalancePlan plan = LoadRebalancePlan.of(loads, System.currentTimeMillis());
+    ClusterDecision decision = new ClusterDecision.Accepted(plan.next());
     return planned(node, before, epoch, request.getDryRun(), _ -> decision)
-        .setLeaders(weighing.leaders(before))
-        .setNote(weighing.note())
+        .setLeaders(plan.leaders(before))
+        .setNote(plan.note())
         .build();
   }
 
@@ -136,8 +138,8 @@ public final class ClusterChangeCalls {
             ClusterStateMapper.confirmed(node),
             request.getEpoch(),
             false,
-            verbs ->
-                verbs.moveShard(request.getShard(), request.getFromNode(), request.getToNode()))
+            commands ->
+                commands.moveShard(request.getShard(), request.getFromNode(), request.getToNode()))
         .build();
   }
 
@@ -146,10 +148,10 @@ public final class ClusterChangeCalls {
     return change(
         node,
         request.getEpoch(),
-        verbs ->
+        commands ->
             request.getBorder() == 0
-                ? verbs.split(request.getShard())
-                : verbs.splitAt(request.getShard(), request.getBorder()));
+                ? commands.split(request.getShard())
+                : commands.splitAt(request.getShard(), request.getBorder()));
   }
 
   private static RebalanceResponse.Builder planned(
@@ -157,9 +159,9 @@ public final class ClusterChangeCalls {
       ClusterState before,
       long epoch,
       boolean dryRun,
-      Function<AdminCommands, ClusterDecision> verb)
+      Function<AdminCommands, ClusterDecision> command)
       throws InterruptedException {
-    ClusterState after = dryRun ? tried(before, epoch, verb) : changed(node, epoch, verb);
+    ClusterState after = dryRun ? tried(before, epoch, command) : changed(node, epoch, command);
     List<Long> known = before.moves().open().stream().map(Move::id).toList();
     RebalanceResponse.Builder response =
         RebalanceResponse.newBuilder()
@@ -174,14 +176,14 @@ public final class ClusterChangeCalls {
   }
 
   private static ClusterState tried(
-      ClusterState state, long epoch, Function<AdminCommands, ClusterDecision> verb) {
+      ClusterState state, long epoch, Function<AdminCommands, ClusterDecision> command) {
     if (epoch != state.epoch()) {
       throw Errors.verbRefused(
           "EPOCH_OLD",
           "decided on epoch %d, and the cluster is at epoch %d; look again and decide anew"
               .formatted(epoch, state.epoch()));
     }
-    return switch (verb.apply(AdminCommands.on(state, System.currentTimeMillis()))) {
+    return switch (command.apply(AdminCommands.on(state, System.currentTimeMillis()))) {
       case ClusterDecision.Accepted(var next) -> next;
       case ClusterDecision.Refused(var reason, var message) ->
           throw Errors.verbRefused(reason, message);
@@ -198,7 +200,7 @@ public final class ClusterChangeCalls {
 
   static ChangeResponse cancel(ServingNode node, CancelMoveRequest request)
       throws InterruptedException {
-    return change(node, request.getEpoch(), verbs -> verbs.cancel(request.getId()));
+    return change(node, request.getEpoch(), commands -> commands.cancel(request.getId()));
   }
 
   static ChangeResponse limit(ServingNode node, LimitMovesRequest request)
@@ -206,7 +208,7 @@ public final class ClusterChangeCalls {
     @Nullable Long bytesPerSecond =
         request.hasBytesPerSecond() ? (Long) request.getBytesPerSecond() : null;
     return change(
-        node, request.getEpoch(), verbs -> verbs.limit(request.getAtOnce(), bytesPerSecond));
+        node, request.getEpoch(), commands -> commands.limit(request.getAtOnce(), bytesPerSecond));
   }
 
   /// Needs no change of the document; the preferred leader takes the shard back in time.
@@ -255,16 +257,16 @@ public final class ClusterChangeCalls {
   }
 
   private static ChangeResponse change(
-      ServingNode node, long epoch, Function<AdminCommands, ClusterDecision> verb)
+      ServingNode node, long epoch, Function<AdminCommands, ClusterDecision> command)
       throws InterruptedException {
-    return ChangeResponse.newBuilder().setEpoch(changed(node, epoch, verb).epoch()).build();
+    return ChangeResponse.newBuilder().setEpoch(changed(node, epoch, command).epoch()).build();
   }
 
   /// @throws io.ringhold.server.failure.Failure when it was refused or could not be had
   private static ClusterState changed(
-      ServingNode node, long epoch, Function<AdminCommands, ClusterDecision> verb)
+      ServingNode node, long epoch, Function<AdminCommands, ClusterDecision> command)
       throws InterruptedException {
     return MetaLeaderRouter.changed(
-        node, epoch, state -> verb.apply(AdminCommands.on(state, System.currentTimeMillis())));
+        node, epoch, state -> command.apply(AdminCommands.on(state, System.currentTimeMillis())));
   }
 }

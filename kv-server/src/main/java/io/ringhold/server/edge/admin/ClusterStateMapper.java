@@ -59,11 +59,11 @@ public final class ClusterStateMapper {
         .filter(keyspace -> !keyspace.dropped())
         .forEach(keyspace -> {
           Keyspace.Builder wire = keyspace(state, keyspace);
-          node.mover().quotas().lastSize(keyspace).ifPresent(used -> wire.setUsed(size(used)));
+          node.controller().quotas().lastSize(keyspace).ifPresent(used -> wire.setUsed(size(used)));
           answer.addKeyspaces(wire);
         });
     for (var move : state.moves().open()) {
-      Move.Builder open = move(state, move, node.mover().note(move));
+      Move.Builder open = move(state, move, node.controller().note(move));
       if (move.phase() == io.ringhold.server.cluster.Move.Phase.COPYING
           && copyProgress(node, state, move)
               instanceof NextMoveStep.Replica.Copying(var done, var total)) {

@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.admin;
 
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
@@ -13,12 +14,8 @@ final class CountPacer {
   /// After the burst, counting runs for 1/SHARE of the time.
   private static final int SHARE = 20;
 
-  interface Step<T> {
-    T run() throws InterruptedException;
-  }
-
   private final Time time;
-  private final ReentrantLock turn = new ReentrantLock(true);
+  private final ReentrantLock fairLock = new ReentrantLock(true);
 
   /// When the work so far will have been made up for by rest.
   private long restedAtNanos;
@@ -28,19 +25,19 @@ final class CountPacer {
     this.restedAtNanos = time.nanos();
   }
 
-  <T> T run(Step<T> step) throws InterruptedException {
-    turn.lockInterruptibly();
+  <T> T run(BlockingTask<T> step) throws InterruptedException {
+    fairLock.lockInterruptibly();
     try {
       long pauseNanos = restedAtNanos - time.nanos() - SHARE * BURST.toNanos();
       if (pauseNanos > 0) {
         time.pass(Duration.ofNanos(pauseNanos));
       }
       long began = time.nanos();
-      T result = step.run();
+      T result = step.make();
       restedAtNanos = Math.max(restedAtNanos, began) + SHARE * (time.nanos() - began);
       return result;
     } finally {
-      turn.unlock();
+      fairLock.unlock();
     }
   }
 }

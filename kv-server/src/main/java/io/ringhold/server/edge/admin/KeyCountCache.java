@@ -7,6 +7,7 @@ import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
+import io.ringhold.server.wire.Responses;
 import io.ringhold.storage.Versioned;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ final class KeyCountCache {
     }
   }
 
-  private record Round(CountDownLatch running, Deadline patience) {}
+  private record Round(CountDownLatch running, Deadline waitUntil) {}
 
   private final Time time;
   private final CountPacer pacer;
@@ -71,7 +72,7 @@ final class KeyCountCache {
 
   List<ShardCount> of(List<Source> sources) throws InterruptedException {
     Round current = round(sources);
-    var _ = current.running().await(time.until(current.patience()), TimeUnit.NANOSECONDS);
+    var _ = current.running().await(time.until(current.waitUntil()), TimeUnit.NANOSECONDS);
     List<ShardCount> known = new ArrayList<>();
     for (Source source : sources) {
       if (counts.get(source.part()) instanceof Count count) {
@@ -128,11 +129,7 @@ final class KeyCountCache {
   private ShardCount describe(Source source, Count count) {
     Part part = source.part();
     var described = ShardCount.newBuilder().setKeyspaceId(part.keyspaceId());
-    described
-        .getArcBuilder()
-        .setShard(part.shard())
-        .setStart(part.arc().start())
-        .setEnd(part.arc().end());
+    described.setArc(Responses.arc(part.shard(), part.arc()));
     KeyspaceSize size = count.sum().size();
     var amount = described.getAmountBuilder().setKeys(size.keys()).setBytes(size.bytes());
     if (source.isExact() && isCurrent(source, count)) {

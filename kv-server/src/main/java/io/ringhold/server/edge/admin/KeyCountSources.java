@@ -53,7 +53,7 @@ final class KeyCountSources {
         for (Replica replica : led) {
           Arc arc = state.sharding().arcOf(replica.shard());
           var part = new KeyCountCache.Part(keyspace.id(), replica.shard(), arc);
-          // Asking keeps the counter alive while the census is busy with other shards.
+          // Asking keeps the counter alive while the cache is busy with other shards.
           var _ = replica.counts().of(keyspace.id(), arc);
           sources.add(new Led(part, keyspace, replica));
         }

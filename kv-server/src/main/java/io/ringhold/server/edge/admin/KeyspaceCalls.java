@@ -36,9 +36,9 @@ public final class KeyspaceCalls {
       throws InterruptedException {
     String name = request.getName();
     List<String> behind = mayServeDropped(node, name);
-    Function<KeyspaceAdminCommands, ClusterDecision> verb =
-        verbs -> behind.isEmpty() ? create(verbs, request) : nameInUse(name, behind);
-    return answer(node, request.getEpoch(), name, verb);
+    Function<KeyspaceAdminCommands, ClusterDecision> command =
+        commands -> behind.isEmpty() ? create(commands, request) : nameInUse(name, behind);
+    return answer(node, request.getEpoch(), name, command);
   }
 
   /// The nodes that may still serve a dropped keyspace of this name. They would acknowledge writes
@@ -59,9 +59,9 @@ public final class KeyspaceCalls {
   }
 
   private static ClusterDecision create(
-      KeyspaceAdminCommands verbs, CreateKeyspaceRequest request) {
+      KeyspaceAdminCommands commands, CreateKeyspaceRequest request) {
     ClusterDecision created =
-        verbs.create(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
+        commands.create(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
     if (!request.hasAvailable()) {
       return created;
     }
@@ -73,7 +73,7 @@ public final class KeyspaceCalls {
     RANDOM.nextBytes(secret);
     Policy policy = Policy.valueOf(request.getAvailable().getPolicy().name());
     Quorums asked = request.getAvailable().getQuorums();
-    return verbs.available(
+    return commands.available(
         created,
         policy,
         asked.getN(),
@@ -85,47 +85,49 @@ public final class KeyspaceCalls {
   static KeyspaceResponse setQuorums(ServingNode node, SetQuorumsRequest request)
       throws InterruptedException {
     Quorums asked = request.getQuorums();
-    Function<KeyspaceAdminCommands, ClusterDecision> verb =
-        verbs -> verbs.setQuorums(request.getName(), asked.getN(), asked.getR(), asked.getW());
-    return answer(node, request.getEpoch(), request.getName(), verb);
+    Function<KeyspaceAdminCommands, ClusterDecision> command =
+        commands ->
+            commands.setQuorums(request.getName(), asked.getN(), asked.getR(), asked.getW());
+    return answer(node, request.getEpoch(), request.getName(), command);
   }
 
   public static ChangeResponse drop(ServingNode node, DropKeyspaceRequest request)
       throws InterruptedException {
-    ClusterState next = changed(node, request.getEpoch(), verbs -> verbs.drop(request.getName()));
+    ClusterState next =
+        changed(node, request.getEpoch(), commands -> commands.drop(request.getName()));
     // Its permissions go with it. They must not apply to a new keyspace of the same name.
     return AccessCalls.announce(node, next);
   }
 
   static KeyspaceResponse limit(ServingNode node, LimitKeyspaceRequest request)
       throws InterruptedException {
-    Function<KeyspaceAdminCommands, ClusterDecision> verb =
-        verbs ->
-            verbs.limit(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
-    return answer(node, request.getEpoch(), request.getName(), verb);
+    Function<KeyspaceAdminCommands, ClusterDecision> command =
+        commands ->
+            commands.limit(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
+    return answer(node, request.getEpoch(), request.getName(), command);
   }
 
   static KeyspaceResponse setQuota(ServingNode node, SetKeyspaceQuotaRequest request)
       throws InterruptedException {
     var quota = new KeyspaceSize(request.getQuota().getBytes(), request.getQuota().getKeys());
     String name = request.getName();
-    return answer(node, request.getEpoch(), name, verbs -> verbs.setQuota(name, quota));
+    return answer(node, request.getEpoch(), name, commands -> commands.setQuota(name, quota));
   }
 
   private static ClusterState changed(
-      ServingNode node, long epoch, Function<KeyspaceAdminCommands, ClusterDecision> verb)
+      ServingNode node, long epoch, Function<KeyspaceAdminCommands, ClusterDecision> command)
       throws InterruptedException {
     return MetaLeaderRouter.changed(
-        node, epoch, state -> verb.apply(KeyspaceAdminCommands.on(state, CEILING)));
+        node, epoch, state -> command.apply(KeyspaceAdminCommands.on(state, CEILING)));
   }
 
   private static KeyspaceResponse answer(
       ServingNode node,
       long epoch,
       String name,
-      Function<KeyspaceAdminCommands, ClusterDecision> verb)
+      Function<KeyspaceAdminCommands, ClusterDecision> command)
       throws InterruptedException {
-    ClusterState state = changed(node, epoch, verb);
+    ClusterState state = changed(node, epoch, command);
     return KeyspaceResponse.newBuilder()
         .setEpoch(state.epoch())
         .setKeyspace(ClusterStateMapper.keyspace(state, state.keyspace(name).orElseThrow()))

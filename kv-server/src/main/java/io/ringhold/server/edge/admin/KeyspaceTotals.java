@@ -5,11 +5,11 @@ import io.ringhold.api.admin.v1.Amount.Accuracy;
 import io.ringhold.api.admin.v1.ContentsResponse;
 import io.ringhold.api.admin.v1.ShardCount;
 import io.ringhold.api.admin.v1.StatusRequest;
-import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.AvailableLayout;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.wire.Responses;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -56,8 +56,7 @@ public final class KeyspaceTotals {
 
   private static KeyCountCache.Part part(ShardCount count) {
     var arc = count.getArc();
-    return new KeyCountCache.Part(
-        count.getKeyspaceId(), arc.getShard(), new Arc(arc.getStart(), arc.getEnd()));
+    return new KeyCountCache.Part(count.getKeyspaceId(), arc.getShard(), Responses.arc(arc));
   }
 
   /// Two nodes take themselves for the leader, so one of them is out of date.

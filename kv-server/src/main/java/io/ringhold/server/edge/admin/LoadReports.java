@@ -19,22 +19,22 @@ import java.util.stream.IntStream;
 final class LoadReports {
   private LoadReports() {}
 
-  static void add(RequestRates demand, ReplicaStatus.Builder status) {
-    for (RequestRates.Minute minute : demand.minutes()) {
+  static void add(RequestRates rates, ReplicaStatus.Builder status) {
+    for (RequestRates.Minute minute : rates.minutes()) {
       status.addLoadBuilder().setReads(minute.reads()).setWrites(minute.writes());
     }
-    demand.border().ifPresent(status::setLoadBorder);
+    rates.border().ifPresent(status::setLoadBorder);
   }
 
   /// @param health has the meta group, and then all shards
   static void add(ShardLoads loads, HealthResponse.Builder health) {
     for (int shard = 0; shard < loads.shards().size(); shard++) {
-      RequestRates demand = loads.shards().get(shard).demand();
-      if (!demand.minutes().isEmpty()) {
+      RequestRates rates = loads.shards().get(shard).demand();
+      if (!rates.minutes().isEmpty()) {
         health
             .getShardsBuilder(shard - ClusterState.META)
             .getLoadBuilder()
-            .setRequestsPerSecond(demand.latest());
+            .setRequestsPerSecond(rates.latest());
       }
     }
     for (HotShardSplitPolicy.Verdict hot : HotShardSplitPolicy.of(loads, 0)) {
@@ -79,10 +79,10 @@ final class LoadReports {
             .filter(ReplicaStatus::hasOwnBytes)
             .mapToLong(ReplicaStatus::getOwnBytes)
             .min(),
-        replicas.stream().map(LoadReports::demand).toList());
+        replicas.stream().map(LoadReports::rates).toList());
   }
 
-  private static RequestRates demand(ReplicaStatus replica) {
+  private static RequestRates rates(ReplicaStatus replica) {
     return new RequestRates(
         replica.getLoadList().stream()
             .map(minute -> new RequestRates.Minute(minute.getReads(), minute.getWrites()))

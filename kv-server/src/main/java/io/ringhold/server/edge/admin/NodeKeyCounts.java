@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /// Serves this node's key counts. Each keyspace with a quota has its own [KeyCountCache], so that
 /// it never waits for the first count of a larger keyspace. All read the same counters.
 final class NodeKeyCounts {
-  private final Supplier<KeyCountCache> newCensus;
+  private final Supplier<KeyCountCache> newCache;
   private final KeyCountCache ofAll;
   private final Map<Integer, KeyCountCache> byQuota = new ConcurrentHashMap<>();
 
@@ -25,7 +25,7 @@ final class NodeKeyCounts {
     Executor threads =
         Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("census").factory());
     var ofQuotas = new CountPacer(Time.SYSTEM);
-    this.newCensus = () -> new KeyCountCache(Time.SYSTEM, ofQuotas, nowMs, threads);
+    this.newCache = () -> new KeyCountCache(Time.SYSTEM, ofQuotas, nowMs, threads);
     this.ofAll = new KeyCountCache(Time.SYSTEM, new CountPacer(Time.SYSTEM), nowMs, threads);
   }
 
@@ -45,7 +45,7 @@ final class NodeKeyCounts {
                 .toList(),
             keyspace ->
                 byQuota
-                    .computeIfAbsent(keyspace.id(), _ -> newCensus.get())
+                    .computeIfAbsent(keyspace.id(), _ -> newCache.get())
                     .of(KeyCountSources.of(node, List.of(keyspace))));
     return counts.values().stream().flatMap(List::stream).toList();
   }

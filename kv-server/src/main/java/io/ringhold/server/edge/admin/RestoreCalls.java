@@ -1,14 +1,14 @@
 package io.ringhold.server.edge.admin;
 
+import static io.ringhold.server.wire.Responses.arc;
+
 import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.InstallShardRequest;
 import io.ringhold.api.admin.v1.InstallShardResponse;
 import io.ringhold.api.admin.v1.ReserveShardRequest;
 import io.ringhold.api.admin.v1.ReserveShardResponse;
-import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.admin.v1.UploadShardRequest;
 import io.ringhold.api.admin.v1.UploadShardResponse;
-import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.calls.CallRunner;
@@ -74,11 +74,9 @@ final class RestoreCalls {
     } catch (IllegalArgumentException _) {
       throw invalid("no checkpoint has such a file or offset");
     } catch (IOException | StorageException e) {
-      throw Errors.refused(
-          Refusal.of(
-              Refusal.Reason.SHARD_UNAVAILABLE,
-              "node %s cannot take the tables of shard %d, which stays as it is: %s"
-                  .formatted(node.name(), replica.shard(), Causes.withContext(e))));
+      throw Errors.shardUnavailable(
+          "node %s cannot take the tables of shard %d, which stays as it is: %s"
+              .formatted(node.name(), replica.shard(), Causes.withContext(e)));
     }
   }
 
@@ -128,9 +126,5 @@ final class RestoreCalls {
 
   private static Failure invalid(String why) {
     return Errors.invalid("INVALID_UPLOAD", "nothing was done, because " + why);
-  }
-
-  private static Arc arc(ShardArc arc) {
-    return new Arc(arc.getStart(), arc.getEnd());
   }
 }

@@ -39,7 +39,7 @@ public final class CallRunner {
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
   private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
-  private static final Context.Key<ReadBatch> COHORT = Context.key("ringhold-cohort");
+  private static final Context.Key<ReadBatch> READ_BATCH = Context.key("ringhold-cohort");
   static final CompletableFuture<?> ENDED = CompletableFuture.completedFuture(true);
   private static final ExecutorService VIRTUAL_THREADS =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("call-", 0).factory());
@@ -83,8 +83,8 @@ public final class CallRunner {
   private static void noteIfAbandoned(Context call) {
     if (call.isCancelled()
         && AdaptiveConcurrencyLimiter.OF_CALL.get(call)
-            instanceof AdaptiveConcurrencyLimiter inflow) {
-      inflow.abandoned();
+            instanceof AdaptiveConcurrencyLimiter limiter) {
+      limiter.abandoned();
     }
   }
 
@@ -127,9 +127,9 @@ public final class CallRunner {
       Context context,
       Consumer<Throwable> onError,
       Callable<CompletableFuture<?>> body) {
-    AdaptiveConcurrencyLimiter inflow = AdaptiveConcurrencyLimiter.OF_CALL.get(context);
-    if (inflow != null && !inflow.enter()) {
-      onError.accept(Errors.tooManyAtOnce(inflow.limit()));
+    AdaptiveConcurrencyLimiter limiter = AdaptiveConcurrencyLimiter.OF_CALL.get(context);
+    if (limiter != null && !limiter.enter()) {
+      onError.accept(Errors.tooManyAtOnce(limiter.limit()));
       return;
     }
     CallMemory memory = CallMemory.current();
@@ -145,15 +145,15 @@ public final class CallRunner {
             }
           } finally {
             memory.ends();
-            if (inflow != null) {
-              inflow.leave();
+            if (limiter != null) {
+              limiter.leave();
             }
           }
         };
     thread.execute(
         context.wrap(() -> {
           try {
-            if (inflow != null && context.isCancelled()) {
+            if (limiter != null && context.isCancelled()) {
               throw Errors.refused(Refusal.ABANDONED);
             }
             var _ = body.call().whenComplete(end);
@@ -180,16 +180,16 @@ public final class CallRunner {
     return new Caller(
         AuthInterceptor.caller(),
         ForwardingHeader.mustEndHere(),
-        new CallLine(Context.current(), CallMemory.current()),
-        COHORT.get());
+        new GrpcCallContext(Context.current(), CallMemory.current()),
+        READ_BATCH.get());
   }
 
-  /// Begins the requests of one message. Their reads belong to the cohort.
-  public static void together(ReadBatch cohort, Runnable requests) {
-    Context.current().withValue(COHORT, cohort).run(requests);
+  /// Begins the requests of one message. Their reads share the batch.
+  public static void together(ReadBatch readBatch, Runnable requests) {
+    Context.current().withValue(READ_BATCH, readBatch).run(requests);
   }
 
-  private record CallLine(Context call, ResponseMemory memory) implements CallContext {
+  private record GrpcCallContext(Context call, ResponseMemory memory) implements CallContext {
     @Override
     public Deadline deadline() {
       return CallRunner.deadline(call);

@@ -29,23 +29,23 @@ import org.jspecify.annotations.Nullable;
 /// Gives an HTTP request what the interceptors give a gRPC call: login, memory, metrics and audit.
 @Singleton
 public class HttpCalls {
-  private final AuthInterceptor login;
+  private final AuthInterceptor auth;
   private final AuditLog audit;
   private final CallLimits limits;
   private final OverloadMonitor overload;
-  private final OperationMetrics times;
+  private final OperationMetrics metrics;
 
   HttpCalls(
-      AuthInterceptor login,
+      AuthInterceptor auth,
       CallLimits limits,
       OverloadMonitor overload,
-      OperationMetrics times,
+      OperationMetrics metrics,
       NodeHolder nodes) {
     this.audit = nodes.audit();
     this.overload = overload;
-    this.login = login;
+    this.auth = auth;
     this.limits = limits;
-    this.times = times;
+    this.metrics = metrics;
   }
 
   /// @param abort closes the connection of a stalled client whose memory others need
@@ -55,11 +55,11 @@ public class HttpCalls {
       @Nullable String authorization,
       MethodDescriptor<?, ?> method,
       Runnable abort) {
-    Context caller = login.overHttp(channel, authorization, method.getFullMethodName());
+    Context caller = auth.overHttp(channel, authorization, method.getFullMethodName());
     CallMemory memory = limits.newMemory();
     Context context = memory.filterContext(overload.limited(method.getFullMethodName(), caller));
     context.addListener(_ -> abort.run(), Runnable::run);
-    return new Call(method, context.withCancellation(), memory, times, audit, System.nanoTime());
+    return new Call(method, context.withCancellation(), memory, metrics, audit, System.nanoTime());
   }
 
   public interface Body {
@@ -70,20 +70,20 @@ public class HttpCalls {
       MethodDescriptor<?, ?> method,
       Context.CancellableContext context,
       CallMemory memory,
-      OperationMetrics times,
+      OperationMetrics metrics,
       AuditLog audit,
       long beganAtNanos) {
     /// Returns at once; the body runs on a virtual thread.
     ///
     /// @param path for the audit log
-    public void run(String path, RequestSummary subject, Body body, Consumer<Failure> onError) {
+    public void run(String path, RequestSummary summary, Body body, Consumer<Failure> onError) {
       context.run(() ->
           CallRunner.run(
               context,
-              thrown -> onError.accept(failed(path, subject, thrown)),
+              thrown -> onError.accept(failed(path, summary, thrown)),
               () -> {
                 body.run();
-                ended(path, subject, null);
+                ended(path, summary, null);
                 return CallRunner.ENDED;
               }));
     }
@@ -91,33 +91,33 @@ public class HttpCalls {
     /// Like [#run], for a body that never blocks, and so begins on this thread.
     public void later(
         String path,
-        RequestSummary subject,
+        RequestSummary summary,
         Supplier<CompletableFuture<?>> body,
         Consumer<Failure> onError) {
       context.run(() ->
           CallRunner.run(
               Runnable::run,
               context,
-              thrown -> context.run(() -> onError.accept(failed(path, subject, thrown))),
-              () -> body.get().thenRun(context.wrap(() -> ended(path, subject, null)))));
+              thrown -> context.run(() -> onError.accept(failed(path, summary, thrown))),
+              () -> body.get().thenRun(context.wrap(() -> ended(path, summary, null)))));
     }
 
-    private Failure failed(String path, RequestSummary subject, Throwable thrown) {
+    private Failure failed(String path, RequestSummary summary, Throwable thrown) {
       // The leader of the meta group answers an administrator through gRPC.
       Failure error =
           thrown instanceof StatusRuntimeException e ? ErrorReader.failure(e) : Errors.of(thrown);
-      ended(path, subject, error);
+      ended(path, summary, error);
       return error;
     }
 
-    private void ended(String path, RequestSummary subject, @Nullable Failure error) {
+    private void ended(String path, RequestSummary summary, @Nullable Failure error) {
       String name = method.getFullMethodName();
       if (KvGrpc.SERVICE_NAME.equals(method.getServiceName())) {
         // As in gRPC, a key that does not exist is not an error.
         boolean isMissingKey = error != null && error.is("NOT_FOUND");
-        times.ended(
+        metrics.ended(
             requireNonNull(method.getBareMethodName()).toLowerCase(Locale.ROOT),
-            subject,
+            summary,
             isMissingKey ? null : error,
             beganAtNanos);
       } else if (MethodPermission.of(name) == MethodPermission.ADMIN
@@ -136,8 +136,8 @@ public class HttpCalls {
         context.cancel(null);
       }
       if (AdaptiveConcurrencyLimiter.OF_CALL.get(context)
-          instanceof AdaptiveConcurrencyLimiter inflow) {
-        inflow.abandoned();
+          instanceof AdaptiveConcurrencyLimiter limiter) {
+        limiter.abandoned();
       }
       close();
     }

@@ -95,9 +95,9 @@ public final class MetaLeaderRouter {
   ///
   /// @throws io.ringhold.server.failure.Failure when it was refused or could not be had
   public static ClusterState changed(
-      ServingNode node, long epoch, Function<ClusterState, ClusterDecision> verb)
+      ServingNode node, long epoch, Function<ClusterState, ClusterDecision> command)
       throws InterruptedException {
-    return done(node.meta().change(Optional.of(epoch), verb, CallRunner.deadline()));
+    return done(node.meta().change(Optional.of(epoch), command, CallRunner.deadline()));
   }
 
   /// The state that a change has made, or the error that the caller gets.

@@ -60,7 +60,7 @@ public class OperationMetrics implements ServerInterceptor {
   }
 
   private final Map<Operation, Traffic.Operation> slowOrFailed = new ConcurrentHashMap<>();
-  private final LatencyTimeline lastHour = new LatencyTimeline();
+  private final LatencyTimeline timeline = new LatencyTimeline();
   private final MeterRegistry registry;
   private final Map<Operation, Timer> timers = new ConcurrentHashMap<>();
   private final Map<String, DistributionSummary> callSizes = new ConcurrentHashMap<>();
@@ -81,11 +81,11 @@ public class OperationMetrics implements ServerInterceptor {
     // Only nodes address their calls to a disk.
     String from = headers.containsKey(PeerClients.STORE_ID) ? "node" : "client";
     DistributionSummary callSize = callSizes.computeIfAbsent(from, this::callSize);
-    Clocked<Q, A> clocked = new Clocked<>(call, verb);
-    return new SimpleForwardingServerCallListener<>(next.startCall(clocked, headers)) {
+    TimedCall<Q, A> timed = new TimedCall<>(call, verb);
+    return new SimpleForwardingServerCallListener<>(next.startCall(timed, headers)) {
       @Override
       public void onMessage(Q request) {
-        clocked.subject = RequestSummary.of(request);
+        timed.summary = RequestSummary.of(request);
         callSize.record(request instanceof PipelineRequest shared ? shared.getRequestsCount() : 1);
         super.onMessage(request);
       }
@@ -94,21 +94,21 @@ public class OperationMetrics implements ServerInterceptor {
       public void onCancel() {
         // A client that closes cancels its idle streams, and their requests are already counted.
         if (!verb.equals(STREAMING_PIPELINE)) {
-          clocked.ended(CANCELLED);
+          timed.ended(CANCELLED);
         }
         super.onCancel();
       }
     };
   }
 
-  private final class Clocked<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  private final class TimedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final String verb;
     private final long beganAtNanos = System.nanoTime();
     private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile RequestSummary subject = RequestSummary.NONE;
+    private volatile RequestSummary summary = RequestSummary.NONE;
     private volatile boolean hasAnswered;
 
-    Clocked(ServerCall<Q, A> call, String verb) {
+    TimedCall(ServerCall<Q, A> call, String verb) {
       super(call);
       this.verb = verb;
     }
@@ -133,7 +133,7 @@ public class OperationMetrics implements ServerInterceptor {
       if (ended.compareAndSet(false, true)) {
         // A client that has read enough of a scan ends it by cancelling the call.
         boolean hasReadEnough = hasAnswered && verb.equals("scan") && outcome.equals(CANCELLED);
-        OperationMetrics.this.ended(verb, subject, hasReadEnough ? OK : outcome, beganAtNanos);
+        OperationMetrics.this.ended(verb, summary, hasReadEnough ? OK : outcome, beganAtNanos);
       }
     }
   }
@@ -142,11 +142,11 @@ public class OperationMetrics implements ServerInterceptor {
   ///
   /// @param error null when it succeeded
   public void ended(
-      String verb, RequestSummary subject, @Nullable Throwable error, long beganAtNanos) {
-    ended(verb, subject, error == null ? OK : outcome(error), beganAtNanos);
+      String verb, RequestSummary summary, @Nullable Throwable error, long beganAtNanos) {
+    ended(verb, summary, error == null ? OK : outcome(error), beganAtNanos);
   }
 
-  private void ended(String verb, RequestSummary subject, String outcome, long beganAtNanos) {
+  private void ended(String verb, RequestSummary summary, String outcome, long beganAtNanos) {
     if (WAITING.contains(verb)) {
       return;
     }
@@ -154,14 +154,14 @@ public class OperationMetrics implements ServerInterceptor {
     long nanos = System.nanoTime() - beganAtNanos;
     timers.computeIfAbsent(operation, this::timer).record(nanos, TimeUnit.NANOSECONDS);
     long nowMs = System.currentTimeMillis();
-    lastHour.add(nowMs, nanos, operation.isError());
+    timeline.add(nowMs, nanos, operation.isError());
     if (nanos > SLOW.toNanos() || !outcome.equals(OK)) {
       slowOrFailed.put(
           operation,
           Traffic.Operation.newBuilder()
               .setEndedAtMs(nowMs)
               .setVerb(verb)
-              .setSubject(shortened(subject.text()))
+              .setSubject(shortened(summary.text()))
               .setOutcome(outcome)
               .setTookMs(TimeUnit.NANOSECONDS.toMillis(nanos))
               .build());
@@ -175,7 +175,7 @@ public class OperationMetrics implements ServerInterceptor {
   }
 
   public Timeline timeline() {
-    return lastHour.timeline(System.currentTimeMillis());
+    return timeline.timeline(System.currentTimeMillis());
   }
 
   /// @param withSubjects whether the receiver may see the keys and statements of all users

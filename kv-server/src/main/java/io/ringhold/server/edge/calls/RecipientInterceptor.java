@@ -50,7 +50,12 @@ public class RecipientInterceptor implements ServerInterceptor {
 
   private void requireDisk(String storeId, @Nullable String clusterId) {
     if (!nodes.is(storeId, clusterId)) {
-      throw wrongNode(storeId, nodes.serving());
+      ServingNode node = nodes.serving();
+      String why =
+          "the call is for disk %s, and here is node %s of cluster %s with disk %s; nothing was done"
+              .formatted(
+                  storeId, node.name(), node.view().state().cluster(), node.self().storeId());
+      throw Errors.refused(Refusal.of(Refusal.Reason.NOT_READY, why));
     }
   }
 
@@ -59,12 +64,5 @@ public class RecipientInterceptor implements ServerInterceptor {
     String method = call.getMethodDescriptor().getFullMethodName();
     return nodes.servingOrNull() == null
         && method.equals(AdminGrpc.getStatusMethod().getFullMethodName());
-  }
-
-  private static Failure wrongNode(String storeId, ServingNode node) {
-    String why =
-        "the call is for disk %s, and here is node %s of cluster %s with disk %s; nothing was done"
-            .formatted(storeId, node.name(), node.view().state().cluster(), node.self().storeId());
-    return Errors.refused(Refusal.of(Refusal.Reason.NOT_READY, why));
   }
 }

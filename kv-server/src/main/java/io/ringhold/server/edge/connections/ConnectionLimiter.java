@@ -39,7 +39,7 @@ public class ConnectionLimiter {
   }
 
   /// @param owner a user, or before the login a network address
-  private record Owned(Ends ends, String owner, PreLoginThrottle connection) {}
+  private record Owned(Ends ends, String owner, PreLoginThrottle throttle) {}
 
   ConnectionLimiter(MeterRegistry registry) {
     withoutLogin = new Pool(WITHOUT_LOGIN_MAX, "no", registry);
@@ -49,17 +49,17 @@ public class ConnectionLimiter {
 
   synchronized void opened(Channel channel, int bytesBeforeLogin) {
     Ends ends = Ends.of(channel);
-    PreLoginThrottle connection = new PreLoginThrottle(channel, bytesBeforeLogin);
+    PreLoginThrottle throttle = new PreLoginThrottle(channel, bytesBeforeLogin);
     String address =
         ends.remote() instanceof InetSocketAddress remote ? remote.getHostString() : "";
-    withoutLogin.add(new Owned(ends, address, connection));
-    channel.closeFuture().addListener(_ -> closed(ends, connection));
+    withoutLogin.add(new Owned(ends, address, throttle));
+    channel.closeFuture().addListener(_ -> closed(ends, throttle));
   }
 
-  private synchronized void closed(Ends ends, PreLoginThrottle connection) {
+  private synchronized void closed(Ends ends, PreLoginThrottle throttle) {
     for (Pool pool : List.of(withoutLogin, loggedIn)) {
       pool.open.computeIfPresent(
-          ends, (_, known) -> known.connection().equals(connection) ? null : known);
+          ends, (_, known) -> known.throttle().equals(throttle) ? null : known);
     }
   }
 
@@ -80,15 +80,15 @@ public class ConnectionLimiter {
     if (known == null) {
       logIn(ends, user);
     } else {
-      known.connection().used();
+      known.throttle().used();
     }
   }
 
   private synchronized void logIn(Ends ends, String user) {
     Owned before = withoutLogin.open.remove(ends);
     if (before != null) {
-      before.connection().used();
-      loggedIn.add(new Owned(ends, user, before.connection()));
+      before.throttle().used();
+      loggedIn.add(new Owned(ends, user, before.throttle()));
     }
   }
 
@@ -115,9 +115,9 @@ public class ConnectionLimiter {
         var byOwner = open.values().stream().collect(Collectors.groupingBy(Owned::owner));
         List<Owned> most = Collections.max(byOwner.values(), Comparator.comparingInt(List::size));
         Owned oldest =
-            Collections.min(most, Comparator.comparingLong(one -> one.connection().usedAtNanos()));
+            Collections.min(most, Comparator.comparingLong(one -> one.throttle().usedAtNanos()));
         open.remove(oldest.ends());
-        oldest.connection().close();
+        oldest.throttle().close();
         evicted.increment();
       }
       open.put(added.ends(), added);

@@ -100,7 +100,7 @@ final class ApiExchange {
     }
     Bytes whole = Bytes.wrap(body.getBytes());
     body = Buffer.buffer();
-    RequestSummary subject =
+    RequestSummary summary =
         () ->
             endpoint.handler() instanceof SqlEndpoint ? SqlEndpoint.statementIn(whole) : http.uri();
     HttpCalls.Call call = requireNonNull(this.call);
@@ -109,9 +109,9 @@ final class ApiExchange {
         () -> new ApiRequest(http, endpoint.parameters(), whole, CallRunner.caller());
     switch (endpoint.handler()) {
       case Endpoint.Handler handler ->
-          call.run(path, subject, () -> answer(handler, request.get()), this::fail);
+          call.run(path, summary, () -> answer(handler, request.get()), this::fail);
       case Endpoint.NonBlocking handler ->
-          call.later(path, subject, () -> answerLater(handler, request.get()), this::fail);
+          call.later(path, summary, () -> answerLater(handler, request.get()), this::fail);
     }
   }
 

@@ -52,7 +52,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     }
     BlockingTask<CompletableFuture<ApiResponse>> either =
         () -> siblings.takes(request) ? completedFuture(available.make()) : strong.get();
-    return request.caller().aside(either).thenCompose(Result::orThrow);
+    return request.caller().runAsync(either).thenCompose(Result::orThrow);
   }
 
   private CompletableFuture<ApiResponse> getStrong(ApiRequest request) {
@@ -63,7 +63,10 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
         .thenCompose(found ->
             requireNonNull(found.entry()).value().length() <= SMALL_VALUE_BYTES
                 ? completedFuture(shown(request, found))
-                : request.caller().aside(() -> shown(request, found)).thenApply(Result::orThrow));
+                : request
+                    .caller()
+                    .runAsync(() -> shown(request, found))
+                    .thenApply(Result::orThrow));
   }
 
   private ApiResponse shown(ApiRequest request, UserEntry.Found found) {
@@ -83,7 +86,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
 
   /// Fails when the key does not exist.
   private UserEntry.Found read(ApiRequest request) {
-    request.caller().line().memory().shrinksTo(0);
+    request.caller().call().memory().shrinksTo(0);
     Result<UserEntry.Found> result =
         nodes.requests().get(request.caller(), request.keyspace(), request.key(), request.level());
     return existing(request, result);
@@ -169,7 +172,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
         "With If-Match a patch is applied at most once", "Idempotency-Key", "If-None-Match");
     JsonText patch = mergePatch(request);
     Condition asked = request.condition();
-    Deadline deadline = request.caller().line().deadline();
+    Deadline deadline = request.caller().call().deadline();
     for (long reserved = 0; ; ) {
       UserEntry.Found found = read(request);
       UserEntry old = requireNonNull(found.entry());
@@ -187,7 +190,8 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
               : nodes.requests().replacing(old.key(), patched, old.version(), old.expiresAtMs());
       Result<StrongWrite.Done> result = write(request, put);
       boolean hasLostARace =
-          result instanceof Result.Failed<StrongWrite.Done>(var why) && why.judgement() != null;
+          result instanceof Result.Failed<StrongWrite.Done>(var why)
+              && why.failedCondition() != null;
       if (!hasLostARace || asked instanceof Condition.IfVersion || deadline.isOver()) {
         return written(result.orThrow());
       }

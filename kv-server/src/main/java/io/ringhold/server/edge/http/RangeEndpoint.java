@@ -94,9 +94,9 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
 
   private static Bytes lines(PagedScan.Page page, boolean keysOnly) {
     var lines = new ByteArrayOutputStream();
-    page.entries()
-        .forEach(
-            entry -> lines.writeBytes(ApiResponse.line(EntryJson.of(entry, keysOnly)).array()));
+    for (var entry : page.entries()) {
+      lines.writeBytes(ApiResponse.line(EntryJson.of(entry, keysOnly)).array());
+    }
     return Bytes.wrap(lines.toByteArray());
   }
 }

@@ -58,7 +58,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The gRPC service for clients. It only translates: to the request layer, and its results back.
+/// The clients' `Kv` gRPC service. It passes each RPC to [Requests], and converts the result.
 ///
 /// Of `AsyncService` it has the methods that a [PipelineHandler] calls.
 @GrpcService
@@ -67,15 +67,15 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   private static final Duration READ_AHEAD_KEPT = Duration.ofSeconds(1);
 
   private final NodeHolder nodes;
-  private final OperationMetrics times;
+  private final OperationMetrics metrics;
   private final Timing timing;
   private final MessageBatcher batcher;
 
   KeyValueService(
-      NodeHolder nodes, OperationMetrics times, Timing timing, OverloadMonitor overload) {
+      NodeHolder nodes, OperationMetrics metrics, Timing timing, OverloadMonitor overload) {
     this.batcher = overload.batcher();
     this.nodes = nodes;
-    this.times = times;
+    this.metrics = metrics;
     this.timing = timing;
   }
 
@@ -112,7 +112,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   }
 
   private PipelineHandler newPipeline(StreamObserver<PipelineResponse> client) {
-    return new PipelineHandler(this, times, batcher, client);
+    return new PipelineHandler(this, metrics, batcher, client);
   }
 
   @Override

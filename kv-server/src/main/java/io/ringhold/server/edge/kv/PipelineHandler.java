@@ -31,9 +31,9 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
   static final int REQUESTS_MAX = 1_000;
 
   private final KvGrpc.AsyncService service;
-  private final OperationMetrics times;
+  private final OperationMetrics metrics;
   private final MessageBatcher batcher;
-  private final PipelineResponder answers;
+  private final PipelineResponder responder;
   private final CallMemory memory = CallMemory.current();
   private int accepted;
   private boolean takesRequests = true;
@@ -43,13 +43,13 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
 
   PipelineHandler(
       KvGrpc.AsyncService service,
-      OperationMetrics times,
+      OperationMetrics metrics,
       MessageBatcher batcher,
       StreamObserver<PipelineResponse> client) {
     this.batcher = batcher;
     this.service = service;
-    this.times = times;
-    this.answers = new PipelineResponder(client, batcher::isBusy);
+    this.metrics = metrics;
+    this.responder = new PipelineResponder(client, batcher::isBusy);
   }
 
   /// Carries out a call that has only this message.
@@ -87,12 +87,12 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
       return Optional.empty();
     }
     accepted = all;
-    answers.expect(request);
+    responder.expect(request);
     // The batch may begin during the call of another client.
     Context call = Context.current();
     return Optional.of(batch ->
         call.run(
-            () -> CallRunner.together(batch.cohort(), () -> begin(request, first, now, batch))));
+            () -> CallRunner.together(batch.readBatch(), () -> begin(request, first, now, batch))));
   }
 
   @Override
@@ -107,7 +107,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
   private void end(@Nullable Failure why) {
     if (takesRequests) {
       takesRequests = false;
-      answers.endAfterLast(why);
+      responder.endAfterLast(why);
     }
   }
 
@@ -120,57 +120,44 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
           memory.requireRoom();
           begin(one, origin);
         } catch (Failure e) {
-          refuse(origin, e);
+          refuse(one, origin, e);
         }
       });
     }
   }
 
-  private void refuse(Origin origin, Failure why) {
-    new Part<>("pipeline", RequestSummary.NONE, origin, (_, _) -> {}).onError(GrpcErrors.of(why));
+  private void refuse(PipelineRequest.One one, Origin origin, Failure why) {
+    new Part<>("pipeline", one, origin, (_, _) -> {}).onError(GrpcErrors.of(why));
   }
 
   private void begin(PipelineRequest.One one, Origin origin) {
     switch (one.getRequestCase()) {
       case PUT ->
-          service.put(
-              one.getPut(),
-              new Part<>("put", RequestSummary.of(one.getPut()), origin, One.Builder::setPut));
+          service.put(one.getPut(), new Part<>("put", one.getPut(), origin, One.Builder::setPut));
       case GET ->
-          service.get(
-              one.getGet(),
-              new Part<>("get", RequestSummary.of(one.getGet()), origin, One.Builder::setGet));
+          service.get(one.getGet(), new Part<>("get", one.getGet(), origin, One.Builder::setGet));
       case DELETE ->
           service.delete(
               one.getDelete(),
-              new Part<>(
-                  "delete", RequestSummary.of(one.getDelete()), origin, One.Builder::setDelete));
+              new Part<>("delete", one.getDelete(), origin, One.Builder::setDelete));
       case EDIT ->
           service.edit(
-              one.getEdit(),
-              new Part<>("edit", RequestSummary.of(one.getEdit()), origin, One.Builder::setEdit));
+              one.getEdit(), new Part<>("edit", one.getEdit(), origin, One.Builder::setEdit));
       case TXN ->
-          service.txn(
-              one.getTxn(),
-              new Part<>("txn", RequestSummary.of(one.getTxn()), origin, One.Builder::setTxn));
+          service.txn(one.getTxn(), new Part<>("txn", one.getTxn(), origin, One.Builder::setTxn));
       case GET_SIBLINGS ->
           service.getSiblings(
               one.getGetSiblings(),
-              new Part<>(
-                  "getsiblings",
-                  RequestSummary.of(one.getGetSiblings()),
-                  origin,
-                  One.Builder::setSiblings));
+              new Part<>("getsiblings", one.getGetSiblings(), origin, One.Builder::setSiblings));
       case UPDATE ->
           service.update(
               one.getUpdate(),
-              new Part<>(
-                  "update", RequestSummary.of(one.getUpdate()), origin, One.Builder::setSiblings));
+              new Part<>("update", one.getUpdate(), origin, One.Builder::setSiblings));
       case REQUEST_NOT_SET -> {
         String why =
             "request %d is empty, or of a kind that this node does not know"
                 .formatted(origin.number());
-        refuse(origin, Errors.invalid("UNKNOWN_REQUEST", why));
+        refuse(one, origin, Errors.invalid("UNKNOWN_REQUEST", why));
       }
     }
   }
@@ -179,13 +166,13 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     private final CallMemory memory = CallMemory.current();
     private final Origin origin;
     private final String verb;
-    private final RequestSummary subject;
+    private final RequestSummary summary;
     private final One.Builder answer;
     private final BiConsumer<One.Builder, T> setter;
 
-    Part(String verb, RequestSummary subject, Origin origin, BiConsumer<One.Builder, T> setter) {
+    Part(String verb, MessageLite request, Origin origin, BiConsumer<One.Builder, T> setter) {
       this.verb = verb;
-      this.subject = subject;
+      this.summary = RequestSummary.of(request);
       this.answer = One.newBuilder().setRequest(origin.number());
       this.origin = origin;
       this.setter = setter;
@@ -208,9 +195,9 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     }
 
     private void finish(@Nullable Throwable error) {
-      times.ended(verb, subject, error, origin.receivedAtNanos());
+      metrics.ended(verb, summary, error, origin.receivedAtNanos());
       origin.batch().answered();
-      answers.add(answer.build(), memory);
+      responder.add(answer.build(), memory);
     }
   }
 }

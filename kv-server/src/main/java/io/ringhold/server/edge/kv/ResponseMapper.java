@@ -6,8 +6,10 @@ import static io.ringhold.server.wire.Responses.wrap;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.DeleteResponse;
 import io.ringhold.api.v1.EditResponse;
+import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.api.v1.RangeStep;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.Siblings;
 import io.ringhold.api.v1.SqlResponse;
@@ -62,9 +64,8 @@ public final class ResponseMapper {
         .build();
   }
 
-  static io.ringhold.api.v1.RangeStep step(RangeProgress step) {
-    var response =
-        io.ringhold.api.v1.RangeStep.newBuilder().setKeys(step.keys()).setSnapshot(step.snapshot());
+  static RangeStep step(RangeProgress step) {
+    var response = RangeStep.newBuilder().setKeys(step.keys()).setSnapshot(step.snapshot());
     return (step.resume() instanceof Bytes resume ? response.setResume(wrap(resume)) : response)
         .build();
   }
@@ -97,9 +98,9 @@ public final class ResponseMapper {
     return response;
   }
 
-  private static io.ringhold.api.v1.Entry.Builder entry(UserEntry entry) {
+  private static Entry.Builder entry(UserEntry entry) {
     var wire =
-        io.ringhold.api.v1.Entry.newBuilder()
+        Entry.newBuilder()
             .setKey(wrap(entry.key()))
             .setValue(wrap(entry.value()))
             .setVersion(entry.version())

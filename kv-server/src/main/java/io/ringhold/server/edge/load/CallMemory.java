@@ -285,7 +285,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
 
   @Override
   public <T> T answer(long expected, BlockingTask<T> read) throws InterruptedException {
-    if (expected > 0 && !finds(expected)) {
+    if (expected > 0 && !tryReserve(expected)) {
       take(expected, soon());
     }
     T whole;
@@ -300,7 +300,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
   }
 
   @Override
-  public synchronized boolean finds(long bytes) {
+  public synchronized boolean tryReserve(long bytes) {
     long missing = request + answer + bytes - taken;
     if (missing > 0) {
       if (!budget.tryTake(missing, budget.forAnswers())) {

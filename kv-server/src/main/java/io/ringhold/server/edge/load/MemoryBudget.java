@@ -34,7 +34,7 @@ final class MemoryBudget {
 
   /// Whoever has to wait does so in the order of arrival, so that much room is found as well as
   /// little.
-  private final ReentrantLock turn = new ReentrantLock(true);
+  private final ReentrantLock fairLock = new ReentrantLock(true);
 
   private volatile @Nullable Thread next;
 
@@ -118,7 +118,7 @@ final class MemoryBudget {
   ///
   /// @return whether there was, before the deadline
   boolean await(long bytes, Deadline deadline) throws InterruptedException {
-    if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+    if (!fairLock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
       return false;
     }
     try {
@@ -136,7 +136,7 @@ final class MemoryBudget {
       return true;
     } finally {
       next = null;
-      turn.unlock();
+      fairLock.unlock();
     }
   }
 

@@ -45,13 +45,13 @@ public final class MessageBatcher {
   /// Messages that begin together. All have arrived before the first one begins, so their reads are
   /// one [ReadBatch].
   public static final class Batch {
-    private final ReadBatch cohort = new ReadBatch();
+    private final ReadBatch readBatch = new ReadBatch();
     private final List<Consumer<Batch>> messages = new ArrayList<>();
     private final AtomicInteger unanswered = new AtomicInteger();
     private int size;
 
-    public ReadBatch cohort() {
-      return cohort;
+    public ReadBatch readBatch() {
+      return readBatch;
     }
 
     /// Must be called once for each request.

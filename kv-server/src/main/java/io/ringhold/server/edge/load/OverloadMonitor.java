@@ -54,7 +54,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
           .collect(Collectors.toUnmodifiableSet());
 
   private final NodeHolder nodes;
-  private final AdaptiveConcurrencyLimiter inflow = new AdaptiveConcurrencyLimiter();
+  private final AdaptiveConcurrencyLimiter limiter = new AdaptiveConcurrencyLimiter();
   private final MessageBatcher batcher;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
@@ -67,7 +67,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
           return () -> vertx.cancelTimer(id);
         });
     this.nodes = nodes;
-    Gauge.builder("ringhold.calls.limit", inflow::limit)
+    Gauge.builder("ringhold.calls.limit", limiter::limit)
         .description("How many requests of clients the node works on at once, at most.")
         .register(registry);
     Gauge.builder("ringhold.calls.wait", () -> nodes.clientsWait().toNanos() / 1e9)
@@ -79,7 +79,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
   /// Quarkus calls this on the event loop that is going to read the calls.
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
-    var limiter =
+    var tracers =
         new ServerStreamTracer.Factory() {
           @Override
           public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -91,7 +91,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
             };
           }
         };
-    builder.nettyBuilder().addStreamTracerFactory(limiter);
+    builder.nettyBuilder().addStreamTracerFactory(tracers);
     var loop = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
     var probe =
         new QueueDelayProbe(
@@ -104,11 +104,11 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
   private void measured(Duration wait) {
     nodes.clientsWait(wait);
     if (nodes.servingOrNull() != null) {
-      inflow.measured(wait);
+      limiter.measured(wait);
       batcher.measured(wait);
     } else if (wait.compareTo(AdaptiveConcurrencyLimiter.WAIT_MAX) > 0) {
       // Quick refusals of a starting node say nothing about its speed, but slow ones do.
-      inflow.measured(wait);
+      limiter.measured(wait);
     }
   }
 
@@ -119,7 +119,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
   /// The context of a call of this method.
   public Context limited(String method, Context context) {
     return LIMITED.contains(method)
-        ? context.withValue(AdaptiveConcurrencyLimiter.OF_CALL, inflow)
+        ? context.withValue(AdaptiveConcurrencyLimiter.OF_CALL, limiter)
         : context;
   }
 

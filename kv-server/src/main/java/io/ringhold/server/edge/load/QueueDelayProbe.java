@@ -6,14 +6,14 @@ import java.util.function.LongSupplier;
 
 /// Measures the queueing delay of requests by sending an empty task along the same path.
 final class QueueDelayProbe {
-  private final Executor way;
+  private final Executor executor;
   private final LongSupplier nanos;
   private long sentAtNanos;
   private boolean isUnderWay;
   private long tookNanos;
 
-  QueueDelayProbe(Executor way, LongSupplier nanos) {
-    this.way = way;
+  QueueDelayProbe(Executor executor, LongSupplier nanos) {
+    this.executor = executor;
     this.nanos = nanos;
   }
 
@@ -25,7 +25,7 @@ final class QueueDelayProbe {
     Duration took = Duration.ofNanos(tookNanos);
     isUnderWay = true;
     sentAtNanos = nanos.getAsLong();
-    way.execute(this::arrived);
+    executor.execute(this::arrived);
     return took;
   }
 

@@ -116,7 +116,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
       return proceed(Identity.EVERYBODY, call, headers, next);
     }
     String method = call.getMethodDescriptor().getFullMethodName();
-    MethodPermission need = MethodPermission.of(method);
+    MethodPermission required = MethodPermission.of(method);
     Identity caller;
     try {
       // The login of another cluster's client would fail here, and hide the real mistake from it.
@@ -128,13 +128,13 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
       GrpcErrors.close(call, e);
       return new ServerCall.Listener<>() {};
     }
-    if (need == MethodPermission.NOTHING) {
+    if (required == MethodPermission.NOTHING) {
       return counted(caller, call, headers, next);
     }
     connections.used(call.getAttributes(), caller.name());
     // What a node passes on was noted where it came from.
-    if (need == MethodPermission.ADMIN && !caller.equals(Identity.NODE)) {
-      return noted(caller, call, headers, next);
+    if (required == MethodPermission.ADMIN && !caller.equals(Identity.NODE)) {
+      return audited(caller, call, headers, next);
     }
     Runnable recheck =
         () -> {
@@ -204,10 +204,10 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
     return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
   }
 
-  private <Q, A> ServerCall.Listener<Q> noted(
+  private <Q, A> ServerCall.Listener<Q> audited(
       Identity caller, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     AtomicReference<Message> request = new AtomicReference<>(Empty.getDefaultInstance());
-    ServerCall<Q, A> noting =
+    ServerCall<Q, A> auditing =
         new SimpleForwardingServerCall<>(call) {
           @Override
           public void close(Status status, Metadata trailers) {
@@ -223,7 +223,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
             super.close(status, trailers);
           }
         };
-    return new SimpleForwardingServerCallListener<>(proceed(caller, noting, headers, next)) {
+    return new SimpleForwardingServerCallListener<>(proceed(caller, auditing, headers, next)) {
       @Override
       public void onMessage(Q message) {
         request.set((Message) message);
@@ -311,12 +311,12 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
         "the header 'authorization' must be 'Basic ' and the Base64 form of USER:PASSWORD, or 'Bearer ' and a token");
   }
 
-  private void requirePermitted(Identity caller, String method, MethodPermission need) {
+  private void requirePermitted(Identity caller, String method, MethodPermission required) {
     if (caller.isTrusted()) {
       return;
     }
     boolean permitted =
-        switch (need) {
+        switch (required) {
           case NOTHING -> true;
           case USER -> access().users().containsKey(caller.name());
           case OBSERVE -> access().permits(caller, Permission.OBSERVE);
@@ -330,13 +330,13 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
       throw Errors.unauthenticated(
           "this call needs credentials: a user with its password, a token, or a certificate");
     }
-    throw need == MethodPermission.USER
+    throw required == MethodPermission.USER
         ? Errors.denied(
             "there is no user '%s' in this cluster. An administrator can create it with: kv user set"
                 .formatted(caller.name()))
         : Errors.denied(
             "%s is not open to user '%s': it is %s"
-                .formatted(method, caller.name(), need.meaning()));
+                .formatted(method, caller.name(), required.meaning()));
   }
 
   private AccessPolicy access() {

@@ -11,7 +11,6 @@ import io.ringhold.server.edge.calls.ResponseStream;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
-import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.storage.Checkpoint;
@@ -57,7 +56,7 @@ final class CheckpointCalls {
                 .build());
       }
     } catch (IOException | StorageException | IllegalArgumentException e) {
-      throw refused(e);
+      throw Errors.shardUnavailable(Causes.withContext(e));
     }
   }
 
@@ -87,16 +86,12 @@ final class CheckpointCalls {
                           .setPiece(UnsafeByteOperations.unsafeWrap(piece))
                           .build()));
     } catch (IOException e) {
-      throw refused(e);
+      throw Errors.shardUnavailable(Causes.withContext(e));
     }
   }
 
   static CloseCheckpointResponse close(ReplicaTransfers transfers, CloseCheckpointRequest request) {
     transfers.checkpoints().close(request.getCheckpoint(), request.getReader());
     return CloseCheckpointResponse.getDefaultInstance();
-  }
-
-  private static RuntimeException refused(Exception e) {
-    return Errors.refused(Refusal.of(Refusal.Reason.SHARD_UNAVAILABLE, Causes.withContext(e)));
   }
 }

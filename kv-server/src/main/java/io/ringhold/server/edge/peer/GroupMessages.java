@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// Converts what leaders report of their groups to and from gRPC messages.
+/// Converts a leader's reports on its Raft groups (voters, size, load) to and from gRPC messages.
 final class GroupMessages {
   private GroupMessages() {}
 

@@ -14,7 +14,7 @@ import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The calls of a [ClusterStateDiscovery], over gRPC.
+/// Asks seed nodes and voters over gRPC for a newer cluster document, for [ClusterStateDiscovery].
 public record GrpcDocumentSearch(PeerClients peers) implements ClusterStateDiscovery.Calls {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

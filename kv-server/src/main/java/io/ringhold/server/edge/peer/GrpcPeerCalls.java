@@ -32,6 +32,7 @@ import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
+import io.ringhold.server.wire.Responses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -163,7 +164,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
     return new ControlPlaneClient.Count(
         count.getKeyspaceId(),
         arc.getShard(),
-        new Arc(arc.getStart(), arc.getEnd()),
+        Responses.arc(arc),
         new KeyspaceSize(amount.getBytes(), amount.getKeys()),
         amount.getAccuracy() != Amount.Accuracy.PARTIAL,
         Duration.ofMillis(amount.getAgeMs()));

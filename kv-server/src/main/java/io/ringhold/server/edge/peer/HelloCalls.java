@@ -3,6 +3,7 @@ package io.ringhold.server.edge.peer;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.HelloResponse;
+import io.ringhold.api.peer.v1.Roster;
 import io.ringhold.server.membership.ClusterBootstrap;
 import io.ringhold.server.membership.ConfiguredMember;
 import io.ringhold.server.membership.InitialCluster;
@@ -39,7 +40,7 @@ public record HelloCalls(PeerClients peers, String cluster, String self)
         hello.getMembers());
   }
 
-  private static InitialCluster read(io.ringhold.api.peer.v1.Roster roster) {
+  private static InitialCluster read(Roster roster) {
     return new InitialCluster(
         roster.getCluster(),
         roster.getClusterId(),
@@ -69,9 +70,9 @@ public record HelloCalls(PeerClients peers, String cluster, String self)
     return hello.build();
   }
 
-  private static io.ringhold.api.peer.v1.Roster write(InitialCluster roster) {
+  private static Roster write(InitialCluster roster) {
     var written =
-        io.ringhold.api.peer.v1.Roster.newBuilder()
+        Roster.newBuilder()
             .setCluster(roster.cluster())
             .setClusterId(roster.clusterId())
             .setShards(roster.shards())

@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.peer;
 
+import com.google.common.base.Strings;
 import io.ringhold.api.peer.v1.ChangeVotersRequest;
 import io.ringhold.api.peer.v1.ChangeVotersResponse;
 import io.ringhold.api.peer.v1.DescribeDiskResponse;
@@ -8,6 +9,7 @@ import io.ringhold.api.peer.v1.DescribeGroupResponse;
 import io.ringhold.api.peer.v1.DescribeGroupsResponse;
 import io.ringhold.api.peer.v1.DescribeReplicaRequest;
 import io.ringhold.api.peer.v1.DescribeReplicaResponse;
+import io.ringhold.api.peer.v1.DescribeReplicaResponse.Standing;
 import io.ringhold.api.peer.v1.PassLeadershipRequest;
 import io.ringhold.api.peer.v1.PassLeadershipResponse;
 import io.ringhold.api.peer.v1.SplitShardRequest;
@@ -22,7 +24,6 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.UUID;
 
 /// Handles the peer RPCs by which the meta group's leader inspects, moves and splits shards.
@@ -32,16 +33,12 @@ final class MoveCalls {
   static DescribeReplicaResponse describeReplica(ServingNode node, DescribeReplicaRequest request) {
     DescribeReplicaResponse.Builder answer = DescribeReplicaResponse.newBuilder();
     switch (node.reconciler().replica(request.getShard(), request.getEpoch())) {
-      case NextMoveStep.Replica.Absent() ->
-          answer.setStanding(DescribeReplicaResponse.Standing.ABSENT);
+      case NextMoveStep.Replica.Absent() -> answer.setStanding(Standing.ABSENT);
       case NextMoveStep.Replica.Copying(var done, var total) ->
-          answer
-              .setStanding(DescribeReplicaResponse.Standing.COPYING)
-              .setBytesDone(done)
-              .setBytesTotal(total);
-      case NextMoveStep.Replica.Open() -> answer.setStanding(DescribeReplicaResponse.Standing.OPEN);
+          answer.setStanding(Standing.COPYING).setBytesDone(done).setBytesTotal(total);
+      case NextMoveStep.Replica.Open() -> answer.setStanding(Standing.OPEN);
       case NextMoveStep.Replica.Failed(var problem) ->
-          answer.setStanding(DescribeReplicaResponse.Standing.FAILED).setProblem(problem);
+          answer.setStanding(Standing.FAILED).setProblem(problem);
       case NextMoveStep.Replica.Unknown(var why) ->
           throw new IllegalStateException("a node knows how it stands: " + why);
     }
@@ -76,9 +73,7 @@ final class MoveCalls {
                 request.getBeforeList(),
                 request.getAfterList().stream().map(MoveCalls::member).toList(),
                 CallRunner.deadline());
-    return ChangeVotersResponse.newBuilder()
-        .setProblem(Objects.requireNonNullElse(problem, ""))
-        .build();
+    return ChangeVotersResponse.newBuilder().setProblem(Strings.nullToEmpty(problem)).build();
   }
 
   static SplitShardResponse splitShard(ServingNode node, SplitShardRequest request)
@@ -94,9 +89,7 @@ final class MoveCalls {
                 .map(voter -> new Command.Voter(voter.peerId(), voter.raftAddress()))
                 .toList());
     String problem = node.raft().admin().split(request.getShard(), order, CallRunner.deadline());
-    return SplitShardResponse.newBuilder()
-        .setProblem(Objects.requireNonNullElse(problem, ""))
-        .build();
+    return SplitShardResponse.newBuilder().setProblem(Strings.nullToEmpty(problem)).build();
   }
 
   static PassLeadershipResponse passLeadership(ServingNode node, PassLeadershipRequest request) {

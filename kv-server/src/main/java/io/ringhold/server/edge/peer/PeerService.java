@@ -119,7 +119,7 @@ public class PeerService implements BindableService {
   }
 
   private void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
-    CallRunner.reading(answer, 0, () -> ShardReads.history(nodes.serving(), request));
+    CallRunner.reading(answer, 0, () -> ShardReads.history(nodes.serving(), request, true));
   }
 
   private void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {

@@ -20,7 +20,6 @@ import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.PeerClients;
-import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.GrpcErrors;
 import java.io.IOException;
 import java.util.Set;
@@ -111,12 +110,8 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
   CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
     Replica replica = replica(request.getShard());
     if (replica == null) {
-      return CompletableFuture.failedFuture(
-          GrpcErrors.of(
-              Errors.refused(
-                  Refusal.of(
-                      Refusal.Reason.SHARD_UNAVAILABLE,
-                      "this node has no replica of shard %d".formatted(request.getShard())))));
+      String why = "this node has no replica of shard %d".formatted(request.getShard());
+      return CompletableFuture.failedFuture(GrpcErrors.of(Errors.shardUnavailable(why)));
     }
     return replica
         .reader()

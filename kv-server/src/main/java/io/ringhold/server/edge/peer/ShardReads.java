@@ -21,7 +21,7 @@ import io.ringhold.server.wire.ShardScanMessages;
 import java.util.Optional;
 
 /// Handles the peer RPCs that scan, count or read the history of one shard for another node.
-final class ShardReads {
+public final class ShardReads {
   private ShardReads() {}
 
   static CountKeyspaceResponse countKeyspace(ServingNode node, CountKeyspaceRequest request)
@@ -43,10 +43,11 @@ final class ShardReads {
     return CountKeyspaceResponse.newBuilder().setBytes(size.bytes()).setKeys(size.keys()).build();
   }
 
-  static HistoryPage history(ServingNode node, ReadHistoryRequest request)
+  public static HistoryPage history(ServingNode node, ReadHistoryRequest request, boolean endsHere)
       throws InterruptedException {
     return HistoryMessages.response(
-        request.getArc(), node.requests().histories().read(HistoryMessages.query(request), true));
+        request.getArc(),
+        node.requests().histories().read(HistoryMessages.query(request), endsHere));
   }
 
   static ScanShardResponse scanShard(ServingNode node, ScanShardRequest request)

@@ -30,7 +30,7 @@ final class TxnPeerCalls {
 
   static CompletableFuture<TransactResponse> transact(ServingNode node, TransactRequest request) {
     var step = new Command.Transact(TxnCodec.command(RequestReader.bytes(request.getCommand())));
-    var trip = new DispatchContext(CallRunner.deadline(), true);
+    var dispatch = new DispatchContext(CallRunner.deadline(), true);
     DiskUse use =
         request.getOnlyDeletes()
             ? DiskUse.FREES
@@ -39,7 +39,7 @@ final class TxnPeerCalls {
     return node.requests()
         .strong()
         .leaders()
-        .transact(request.getShard(), step, use, trip)
+        .transact(request.getShard(), step, use, dispatch)
         .thenApplyAsync(TxnPeerCalls::response, node.requests().time()::execute);
   }
 

@@ -66,10 +66,10 @@ class PipelineCohortTest {
       node.pipeline(two).forEachRemaining(_ -> {});
       var _ = node.get(get.getGet());
 
-      assertThat(gets.get(0).cohort())
-          .isSameAs(gets.get(1).cohort())
-          .isNotSameAs(gets.get(2).cohort());
-      assertThat(gets.get(4).cohort()).isNull();
+      assertThat(gets.get(0).readBatch())
+          .isSameAs(gets.get(1).readBatch())
+          .isNotSameAs(gets.get(2).readBatch());
+      assertThat(gets.get(4).readBatch()).isNull();
     } finally {
       channel.shutdownNow();
       server.shutdownNow().awaitTermination();

@@ -97,7 +97,7 @@ class StreamingPipelineTest {
   void aLaterMessageHasItsOwnCohortAndMayOvertakeAnEarlierOne() throws Exception {
     Begun first = begin(0);
     Begun second = begin(0);
-    assertThat(second.caller().cohort()).isNotSameAs(first.caller().cohort());
+    assertThat(second.caller().readBatch()).isNotSameAs(first.caller().readBatch());
     call.halfClose();
     assertThat(numberOfAnswerTo(second)).isEqualTo(1);
     assertThat(numberOfAnswerTo(first)).isZero();
@@ -119,7 +119,7 @@ class StreamingPipelineTest {
     call.write(puts(1, 0));
     timers.take().run();
     Begun held = begun.take();
-    assertThat(held.caller().line().deadline().remainingNanos())
+    assertThat(held.caller().call().deadline().remainingNanos())
         .isGreaterThan(TimeUnit.MINUTES.toNanos(30));
     assertThat(numberOfAnswerTo(held)).isEqualTo(1);
     first.answer();

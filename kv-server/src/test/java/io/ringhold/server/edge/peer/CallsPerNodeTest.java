@@ -138,7 +138,7 @@ class CallsPerNodeTest {
     requests =
         new Requests(
             keyspaces,
-            its.gate(),
+            its.authorizer(),
             new StrongBackend(shards, leaders, its.strong().snapshots().calls().here()),
             its.available(),
             new ChangeHistoryReader(

@@ -16,16 +16,15 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Startup check that keeps a node from voting if its disk was rolled back to an older copy.
-final class SetBackCheck implements AutoCloseable {
-  private static final Logger LOG = System.getLogger(SetBackCheck.class.getName());
+final class DiskRollbackCheck implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(DiskRollbackCheck.class.getName());
 
-  private final NodeSettings plan;
+  private final NodeSettings settings;
   private final DataDirectory data;
   private final ClusterView view;
   private final NodeHolder holder;
@@ -33,9 +32,9 @@ final class SetBackCheck implements AutoCloseable {
   private final DiskRollbackDetector detector;
   private volatile @Nullable DiskMarkExchange exchange;
 
-  SetBackCheck(NodeSettings plan, DataDirectory data, ClusterView view, NodeHolder holder)
+  DiskRollbackCheck(NodeSettings settings, DataDirectory data, ClusterView view, NodeHolder holder)
       throws IOException, StartRefused {
-    this.plan = plan;
+    this.settings = settings;
     this.data = data;
     this.view = view;
     this.holder = holder;
@@ -43,15 +42,11 @@ final class SetBackCheck implements AutoCloseable {
     this.detector = new DiskRollbackDetector(data.storeId(), marks);
   }
 
-  Optional<DiskRollbackMarker> earlierFinding() throws IOException, StartRefused {
-    return DiskRollbackMarker.read(data.root());
-  }
-
-  /// See [SetBackRecovery#await].
-  void awaitRecovery(DiskRollbackMarker note, ControlPlaneClient peerCalls)
+  /// See [DiskRollbackRecovery#await].
+  void awaitRecovery(DiskRollbackMarker marker, ControlPlaneClient peerCalls)
       throws IOException, StartRefused, InterruptedException {
-    holder.waiting(note.explain(plan.node()));
-    new SetBackRecovery(plan, data, marks, peerCalls).await(note, view.state());
+    holder.waiting(marker.explain(settings.node()));
+    new DiskRollbackRecovery(settings, data, marks, peerCalls).await(marker, view.state());
   }
 
   /// Lets other nodes compare marks with this one, which need not know its cluster yet.
@@ -65,26 +60,26 @@ final class SetBackCheck implements AutoCloseable {
   /// @param stop is told why the node must stop if a later answer shows it
   boolean passes(PeerClients peers, Timing timing, Consumer<String> stop) throws IOException {
     holder.starting("the node asks the others what they remember of its disk");
-    var calls = new DiskMarkCalls(peers, plan.cluster(), plan.node());
+    var calls = new DiskMarkCalls(peers, settings.cluster(), settings.node());
     exchange = new DiskMarkExchange(data.storeId(), marks, detector, view::state, calls);
     exchange.start(timing);
     if (detector.finding().isDone()) {
       detector.finding().join().write(data.root());
       return false;
     }
-    var _ = detector.finding().thenAcceptAsync(note -> storeAndStop(note, stop));
+    var _ = detector.finding().thenAcceptAsync(marker -> storeAndStop(marker, stop));
     return true;
   }
 
-  private void storeAndStop(DiskRollbackMarker note, Consumer<String> stop) {
+  private void storeAndStop(DiskRollbackMarker marker, Consumer<String> stop) {
     try {
-      note.write(data.root());
+      marker.write(data.root());
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the disk did not store that it was set back: {0}", e.getMessage());
     }
     stop.accept(
         "the node stops; start it again, so that it can be replaced. The reason: "
-            + note.explain(plan.node()));
+            + marker.explain(settings.node()));
   }
 
   @Override

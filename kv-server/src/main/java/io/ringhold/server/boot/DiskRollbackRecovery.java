@@ -20,29 +20,29 @@ import java.util.stream.Stream;
 /// Recovers a node whose disk was rolled back to an older copy. Instead of serving, it asks to
 /// rejoin under a new store id, as an empty disk does. The old files stay until the cluster has
 /// admitted it, because they may be the only copy left.
-record SetBackRecovery(
-    NodeSettings plan, DataDirectory data, DiskMarks marks, ControlPlaneClient peerCalls) {
-  private static final Logger LOG = System.getLogger(SetBackRecovery.class.getName());
+record DiskRollbackRecovery(
+    NodeSettings settings, DataDirectory data, DiskMarks marks, ControlPlaneClient peerCalls) {
+  private static final Logger LOG = System.getLogger(DiskRollbackRecovery.class.getName());
 
   /// Blocks until the disk was replaced and erased, or an administrator has accepted it as it is.
-  void await(DiskRollbackMarker note, ClusterState known)
+  void await(DiskRollbackMarker marker, ClusterState known)
       throws IOException, StartRefused, InterruptedException {
     Path root = data.root();
     requirePlace(known);
-    LOG.log(Level.ERROR, note.explain(plan.node()));
+    LOG.log(Level.ERROR, marker.explain(settings.node()));
     List<String> seeds =
-        Stream.concat(plan.seeds().stream(), known.belonging().map(Member::grpcAddress))
+        Stream.concat(settings.seeds().stream(), known.belonging().map(Member::grpcAddress))
             .distinct()
             .toList();
     Optional<ClusterState> admitted =
-        new ClusterJoin(plan.self(note.nextStoreId()), seeds, peerCalls)
+        new ClusterJoin(settings.self(marker.nextStoreId()), seeds, peerCalls)
             .awaitUnless(known.clusterId(), () -> DiskRollbackMarker.isAccepted(root));
     if (admitted.isPresent()) {
-      data.eraseAs(note);
+      data.eraseAs(marker);
       ClusterView.under(root).offer(admitted.get());
       LOG.log(Level.INFO, "store={0} replaces the older copy, which is erased", data.storeId());
     } else {
-      marks.forgetUpTo(note.lostRun());
+      marks.forgetUpTo(marker.lostRun());
       DiskRollbackMarker.delete(root);
       LOG.log(
           Level.WARNING,
@@ -57,8 +57,8 @@ record SetBackRecovery(
     for (Member member : known.belonging().toList()) {
       newest = peerCalls.newerState(member, newest.epoch()).orElse(newest);
     }
-    if (newest.node(plan.node()).isEmpty()) {
-      throw new StartRefused(ClusterJoin.removed(newest, plan.self(data.storeId())));
+    if (newest.node(settings.node()).isEmpty()) {
+      throw new StartRefused(ClusterJoin.removed(newest, settings.self(data.storeId())));
     }
   }
 }
