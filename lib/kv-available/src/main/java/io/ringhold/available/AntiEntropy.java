@@ -9,22 +9,22 @@ import java.util.TreeMap;
 final class AntiEntropy {
   private final Actor self;
   private final long epoch;
-  private final Contents contents;
-  private final Map<Actor, Pull> pulls = new TreeMap<>();
+  private final ReplicaData contents;
+  private final Map<Actor, AntiEntropyPull> pulls = new TreeMap<>();
 
-  AntiEntropy(Actor self, Group group, Contents contents) {
+  AntiEntropy(Actor self, ReplicaSetClient group, ReplicaData contents) {
     this.self = self;
     this.epoch = group.set().epoch();
     this.contents = contents;
     for (var peer : group.set().members()) {
       if (!peer.equals(self)) {
-        pulls.put(peer, new Pull(group, peer, contents));
+        pulls.put(peer, new AntiEntropyPull(group, peer, contents));
       }
     }
   }
 
   void step() {
-    pulls.values().forEach(Pull::step);
+    pulls.values().forEach(AntiEntropyPull::step);
     statusOfAll().ifPresent(all -> contents.caughtUp(all.values()));
     statusOfAll().ifPresent(this::collect);
   }
@@ -36,15 +36,15 @@ final class AntiEntropy {
   }
 
   boolean takeRound() {
-    boolean isComplete = pulls.values().stream().allMatch(Pull::hasNewRound);
+    boolean isComplete = pulls.values().stream().allMatch(AntiEntropyPull::hasNewRound);
     if (isComplete) {
-      pulls.values().forEach(Pull::forgetRound);
+      pulls.values().forEach(AntiEntropyPull::forgetRound);
     }
     return isComplete;
   }
 
   void stop() {
-    pulls.values().forEach(Pull::stop);
+    pulls.values().forEach(AntiEntropyPull::stop);
   }
 
   private void collect(Map<Actor, Reply.Status> all) {

@@ -2,7 +2,7 @@ package io.ringhold.available;
 
 import io.ringhold.bytes.Bytes;
 
-/// What a client wants to do to a key.
+/// A client's write to one key of an AVAILABLE keyspace, such as a put or an increment.
 public sealed interface Change {
   /// What the client had read, from [Contexts#open].
   default VersionVector context() {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// [Siblings] as bytes, for disks and for other nodes. Numbers are big-endian.
+/// Serializes the [Siblings] of a key, for disks and for other nodes. Numbers are big-endian.
 ///
 /// ```
 /// siblings  format u8 = 1, vector, count u32, sibling..., CRC-32C of the key and all this u32

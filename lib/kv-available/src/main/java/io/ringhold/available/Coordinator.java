@@ -4,30 +4,30 @@ import io.ringhold.bytes.Bytes;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Carries out the reads and writes of clients for one shard, on any node. It keeps nothing on
+/// Coordinates the quorum reads and writes of one AVAILABLE shard, on any node. It keeps nothing on
 /// disk. Each request is answered once.
 public final class Coordinator {
   private final Hints hints;
-  private Group group;
+  private ReplicaSetClient group;
   private long repairs;
 
   public Coordinator(Policy policy, ReplicaSet set, Peers peers, Hints hints) {
-    this.group = new Group(policy, set, peers);
+    this.group = new ReplicaSetClient(policy, set, peers);
     this.hints = hints;
   }
 
   public void write(Bytes key, Change change, Quorums quorums, long nowMs, Consumer<Outcome> then) {
-    new Write(group, hints, key, change, quorums.w(), nowMs, then).begin();
+    new QuorumWrite(group, hints, key, change, quorums.w(), nowMs, then).begin();
   }
 
   public void read(Bytes key, Quorums quorums, Consumer<Outcome> then) {
-    new Read(group, key, quorums.r(), () -> repairs++, then).begin();
+    new QuorumRead(group, key, quorums.r(), () -> repairs++, then).begin();
   }
 
   /// Answers with keys in the order of the range, or empty if fewer than R replicas answer. A scan
   /// repairs nothing.
   public void scan(Request.GetRange page, Quorums quorums, Consumer<Optional<Reply.Page>> then) {
-    new RangeRead(group, page, quorums.r(), then).begin();
+    new QuorumScan(group, page, quorums.r(), then).begin();
   }
 
   /// How many times a read has found a replica behind, and sent it what it lacked.
@@ -42,7 +42,7 @@ public final class Coordinator {
 
   public void adopt(ReplicaSet set) {
     if (set.epoch() > group.set().epoch()) {
-      group = new Group(group.policy(), set, group.peers());
+      group = new ReplicaSetClient(group.policy(), set, group.peers());
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.ringhold.available;
 
-/// The name of one write. An actor has one counter for all keys of its shard: a counter for each
-/// key would begin again when the key's tombstone is collected, and old contexts would cover new
-/// writes.
+/// The unique id of one write in a version vector. An actor has one counter for all keys of its
+/// shard: a counter for each key would begin again when the key's tombstone is collected, and old
+/// contexts would cover new writes.
 public record Dot(Actor actor, long counter) implements Comparable<Dot> {
   @Override
   public int compareTo(Dot other) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The writes that replicas have missed, kept by one [Coordinator] until they are back.
+/// Hinted handoff: a [Coordinator] queues the writes that replicas missed, and delivers them later.
 ///
 /// A hint only saves time: it never counts for W, and anti-entropy does without it. So hints stay
 /// in memory, and may be dropped.
@@ -50,7 +50,7 @@ public final class Hints {
     }
   }
 
-  void handOff(Group group, long nowMs) {
+  void handOff(ReplicaSetClient group, long nowMs) {
     // The distance, so that a clock that was put back does not keep hints for ever.
     Predicate<Hint> stale =
         hint -> hint.epoch() < group.set().epoch() || Math.abs(nowMs - hint.writtenMs()) > ageMaxMs;

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
-/// Hashes over the keys of a replica. Node 0 is the root; the children of node n begin at 16n + 1.
+/// A hash tree over a replica's keys, which anti-entropy compares to find differences. Node 0 is
+/// the root; the children of node n begin at 16n + 1.
 ///
 /// A node is the XOR of the digests below it, so a write changes one path and reads no other key.
 final class MerkleTree {

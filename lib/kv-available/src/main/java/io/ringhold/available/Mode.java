@@ -1,6 +1,6 @@
 package io.ringhold.available;
 
-/// How a keyspace is replicated. It is chosen once.
+/// Says whether a keyspace is replicated by Raft or by leaderless quorums. It is chosen once.
 public enum Mode {
   STRONG,
   AVAILABLE

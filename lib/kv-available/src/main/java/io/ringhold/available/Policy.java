@@ -23,10 +23,10 @@ public enum Policy {
   private static final Comparator<Sibling> BY_TIME =
       Comparator.comparingLong(Sibling::timeMs).thenComparing(Sibling::dot);
 
-  private final String verbs;
+  private final String operations;
 
-  Policy(String verbs) {
-    this.verbs = verbs;
+  Policy(String operations) {
+    this.operations = operations;
   }
 
   /// What a client is shown: the concurrent values, the sorted elements of a set, or the count in
@@ -54,7 +54,9 @@ public enum Policy {
         ? Optional.empty()
         : Optional.of(
             new Refusal(
-                Refusal.Kind.UNSUPPORTED, "the keyspace has the policy " + this, "use " + verbs));
+                Refusal.Kind.UNSUPPORTED,
+                "the keyspace has the policy " + this,
+                "use " + operations));
   }
 
   /// @param before must have every earlier write of the dot's actor: the new vector covers them

@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import java.util.Comparator;
 
-/// The keys of a scan, and their order.
+/// The key range and direction of a scan of an AVAILABLE keyspace.
 ///
 /// @param reverse the last key comes first
 public record Range(KeyRange keys, boolean reverse) {

@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
-/// The copy of one shard on one node.
+/// One node's replica of an AVAILABLE shard. It answers [Request]s and runs anti-entropy.
 ///
 /// Whatever [#answer] and [#isSettled] return may leave the node only when all earlier writes to
 /// the [Store] are synced. That holds for reads, too: they could show a dot which a crash would
@@ -26,10 +26,10 @@ public final class Replica {
           "count in larger units, or use more keys");
 
   private final Actor self;
-  private final Contents contents;
+  private final ReplicaData contents;
   private final SequencedSet<Long> tickets = new LinkedHashSet<>();
   private long nextTicket;
-  private Group group;
+  private ReplicaSetClient group;
   private AntiEntropy antiEntropy;
 
   /// Reads all keys, to build the Merkle tree.
@@ -46,9 +46,9 @@ public final class Replica {
       int treeDepth,
       long firstTicket) {
     this.self = self;
-    contents = new Contents(self, policy, store, treeDepth);
+    contents = new ReplicaData(self, policy, store, treeDepth);
     nextTicket = firstTicket;
-    group = new Group(policy, withMember(self, set), peers);
+    group = new ReplicaSetClient(policy, withMember(self, set), peers);
     antiEntropy = new AntiEntropy(self, group, contents);
   }
 
@@ -124,7 +124,7 @@ public final class Replica {
   /// @param set is on disk already: after a restart the replica must not be in an older epoch
   public void adopt(ReplicaSet set) {
     if (set.epoch() > group.set().epoch()) {
-      group = new Group(group.policy(), withMember(self, set), group.peers());
+      group = new ReplicaSetClient(group.policy(), withMember(self, set), group.peers());
       antiEntropy.stop();
       antiEntropy = new AntiEntropy(self, group, contents);
     }

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Who holds a shard. The meta group decides it; a replica answers only requests of its own epoch.
+/// The membership of an AVAILABLE shard in one epoch. The meta group decides it; a replica answers
+/// only requests of its own epoch.
 ///
 /// While the set changes, a quorum is one of the old replicas and one of the new, as in Raft's
 /// joint consensus. So reads meet writes before, during and after the change.

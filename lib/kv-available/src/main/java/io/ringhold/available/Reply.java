@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The answer to a [Request].
+/// The response of an AVAILABLE [Replica] to a [Request].
 public sealed interface Reply {
   /// @param catchingUp see [Replica#isCatchingUp]
   record Ticket(long number, boolean catchingUp) implements Reply {}

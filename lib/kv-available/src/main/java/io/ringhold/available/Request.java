@@ -3,7 +3,7 @@ package io.ringhold.available;
 import io.ringhold.bytes.Bytes;
 import java.util.Map;
 
-/// What a [Replica] is asked. A request may be lost, come late, or come twice.
+/// An RPC request to an AVAILABLE [Replica]. It may be lost, come late, or come twice.
 public sealed interface Request {
   /// For a [Reply.Ticket].
   ///

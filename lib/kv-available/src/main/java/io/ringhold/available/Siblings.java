@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// What is known of one key: a dotted version vector with its values. A write that the vector
+/// The concurrent values of one key, with their dotted version vector. A write that the vector
 /// covers, and that is not among the siblings, was superseded.
 ///
 /// @param vector the context for the next write of a client that was shown these siblings

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The disk of one [Replica]. Reads see all earlier writes. A crash may take away the newest
-/// writes, but none without all later ones.
+/// The storage interface of one AVAILABLE [Replica]. Reads see all earlier writes. A crash may take
+/// away the newest writes, but none without all later ones.
 public interface Store {
   @Nullable Siblings get(Bytes key);
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// A set of writes: of each actor, all up to a counter.
+/// Records which writes have been seen: for each [Actor], all up to a counter.
 ///
 /// @param epoch an actor that began in it or earlier, and is not listed, has retired: all of its
 ///   writes are covered. So vectors do not grow when replicas come and go

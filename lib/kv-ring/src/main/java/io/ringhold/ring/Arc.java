@@ -1,6 +1,6 @@
 package io.ringhold.ring;
 
-/// A part of the ring of hashes.
+/// A contiguous range of the ring of key hashes, such as the one that a shard owns.
 ///
 /// @param start its first hash, as an unsigned number
 /// @param end the first hash behind it; 0 for the end of the ring

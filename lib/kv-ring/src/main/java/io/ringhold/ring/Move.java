@@ -2,7 +2,7 @@ package io.ringhold.ring;
 
 import org.jspecify.annotations.Nullable;
 
-/// One change of one shard's replicas.
+/// A planned step that adds, removes or relocates one replica of a shard.
 ///
 /// @param from the node that loses its replica; null when the shard gets one replica more
 /// @param to the node that gets a replica; null when the shard gets one replica fewer

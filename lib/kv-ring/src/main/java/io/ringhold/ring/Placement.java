@@ -2,7 +2,7 @@ package io.ringhold.ring;
 
 import java.util.List;
 
-/// Which nodes hold which shard.
+/// The assignment of each shard's replicas to nodes.
 ///
 /// @param epoch counts the changes of the replicas, from 1
 /// @param replicas names of the nodes of each shard (the index is the shard); the first one is

@@ -25,11 +25,11 @@ public final class PlacementPlanner {
     if (nodes.stream().map(Node::name).distinct().count() < nodes.size()) {
       throw new IllegalArgumentException("two nodes have the same name: " + nodes);
     }
-    var draft = new Draft(nodes, previous.replicas().size(), replication);
-    draft.keep(previous.replicas());
-    draft.fill();
-    draft.level();
-    var replicas = PreferredLeaders.first(draft.replicas());
+    var builder = new PlacementBuilder(nodes, previous.replicas().size(), replication);
+    builder.keep(previous.replicas());
+    builder.fill();
+    builder.level();
+    var replicas = PreferredLeaders.first(builder.replicas());
     return replicas.equals(previous.replicas())
         ? previous
         : new Placement(previous.epoch() + 1, replicas);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// Which arc of the ring of hashes belongs to which shard.
+/// Maps keys to shards: each shard owns one arc of the ring of key hashes.
 ///
 /// An arc begins at its shard's start, and ends where the next one begins. A cluster begins with
 /// equal arcs. Later a shard can be split: a new one takes the end of its arc.

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/// Evens out bytes and load. It chooses only among the placements that [PlacementPlanner] leaves as
-/// they are, so the two never undo each other's work.
+/// Rebalances replicas and leaders by bytes and load. It chooses only among the placements that
+/// [PlacementPlanner] leaves as they are, so the two never undo each other's work.
 ///
 /// In each step a node that is over its limit in one measure trades places with a lighter node, in
 /// one shard or two. That lowers the sum of the squared excesses in this measure, and adds no

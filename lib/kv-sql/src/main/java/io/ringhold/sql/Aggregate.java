@@ -1,6 +1,6 @@
 package io.ringhold.sql;
 
-/// Combines one expression over the rows of a group. AVG is SUM divided by COUNT.
+/// An SQL aggregate function over the rows of a group. AVG is SUM divided by COUNT.
 record Aggregate(Kind kind, Expr argument) {
   enum Kind {
     COUNT,

@@ -6,8 +6,9 @@ import static java.math.RoundingMode.HALF_EVEN;
 import java.math.BigDecimal;
 import java.math.MathContext;
 
-/// Computes in decimal. Integers, sums and remainders are exact or refused. Only products and
-/// quotients of fractions are rounded: they would grow with each `SET score = score * 0.9`.
+/// Does SQL arithmetic in decimal. Integers, sums and remainders are exact or refused. Only
+/// products and quotients of fractions are rounded: they would grow with each `SET score = score *
+/// 0.9`.
 final class Arithmetic {
   /// JSON with a longer number could not be read again.
   private static final int CHARACTERS_MAX = 1_000;

@@ -20,14 +20,18 @@ import java.util.zip.CRC32;
 /// @param kept the groups or sorted rows so far
 /// @param undecided see [RowNotices]
 record Cursor(
-    Bytes position, long returned, List<List<Value>> kept, long undecided, Carried carried) {
+    Bytes position,
+    long returned,
+    List<List<Value>> kept,
+    long undecided,
+    IsolationState isolation) {
   private static final Cursor START =
-      new Cursor(Bytes.EMPTY, 0, List.of(), RowNotices.ALL_UNDECIDED, Carried.Matches.NONE);
+      new Cursor(Bytes.EMPTY, 0, List.of(), RowNotices.ALL_UNDECIDED, IsolationState.Matches.NONE);
   private static final int SNAPSHOT = 1;
   private static final int MATCHES = 2;
   private static final int ROW_BY_ROW = 3;
 
-  Cursor carrying(Carried other) {
+  Cursor withIsolation(IsolationState other) {
     return new Cursor(position, returned, kept, undecided, other);
   }
 
@@ -46,21 +50,21 @@ record Cursor(
         }
       }
       out.writeLong(undecided);
-      writeCarried(out);
+      writeIsolation(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
   }
 
-  private void writeCarried(DataOutputStream out) throws IOException {
-    switch (carried) {
-      case Carried.Nothing _ -> {}
-      case Carried.Snapshot(var text) -> {
+  private void writeIsolation(DataOutputStream out) throws IOException {
+    switch (isolation) {
+      case IsolationState.Nothing _ -> {}
+      case IsolationState.Snapshot(var text) -> {
         out.writeByte(SNAPSHOT);
         write(Bytes.utf8(text), out);
       }
-      case Carried.Matches(var keys, var bytes) -> {
+      case IsolationState.Matches(var keys, var bytes) -> {
         out.writeByte(MATCHES);
         out.writeInt(keys.size());
         for (Bytes key : keys) {
@@ -68,7 +72,7 @@ record Cursor(
         }
         out.writeLong(bytes);
       }
-      case Carried.RowByRow(var why) -> {
+      case IsolationState.RowByRow(var why) -> {
         out.writeByte(ROW_BY_ROW);
         out.writeUTF(why.name());
       }
@@ -104,37 +108,38 @@ record Cursor(
       List<List<Value>> kept = rows(in);
       // The cursor of an older node ends after the rows, or after the bits of the notices.
       long undecided = in.available() > 0 ? in.readLong() : 0;
-      Carried carried = carried(in, position);
-      if (call.snapshot() != (carried instanceof Carried.Snapshot)) {
+      IsolationState isolation = isolation(in, position);
+      if (call.snapshot() != (isolation instanceof IsolationState.Snapshot)) {
         throw SqlException.invalid(
             "the cursor is from a call %s a snapshot; nothing was read. Ask for one with all calls of a statement, or with none"
                 .formatted(call.snapshot() ? "without" : "with"));
       }
-      return new Cursor(position, returned, kept, undecided, carried);
+      return new Cursor(position, returned, kept, undecided, isolation);
     } catch (IOException | IllegalArgumentException | JsonText.InvalidException _) {
       throw foreign();
     }
   }
 
-  private static Carried carried(DataInputStream in, Bytes position) throws IOException {
+  private static IsolationState isolation(DataInputStream in, Bytes position) throws IOException {
     if (in.available() == 0) {
-      return new Carried.Nothing();
+      return new IsolationState.Nothing();
     }
     return switch (in.readByte()) {
       case SNAPSHOT -> {
         if (read(in).text() instanceof String text && !text.isEmpty()) {
-          yield new Carried.Snapshot(text);
+          yield new IsolationState.Snapshot(text);
         }
         throw foreign();
       }
       case MATCHES -> matches(in, position);
-      case ROW_BY_ROW -> new Carried.RowByRow(NotAtomic.valueOf(in.readUTF()));
+      case ROW_BY_ROW -> new IsolationState.RowByRow(NonAtomicReason.valueOf(in.readUTF()));
       default -> throw foreign();
     };
   }
 
   /// The keys ascend and lie before the position, so no row is changed twice.
-  private static Carried.Matches matches(DataInputStream in, Bytes position) throws IOException {
+  private static IsolationState.Matches matches(DataInputStream in, Bytes position)
+      throws IOException {
     List<Bytes> keys = new ArrayList<>();
     Bytes last = Bytes.EMPTY;
     for (int left = in.readInt(); left > 0; left--) {
@@ -142,12 +147,12 @@ record Cursor(
       keys.add(key);
       if (key.compareTo(last) <= 0
           || key.compareTo(position) >= 0
-          || NotAtomic.of(keys.size(), 0, true).isPresent()) {
+          || NonAtomicReason.of(keys.size(), 0, true).isPresent()) {
         throw foreign();
       }
       last = key;
     }
-    return new Carried.Matches(keys, in.readLong());
+    return new IsolationState.Matches(keys, in.readLong());
   }
 
   private static List<List<Value>> rows(DataInputStream in) throws IOException {
@@ -156,11 +161,11 @@ record Cursor(
     for (int left = in.readInt(); left > 0; left--) {
       List<Value> row = new ArrayList<>();
       rows.add(row);
-      Budget.requireRoom(rows.size(), bytes);
+      CallBudget.requireRoom(rows.size(), bytes);
       for (int columns = in.readInt(); columns > 0; columns--) {
         row.add(in.readBoolean() ? new Value.Text(read(in)) : Value.of(JsonText.parse(read(in))));
-        bytes += Budget.bytes(row.getLast());
-        Budget.requireRoom(rows.size(), bytes);
+        bytes += CallBudget.bytes(row.getLast());
+        CallBudget.requireRoom(rows.size(), bytes);
       }
     }
     return rows;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the keys for which a condition can be true. The ranges are sorted and do not overlap.
+/// Derives from a WHERE condition the sorted, disjoint key ranges that a statement must read.
 final class KeyRanges {
   private static final List<KeyRange> ALL = List.of(new KeyRange(Bytes.EMPTY, null));
   private static final Comparator<@Nullable Bytes> ENDS =

@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.stream.IntStream;
 
-/// A pattern of LIKE. No regular expression: some patterns would make it run for hours.
+/// Matches text against an SQL LIKE pattern. A regular expression could run for hours instead.
 final class LikePattern {
   private static final int BYTES_MAX = 256;
   private static final int ANY_TEXT = -1;

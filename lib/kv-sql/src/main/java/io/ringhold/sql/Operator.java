@@ -6,7 +6,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The operators with two operands, except AND, OR and LIKE.
+/// The binary operators of SQL and their evaluation, except AND, OR and LIKE.
 enum Operator {
   EQUAL("="),
   UNEQUAL("<>"),
@@ -63,7 +63,7 @@ enum Operator {
       case TIMES -> compute(a, b, Arithmetic::times);
       case DIVIDE -> compute(a, b, Arithmetic::divide);
       case REMAINDER -> compute(a, b, Arithmetic::remainder);
-      case CONCAT -> new Value.Text(Budget.requireSmall(a.bytes().concat(b.bytes())));
+      case CONCAT -> new Value.Text(CallBudget.requireSmall(a.bytes().concat(b.bytes())));
     };
   }
 

@@ -21,30 +21,30 @@ import net.sf.jsqlparser.statement.update.Update;
 import net.sf.jsqlparser.statement.update.UpdateSet;
 import org.jspecify.annotations.Nullable;
 
-/// Turns text into a [Statement].
+/// Parses SQL text into a [Statement] with JSqlParser, and rejects unsupported clauses.
 final class Parser {
   private static final Set<String> VERBS = Set.of("SELECT", "INSERT", "UPSERT", "UPDATE", "DELETE");
   private static final int PARAMETER_BYTES_MAX = 256 << 10;
 
-  private final Expressions expressions;
+  private final ExpressionTranslator expressions;
   private final List<Value> parameters;
-  private final Budget budget;
+  private final CallBudget budget;
 
-  Parser(long nowMs, List<Value> parameters, Budget budget) {
-    this.expressions = new Expressions(nowMs, parameters);
+  Parser(long nowMs, List<Value> parameters, CallBudget budget) {
+    this.expressions = new ExpressionTranslator(nowMs, parameters);
     this.parameters = parameters;
     this.budget = budget;
   }
 
   Statement parse(String text) {
-    List<String> tokens = Tokens.of(text);
+    List<String> tokens = Tokenizer.of(text);
     checkParameters(tokens.stream().filter(token -> token.startsWith("?")).count());
     try {
       return tokens.indexOf("EXPLAIN") == 0
           ? new Statement.Explain(statement(tokens.subList(1, tokens.size())))
           : statement(tokens);
     } catch (StackOverflowError _) {
-      throw Expressions.tooLarge();
+      throw ExpressionTranslator.tooLarge();
     }
   }
 
@@ -72,7 +72,7 @@ final class Parser {
       case Insert insert -> insert(insert, tokens.getFirst().equals("UPSERT"));
       case Update update -> update(update);
       case Delete delete -> delete(delete);
-      default -> throw Expressions.unsupported(tree);
+      default -> throw ExpressionTranslator.unsupported(tree);
     };
   }
 
@@ -109,8 +109,8 @@ final class Parser {
 
   private String keyspace(@Nullable FromItem from) {
     if (from instanceof Table table && table.toString().equals(table.getName())) {
-      expressions.inKeyspace(Expressions.plain(table));
-      return Expressions.plain(table);
+      expressions.inKeyspace(ExpressionTranslator.plain(table));
+      return ExpressionTranslator.plain(table);
     }
     throw SqlException.invalid(
         "the statement needs the name of one keyspace, without an alias. For example: SELECT * FROM default");
@@ -163,7 +163,7 @@ final class Parser {
         keyspace,
         replaces,
         rows.stream()
-            .map(row -> assignments(columns, expressions.ofAll(Expressions.list(row))))
+            .map(row -> assignments(columns, expressions.ofAll(ExpressionTranslator.list(row))))
             .toList());
   }
 

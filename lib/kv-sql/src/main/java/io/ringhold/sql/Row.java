@@ -10,23 +10,23 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Computes expressions for one entry, or for one group.
+/// Evaluates SQL expressions against one stored entry, or one group of a GROUP BY.
 final class Row {
   private final Store.@Nullable Entry entry;
   private final List<Value> group;
-  private final Budget budget;
+  private final CallBudget budget;
   private final Consumer<Expr.Binary> onMixedTypes;
   private @Nullable Map<String, JsonText> members;
 
   /// @param onMixedTypes is given each comparison of a text with a number
-  Row(Store.Entry entry, Budget budget, Consumer<Expr.Binary> onMixedTypes) {
+  Row(Store.Entry entry, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
     this.onMixedTypes = onMixedTypes;
     this.entry = entry;
     this.group = List.of();
     this.budget = budget;
   }
 
-  Row(List<Value> group, Budget budget, Consumer<Expr.Binary> onMixedTypes) {
+  Row(List<Value> group, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
     this.onMixedTypes = onMixedTypes;
     this.entry = null;
     this.group = group;
@@ -45,8 +45,8 @@ final class Row {
     long bytes = 0;
     for (Expr expression : expressions) {
       values.add(compute(expression));
-      bytes += Budget.bytes(values.getLast());
-      Budget.requireRoom(1, bytes);
+      bytes += CallBudget.bytes(values.getLast());
+      CallBudget.requireRoom(1, bytes);
     }
     return values;
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Collects what the rows show about each possible [Mistake], over all calls of a statement.
+/// Warns of each [Mistake] that the rows reveal, over all calls of an SQL statement.
 ///
 /// A cursor carries one bit for each mistake. The bit is set until a row decides the matter: it
 /// disproves a missing member, or proves one of the other mistakes. Older nodes pass on the bits

@@ -12,14 +12,14 @@ import net.sf.jsqlparser.statement.select.OrderByElement;
 import net.sf.jsqlparser.statement.select.PlainSelect;
 import net.sf.jsqlparser.statement.select.SelectItem;
 
-/// Resolves the clauses of one SELECT, which can refer to each other.
+/// Translates a SELECT from JSqlParser's tree, resolving its aliases, positions and grouping.
 final class SelectParser {
-  private final Expressions expressions;
+  private final ExpressionTranslator expressions;
   private final PlainSelect select;
   private final List<String> titles = new ArrayList<>();
   private final List<Expression> items = new ArrayList<>();
 
-  SelectParser(Expressions expressions, PlainSelect select) {
+  SelectParser(ExpressionTranslator expressions, PlainSelect select) {
     this.expressions = expressions;
     this.select = select;
   }
@@ -63,7 +63,7 @@ final class SelectParser {
         items.add(new Column(column.title()));
       }
     } else {
-      titles.add(Expressions.plain(item.getAlias() == null ? item : item.getAliasName()));
+      titles.add(ExpressionTranslator.plain(item.getAlias() == null ? item : item.getAliasName()));
       items.add(item.getExpression());
     }
   }
@@ -78,7 +78,9 @@ final class SelectParser {
     List<Expression> by = new ArrayList<>();
     for (Expression one : select.getGroupBy().getGroupByExpressionList()) {
       int item =
-          one instanceof LongValue position ? index(position) : Expressions.indexOf(titles, one);
+          one instanceof LongValue position
+              ? index(position)
+              : ExpressionTranslator.indexOf(titles, one);
       by.add(item < 0 ? one : items.get(item));
     }
     return by;

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The first rows of a SELECT by its ORDER BY. Equal rows stay in the order in which they came.
+/// Keeps the top rows of a SELECT by its ORDER BY and LIMIT. The sort is stable.
 final class SortedRows {
   private final Statement.Select select;
 
@@ -36,11 +36,11 @@ final class SortedRows {
             - Collections.binarySearch(
                 rows, row, (kept, added) -> compare(kept, added) > 0 ? 1 : -1),
         row);
-    bytes += Budget.bytes(row);
+    bytes += CallBudget.bytes(row);
     if (rows.size() > select.limit()) {
-      bytes -= Budget.bytes(rows.removeLast());
+      bytes -= CallBudget.bytes(rows.removeLast());
     }
-    Budget.requireRoom(rows.size(), bytes);
+    CallBudget.requireRoom(rows.size(), bytes);
   }
 
   private int compare(List<Value> one, List<Value> other) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Runs statements. Call it again with the cursor of a result, until that is empty.
+/// Runs an SQL statement. Call it again with the cursor of a result, until that is empty.
 ///
 /// ```
 /// Sql.run(new Sql.Call("SELECT * FROM default WHERE age > ?", List.of(age), ""), _ -> store)
@@ -49,16 +49,16 @@ public final class Sql {
   }
 
   private static String snapshotOf(Cursor cursor) {
-    return cursor.carried() instanceof Carried.Snapshot(var text) ? text : "";
+    return cursor.isolation() instanceof IsolationState.Snapshot(var text) ? text : "";
   }
 
   /// @throws SqlException also after some rows were changed; only the store knows how many
   public static Result run(Call call, Function<String, Store> keyspaces)
       throws InterruptedException {
-    return run(call, keyspaces, new Budget(Budget.ROWS_READ_MAX));
+    return run(call, keyspaces, new CallBudget(CallBudget.ROWS_READ_MAX));
   }
 
-  static Result run(Call call, Function<String, Store> keyspaces, Budget budget)
+  static Result run(Call call, Function<String, Store> keyspaces, CallBudget budget)
       throws InterruptedException {
     Statement statement =
         new Parser(System.currentTimeMillis(), call.parameters(), budget).parse(call.statement());
@@ -73,17 +73,17 @@ public final class Sql {
       store.readSnapshot(snapshotOf(cursor));
     }
     var rowNotices = new RowNotices(statement, cursor.undecided());
-    var writing = new Writing(store, cursor, budget, rowNotices);
+    var writes = new WriteExecutor(store, cursor, budget, rowNotices);
     try {
-      Step step =
+      CallResult result =
           switch (statement) {
             case Statement.Select select ->
-                new Selecting(select, cursor, budget, rowNotices).run(store);
-            case Statement.Insert insert -> writing.insert(insert);
-            case Statement.Update update -> writing.update(update);
-            case Statement.Delete delete -> writing.delete(delete);
+                new SelectExecutor(select, cursor, budget, rowNotices).run(store);
+            case Statement.Insert insert -> writes.insert(insert);
+            case Statement.Update update -> writes.update(update);
+            case Statement.Delete delete -> writes.delete(delete);
             case Statement.Explain _ ->
-                new Step(
+                new CallResult(
                     List.of("plan"),
                     Explanation.of(statement).stream()
                         .map(line -> List.of(Value.of(line)))
@@ -92,19 +92,19 @@ public final class Sql {
                     null);
           };
       boolean hasRead = budget.rowsRead() > 0 || !call.cursor().isEmpty();
-      List<String> notices = new ArrayList<>(step.notices());
-      Cursor next = step.next();
+      List<String> notices = new ArrayList<>(result.notices());
+      Cursor next = result.next();
       if (next == null) {
         notices.addAll(hasRead ? rowNotices.all() : List.of());
         notices.addAll(StatementNotices.of(statement, hasRead));
       } else if (call.snapshot()) {
-        next = next.carrying(new Carried.Snapshot(store.snapshot()));
+        next = next.withIsolation(new IsolationState.Snapshot(store.snapshot()));
       }
       return new Result(
-          step.columns(),
-          step.rows(),
+          result.columns(),
+          result.rows(),
           budget.rowsRead(),
-          step.changed(),
+          result.changed(),
           next == null ? "" : next.encode(call),
           notices,
           call.snapshot());

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A parsed statement.
+/// The syntax tree of an SQL statement.
 sealed interface Statement {
   String keyspace();
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Finds the likely mistakes that show in a statement itself, whatever its rows contain.
+/// Warns of the likely mistakes that show in an SQL statement itself, whatever its rows contain.
 final class StatementNotices {
   private StatementNotices() {}
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One keyspace, as a statement reads and writes it.
+/// The storage interface through which an SQL statement reads and writes one keyspace.
 public interface Store {
   /// @param expiresAtMs 0 = never
   record Entry(Bytes key, Bytes value, long version, long expiresAtMs) {}

@@ -8,8 +8,7 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What an expression gives. Values are sorted like this: NULL, then numbers, then texts by their
-/// bytes.
+/// A typed SQL value. NULL sorts first, then numbers, then texts by their bytes.
 public sealed interface Value {
 
   record Null() implements Value {}

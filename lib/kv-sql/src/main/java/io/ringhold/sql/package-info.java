@@ -1,9 +1,9 @@
 /// SQL over keys and JSON values. [Sql] is the way in, and [Store] is all that it knows of a
 /// cluster.
 ///
-/// [Tokens] and [Parser] turn the text into a [Statement]. [KeyRanges] says which keys it has to
-/// read, and [Reader] reads them until the [Budget] is spent. [Selecting] and [Writing] do the
-/// rest.
+/// [Tokenizer] and [Parser] turn the text into a [Statement]. [KeyRanges] says which keys it has to
+/// read, and [RowScanner] reads them until the [CallBudget] is spent. [SelectExecutor] and
+/// [WriteExecutor] do the rest.
 @NullMarked
 package io.ringhold.sql;
 

@@ -137,11 +137,11 @@ class AtomicStatementsTest {
   @Test
   void theCursorOfAnOlderNodeGoesOnRowByRow() throws Exception {
     fill(store, 3, "");
-    byte[] ours = Base64.getUrlDecoder().decode(carrying("k0001"));
-    int carried = 1 + Integer.BYTES + Long.BYTES;
+    byte[] ours = Base64.getUrlDecoder().decode(withIsolation("k0001"));
+    int isolation = 1 + Integer.BYTES + Long.BYTES;
 
     Sql.Result rest =
-        goOn(Base64.getUrlEncoder().encodeToString(Arrays.copyOf(ours, ours.length - carried)));
+        goOn(Base64.getUrlEncoder().encodeToString(Arrays.copyOf(ours, ours.length - isolation)));
 
     assertThat(rest.changed()).isEqualTo(2);
     assertThat(rest.notices()).singleElement().asString().contains("not atomic");
@@ -155,18 +155,18 @@ class AtomicStatementsTest {
         IntStream.range(0, 1_001).mapToObj("a%04d"::formatted).toArray(String[]::new);
     for (String forged :
         List.of(
-            carrying("c", "b", "b"),
-            carrying("b", "b"),
-            carrying("c", ""),
-            carrying("c", tooMany))) {
+            withIsolation("c", "b", "b"),
+            withIsolation("b", "b"),
+            withIsolation("c", ""),
+            withIsolation("c", tooMany))) {
       assertThatThrownBy(() -> goOn(forged)).hasMessageContaining("does not belong");
     }
-    assertThat(goOn(carrying("c", "a", "absent")).changed()).isZero();
+    assertThat(goOn(withIsolation("c", "a", "absent")).changed()).isZero();
     assertThat(store.writes).isEmpty();
   }
 
-  private static String carrying(String position, String... keys) {
-    var matches = new Carried.Matches(Stream.of(keys).map(Bytes::utf8).toList(), 0);
+  private static String withIsolation(String position, String... keys) {
+    var matches = new IsolationState.Matches(Stream.of(keys).map(Bytes::utf8).toList(), 0);
     return new Cursor(Bytes.utf8(position), 0, List.of(), 0, matches).encode(CALL);
   }
 

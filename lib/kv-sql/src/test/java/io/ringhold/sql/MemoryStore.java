@@ -129,7 +129,7 @@ class MemoryStore implements Store {
     notices.clear();
     for (String cursor = ""; ; ) {
       var call = new Sql.Call(statement, List.of(parameters), cursor);
-      Sql.Result result = Sql.run(call, _ -> this, new Budget(rowsPerCall));
+      Sql.Result result = Sql.run(call, _ -> this, new CallBudget(rowsPerCall));
       assertThat(result.read()).isLessThanOrEqualTo(rowsPerCall);
       rows.addAll(result.rows());
       notices.addAll(result.notices());
@@ -143,7 +143,7 @@ class MemoryStore implements Store {
   }
 
   String run(String statement, Value... parameters) throws InterruptedException {
-    return run(statement, Budget.ROWS_READ_MAX, parameters).stream()
+    return run(statement, CallBudget.ROWS_READ_MAX, parameters).stream()
         .map(row ->
             row.stream()
                 .map(value -> new String(value.bytes().array(), UTF_8))

@@ -62,7 +62,8 @@ class MissingMembersTest {
   @Test
   void theCursorOfAnOlderNodeGoesOnWithoutNotices() throws Exception {
     String count = "SELECT COUNT(*) FROM t WHERE first IS NULL";
-    String ours = Sql.run(new Sql.Call(count, List.of(), ""), _ -> store, new Budget(1)).cursor();
+    String ours =
+        Sql.run(new Sql.Call(count, List.of(), ""), _ -> store, new CallBudget(1)).cursor();
     byte[] bytes = Base64.getUrlDecoder().decode(ours);
     String older =
         Base64.getUrlEncoder().encodeToString(Arrays.copyOf(bytes, bytes.length - Long.BYTES));

@@ -68,7 +68,7 @@ class NoticesTest {
   void aCursorThatHasLostItsBitsProvesNoMistake() throws Exception {
     String select = "SELECT version FROM t WHERE zip = 1";
     String cursor =
-        new Cursor(Bytes.utf8("plain"), 0, List.of(), 0, new Carried.Nothing())
+        new Cursor(Bytes.utf8("plain"), 0, List.of(), 0, new IsolationState.Nothing())
             .encode(new Sql.Call(select, List.of(), ""));
     assertThat(Sql.run(new Sql.Call(select, List.of(), cursor), _ -> store).notices()).isEmpty();
   }

@@ -95,7 +95,7 @@ class ParametersTest {
   void aCursorWorksOnlyWithItsParameters() throws Exception {
     String sum = "SELECT SUM(?) FROM t WHERE n < ?";
     var first = new Sql.Call(sum, List.of(values("[1, 40]")), "");
-    String cursor = Sql.run(first, _ -> store, new Budget(1)).cursor();
+    String cursor = Sql.run(first, _ -> store, new CallBudget(1)).cursor();
     assertThat(Sql.run(new Sql.Call(sum, first.parameters(), cursor), _ -> store).rows())
         .containsExactly(List.of(values("[3]")));
     assertThatThrownBy(

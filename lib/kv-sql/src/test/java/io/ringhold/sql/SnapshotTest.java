@@ -52,6 +52,7 @@ class SnapshotTest {
 
   private Sql.Result call(String statement, String cursor, boolean snapshot)
       throws InterruptedException {
-    return Sql.run(new Sql.Call(statement, List.of(), cursor, snapshot), _ -> store, new Budget(1));
+    return Sql.run(
+        new Sql.Call(statement, List.of(), cursor, snapshot), _ -> store, new CallBudget(1));
   }
 }

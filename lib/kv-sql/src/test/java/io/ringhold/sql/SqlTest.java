@@ -160,7 +160,8 @@ class SqlTest {
   void aCursorWorksOnlyWithItsStatement() throws Exception {
     store.run("INSERT INTO t VALUES (1, 1), (2, 2)");
     Sql.Result first =
-        Sql.run(new Sql.Call("SELECT COUNT(*) FROM t", List.of(), ""), _ -> store, new Budget(1));
+        Sql.run(
+            new Sql.Call("SELECT COUNT(*) FROM t", List.of(), ""), _ -> store, new CallBudget(1));
     assertThat(first.rows()).isEmpty();
     assertThatThrownBy(() ->
             Sql.run(new Sql.Call("SELECT SUM(key) FROM t", List.of(), first.cursor()), _ -> store))
@@ -173,7 +174,7 @@ class SqlTest {
     System.out.println("SqlTest: -Dringhold.seed=" + seed);
     var random = new Random(seed);
     for (int i = 0; i < Integer.getInteger("ringhold.statements", 2_000); i++) {
-      var tokens = new ArrayList<>(Tokens.of(new RandomStatements(random).next()));
+      var tokens = new ArrayList<>(Tokenizer.of(new RandomStatements(random).next()));
       Collections.swap(tokens, random.nextInt(tokens.size()), random.nextInt(tokens.size()));
       tokens.remove(random.nextInt(tokens.size()));
       String statement = String.join(" ", tokens);

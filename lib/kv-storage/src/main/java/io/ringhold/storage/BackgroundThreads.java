@@ -6,9 +6,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
-/// Some threads flush and as many compact, each in the order of asking, which is fair among shards,
-/// and one reads tables again.
-final class BackgroundThreads implements Background {
+/// The thread pools for flushes, compactions and scrubs. Each is FIFO, which is fair among shards.
+final class BackgroundThreads implements BackgroundScheduler {
   private final ScheduledThreadPoolExecutor flushes;
   private final ScheduledThreadPoolExecutor compactions;
   private final ScheduledThreadPoolExecutor scrubs = worker("ringhold-scrub", 1);

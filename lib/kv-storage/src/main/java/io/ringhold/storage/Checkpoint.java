@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What a directory made by [Shard#checkpoint] holds, for those who carry it elsewhere.
+/// Lists the files and log position of a hard-linked copy of a shard, made by [Shard#checkpoint].
 ///
 /// @param position up to where its tables hold the shard's history
 /// @param files all that belongs to it, tables first
@@ -47,10 +47,7 @@ public record Checkpoint(
       }
       var state = manifest.live().state();
       return new Checkpoint(
-          new LogPosition(state.term(), state.index(), state.timestampMs()),
-          state.lastSequence(),
-          Bytes.wrap(state.attachment()),
-          found);
+          LogPosition.of(state), state.lastSequence(), Bytes.wrap(state.attachment()), found);
     } catch (IOException e) {
       throw StorageException.of(e, "reading the checkpoint " + directory);
     }

@@ -3,7 +3,7 @@ package io.ringhold.storage;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 
-/// A walk over the live keys of a snapshot. For one thread at a time.
+/// Iterates over the live keys of a snapshot. For one thread at a time.
 public interface Cursor extends AutoCloseable {
 
   /// Moves to the next entry, at first to the first one.

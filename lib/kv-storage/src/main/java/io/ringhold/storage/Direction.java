@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.entry.Span;
 
-/// Which way a scan goes.
+/// Says whether a scan returns keys in ascending or descending order.
 public enum Direction {
   FORWARD(Span.Way.ASCENDING),
   REVERSE(Span.Way.DESCENDING);

@@ -1,6 +1,6 @@
 package io.ringhold.storage;
 
-/// When a write of a [LocalStore] returns.
+/// Says when a write to a [LocalStore] is synced to disk.
 public enum Durability {
   /// It is on the disk.
   SYNC,

@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// All shards of one pod in one directory, with what they share: memory budgets, the block cache,
-/// background threads.
+/// The LSM storage engine of a node. It opens the shards in one directory, and owns what they
+/// share: memory budgets, the block cache and background threads.
 public final class Engine implements AutoCloseable {
   private static final String LOCK_NAME = "LOCK";
 
@@ -30,8 +30,8 @@ public final class Engine implements AutoCloseable {
   private final EngineListener listener;
   private final Closeable lock;
   private final BlockCache cache;
-  private final Background background;
-  private final WriteRate writeRate;
+  private final BackgroundScheduler background;
+  private final WriteRateLimiter writeRate;
   private final AtomicLong mergingBytes = new AtomicLong();
   private final Map<String, Shard> shards = new ConcurrentHashMap<>();
   private final Scrub scrub = new Scrub(shards.values());
@@ -43,7 +43,7 @@ public final class Engine implements AutoCloseable {
       Path root,
       EngineOptions options,
       EngineListener listener,
-      Background background,
+      BackgroundScheduler background,
       Closeable lock) {
     this.files = files;
     this.root = root;
@@ -52,7 +52,8 @@ public final class Engine implements AutoCloseable {
     this.background = background;
     this.lock = lock;
     cache = new BlockCache(options.blockCacheBytes());
-    writeRate = new WriteRate(options.bytesPerSecond(), System::nanoTime, LockSupport::parkNanos);
+    writeRate =
+        new WriteRateLimiter(options.bytesPerSecond(), System::nanoTime, LockSupport::parkNanos);
   }
 
   /// Opens a directory, which is created when it is missing, and holds it against every other
@@ -69,7 +70,7 @@ public final class Engine implements AutoCloseable {
       Path directory,
       EngineOptions options,
       EngineListener listener,
-      Supplier<Background> background) {
+      Supplier<BackgroundScheduler> background) {
     var root = directory.toAbsolutePath();
     try {
       fs.createDirectories(root);
@@ -211,11 +212,11 @@ public final class Engine implements AutoCloseable {
     return listener;
   }
 
-  Background background() {
+  BackgroundScheduler background() {
     return background;
   }
 
-  WriteRate writeRate() {
+  WriteRateLimiter writeRate() {
     return writeRate;
   }
 

@@ -2,7 +2,8 @@ package io.ringhold.storage;
 
 import java.time.Duration;
 
-/// Hears of background work, on the background threads: be quick, and throw nothing.
+/// Is notified of flushes, compactions and their failures. It runs on the background threads, so it
+/// must be quick and must not throw.
 public interface EngineListener {
   EngineListener NONE = new EngineListener() {};
 

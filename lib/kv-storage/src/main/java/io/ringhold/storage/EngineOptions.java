@@ -2,8 +2,8 @@ package io.ringhold.storage;
 
 import java.time.Duration;
 
-/// Sizes of one engine. The defaults fit 12 shards into a JVM with 400 MiB of heap: 48 MiB of
-/// memtables, at most as much again while they are flushed, and 32 MiB of cache.
+/// The tuning of a storage engine. The defaults fit 12 shards into a JVM with 400 MiB of heap: 48
+/// MiB of memtables, at most as much again while they are flushed, and 32 MiB of cache.
 ///
 /// @param memtableBytesMax a shard asks for a rotation at this size
 /// @param memtableBudgetBytes all memtables of the engine; near it the shard with the largest asks

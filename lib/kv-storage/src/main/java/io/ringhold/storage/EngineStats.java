@@ -1,6 +1,6 @@
 package io.ringhold.storage;
 
-/// Figures of one engine since it was opened.
+/// The memory use and block cache counters of a storage engine since it was opened.
 ///
 /// @param memtableBytes estimated heap bytes of all memtables of all shards
 public record EngineStats(

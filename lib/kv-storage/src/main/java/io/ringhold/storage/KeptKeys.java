@@ -4,8 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 import java.util.function.Predicate;
 
-/// Which keys a shard has to keep. Nobody asks for the others any more, and merges of tables leave
-/// them out.
+/// A compaction filter: it says which keys a shard must keep. Nobody reads the others any more.
 public interface KeptKeys {
   KeptKeys ALL = _ -> _ -> true;
 

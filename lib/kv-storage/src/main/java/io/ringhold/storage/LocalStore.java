@@ -21,8 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One shard with a write-ahead log of its own: the engine without a cluster. For any number of
-/// threads.
+/// A standalone, thread-safe key-value store: one LSM shard with its own write-ahead log.
 ///
 /// Writes that come while the log is being synced go to the disk together with the next sync. After
 /// an error, of the disk or for want of memory, nothing is acknowledged any more until the store
@@ -110,7 +109,7 @@ public final class LocalStore implements AutoCloseable {
       LocalStoreOptions options,
       EngineListener listener,
       InstantSource clock,
-      Supplier<Background> background) {
+      Supplier<BackgroundScheduler> background) {
     var engine = Engine.open(files, directory, options.engine(), listener, background);
     try {
       var shard = engine.openShard(SHARD);

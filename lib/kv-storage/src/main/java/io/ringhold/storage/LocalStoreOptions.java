@@ -2,6 +2,8 @@ package io.ringhold.storage;
 
 import java.time.Duration;
 
+/// The engine and write-ahead log settings of a [LocalStore].
+///
 /// @param segmentBytes of the write-ahead log
 /// @param syncInterval how long a write with [Durability#INTERVAL] may stay off the disk
 public record LocalStoreOptions(EngineOptions engine, long segmentBytes, Duration syncInterval) {

@@ -1,19 +1,16 @@
 package io.ringhold.storage;
 
 import io.ringhold.storage.manifest.Version;
-import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Queue;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads every table again and again, slowly: a bit that rots where nobody looks is found while the
-/// other replicas are well.
+/// Verifies the checksums of all tables slowly and continually, so that bit rot is found while the
+/// other replicas are still intact.
 ///
 /// A round reads the tables that are there when it begins. Newer ones wait for the next round, or a
 /// shard that is written to would keep it from all others.
@@ -57,7 +54,7 @@ final class Scrub {
   private void add(Shard shard) {
     var version = retained(shard);
     if (version != null) {
-      tables(version).forEach(table -> unread.add(new Unread(shard, table.info().id())));
+      version.tables().forEach(table -> unread.add(new Unread(shard, table.info().id())));
       version.release();
     }
   }
@@ -70,7 +67,7 @@ final class Scrub {
       return 0;
     }
     try {
-      var table = tables(version).filter(one -> one.info().id().equals(next.table())).findFirst();
+      var table = version.tables().filter(one -> one.info().id().equals(next.table())).findFirst();
       if (table.isEmpty()) {
         return 0;
       }
@@ -93,12 +90,6 @@ final class Scrub {
     } catch (StorageException.Closed _) {
       return null;
     }
-  }
-
-  private static Stream<Table> tables(Version version) {
-    return IntStream.range(0, Version.LEVELS)
-        .boxed()
-        .flatMap(level -> version.level(level).stream());
   }
 
   private static String rereading(Shard shard) {

@@ -28,7 +28,7 @@ final class SealedMemtable {
   }
 
   LogPosition position() {
-    return new LogPosition(state.term(), state.index(), state.timestampMs());
+    return LogPosition.of(state);
   }
 
   @Nullable VersionEdit edit() {

@@ -7,7 +7,7 @@ import io.ringhold.storage.manifest.LiveTables;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.manifest.VersionEdit;
 import io.ringhold.storage.memtable.Memtable;
-import io.ringhold.storage.sstable.CompactedTable;
+import io.ringhold.storage.sstable.CacheWarmer;
 import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableGoneException;
 import io.ringhold.storage.sstable.TableInfo;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// One replica's keys: the storage of a state machine behind a replicated log.
+/// The LSM tree of one replica: the storage of a state machine behind a replicated log.
 ///
 /// One thread writes (the one that applies log entries), any number of threads read. Writes stay in
 /// memory until a flush; after a crash the shard is exactly as it was at [#durable], and the caller
@@ -63,7 +63,7 @@ public final class Shard implements AutoCloseable {
   private volatile State state = State.OPEN;
   private volatile @Nullable StorageException failure;
   private volatile @Nullable StorageException diskFull;
-  private volatile View view;
+  private volatile ReadView view;
   private volatile LogPosition durable;
   private volatile Bytes attachment;
   private volatile Consumer<WriteBatch> beforeWrite = _ -> {};
@@ -80,9 +80,9 @@ public final class Shard implements AutoCloseable {
     this.engine = engine;
     this.files = files;
     var recovered = files.live().state();
-    view = new View(new Memtable(), List.of(), files.version());
+    view = new ReadView(new Memtable(), List.of(), files.version());
     visible = recovered.lastSequence();
-    durable = position(recovered);
+    durable = LogPosition.of(recovered);
     applied = durable;
     attachment = Bytes.wrap(recovered.attachment());
     upkeep = new ShardUpkeep(this, engine, files, kept);
@@ -272,7 +272,7 @@ public final class Shard implements AutoCloseable {
 
   private void checkpointWhileOpen(Path target) {
     LiveTables live;
-    View held;
+    ReadView held;
     commit.lock();
     try {
       live = files.live();
@@ -321,13 +321,7 @@ public final class Shard implements AutoCloseable {
 
   /// Size of all tables; empty when one of them begins or ends with another key than those.
   public OptionalLong bytesOf(Predicate<Entry> keys) {
-    var version = view.version();
-    var tables =
-        IntStream.range(0, Version.LEVELS)
-            .boxed()
-            .flatMap(level -> version.level(level).stream())
-            .map(Table::info)
-            .toList();
+    var tables = view.version().tables().map(Table::info).toList();
     return tables.stream().allMatch(table -> table.endsIn(keys))
         ? OptionalLong.of(tables.stream().mapToLong(TableInfo::bytes).sum())
         : OptionalLong.empty();
@@ -399,13 +393,13 @@ public final class Shard implements AutoCloseable {
 
   /// Makes an edit durable and shows its result to readers.
   ///
-  /// @param successors the tables it adds, where they were prepared
+  /// @param warmers the tables it adds, where they were prepared
   /// @param flushed the memtable whose entries the edit adds as tables; null for a compaction
-  void publish(VersionEdit edit, List<CompactedTable> successors, @Nullable SealedMemtable flushed)
+  void publish(VersionEdit edit, List<CacheWarmer> warmers, @Nullable SealedMemtable flushed)
       throws IOException {
     commit.lock();
     try {
-      show(files.commit(edit, successors), flushed);
+      show(files.commit(edit, warmers), flushed);
     } finally {
       commit.unlock();
     }
@@ -445,7 +439,7 @@ public final class Shard implements AutoCloseable {
   }
 
   private void show(Version next, @Nullable SealedMemtable flushed) {
-    View before;
+    ReadView before;
     lock.lock();
     try {
       before = view;
@@ -490,7 +484,7 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  private View retainedView() {
+  private ReadView retainedView() {
     while (true) {
       if (state == State.CLOSED) {
         throw new StorageException.Closed("shard " + name);
@@ -509,9 +503,5 @@ public final class Shard implements AutoCloseable {
       case FAILED -> throw new StorageException.Failed("shard " + name + " has failed", failure);
       case CLOSED -> throw new StorageException.Closed("shard " + name);
     }
-  }
-
-  private static LogPosition position(DurableState state) {
-    return new LogPosition(state.term(), state.index(), state.timestampMs());
   }
 }

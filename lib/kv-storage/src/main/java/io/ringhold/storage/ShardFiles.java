@@ -7,7 +7,7 @@ import io.ringhold.storage.manifest.Manifest;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.manifest.VersionEdit;
 import io.ringhold.storage.sstable.BlockCache;
-import io.ringhold.storage.sstable.CompactedTable;
+import io.ringhold.storage.sstable.CacheWarmer;
 import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableDirectory;
 import io.ringhold.storage.sstable.TableInfo;
@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
-/// The directory of one shard: its manifest and its tables. [#commit] and [#close] by one thread at
-/// a time.
+/// Manages the manifest and table files of one shard. Only one thread at a time may call [#commit]
+/// and [#close].
 final class ShardFiles {
   private static final String UNFINISHED_PREFIX = ".unfinished-";
   private static final Pattern TABLE_NAME = Pattern.compile("(\\d{6,18})\\.sst");
@@ -87,8 +87,8 @@ final class ShardFiles {
   }
 
   /// For a table that an edit is going to add.
-  CompactedTable successor(TableInfo info) {
-    return new CompactedTable(table(info), cache);
+  CacheWarmer warmer(TableInfo info) {
+    return new CacheWarmer(table(info), cache);
   }
 
   private Table table(TableInfo info) {
@@ -98,12 +98,12 @@ final class ShardFiles {
   /// Makes an edit durable; the tables it removes are deleted when nobody holds a version with
   /// them.
   ///
-  /// @param successors the tables it adds, where they were prepared
+  /// @param warmers the tables it adds, where they were prepared
   /// @return the version after the edit, held for the caller
-  Version commit(VersionEdit edit, List<CompactedTable> successors) throws IOException {
+  Version commit(VersionEdit edit, List<CacheWarmer> warmers) throws IOException {
     manifest.commit(edit);
-    for (var successor : successors) {
-      tables.put(successor.table().info().number(), successor.table());
+    for (var warmer : warmers) {
+      tables.put(warmer.table().info().number(), warmer.table());
     }
     return version();
   }

@@ -2,7 +2,7 @@ package io.ringhold.storage;
 
 import java.util.List;
 
-/// Figures of one shard since it was opened.
+/// The memtable, level and compaction statistics of one shard since it was opened.
 ///
 /// @param memtableBytes estimated heap bytes of all memtables, the sealed ones included
 /// @param levels level 0 first

@@ -10,7 +10,7 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.NoSpaceException;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.manifest.VersionEdit;
-import io.ringhold.storage.sstable.CompactedTable;
+import io.ringhold.storage.sstable.CacheWarmer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +23,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What the background threads do for one shard: flush its memtables in order, and compact its
-/// tables.
+/// Runs the background work of one shard: flushes its memtables in order, and compacts its tables.
 final class ShardUpkeep {
   private final Shard shard;
   private final Engine engine;
@@ -33,8 +32,8 @@ final class ShardUpkeep {
   private final CompactionPicker picker;
   private final Compactor compactor;
   private final Reclaimer reclaimer;
-  private final SerialWork flushing;
-  private final SerialWork compacting;
+  private final SerialTask flushing;
+  private final SerialTask compacting;
 
   /// Work holds the read side; closing takes the write side and keeps it.
   private final ReentrantReadWriteLock running = new ReentrantReadWriteLock();
@@ -78,8 +77,8 @@ final class ShardUpkeep {
             options.threads(),
             slice -> background.compact(slice, Duration.ZERO));
     reclaimer = new Reclaimer(compactor.merged(), options.tableBytesMax());
-    flushing = new SerialWork(background::flush, this::flush);
-    compacting = new SerialWork(background::compact, this::compact);
+    flushing = new SerialTask(background::flush, this::flush);
+    compacting = new SerialTask(background::compact, this::compact);
   }
 
   private TableOutput output(LongConsumer wrote) {
@@ -242,22 +241,22 @@ final class ShardUpkeep {
   }
 
   private void publish(Finished done) throws IOException {
-    var successors = new ArrayList<CompactedTable>();
+    var warmers = new ArrayList<CacheWarmer>();
     try {
       // On a full disk it may take many tries, and each would read the tables.
       if (!done.compaction().onlyMoves() && !waitsForRoom) {
         for (var added : done.edit().added()) {
-          successors.add(files.successor(added.table()));
-          successors.getLast().prepare(done.compaction().base());
+          warmers.add(files.warmer(added.table()));
+          warmers.getLast().prepare(done.compaction().base());
         }
       }
-      shard.publish(done.edit(), successors, null);
+      shard.publish(done.edit(), warmers, null);
       finished = null;
-      for (var successor : successors) {
-        successor.succeed();
+      for (var warmer : warmers) {
+        warmer.finish();
       }
     } finally {
-      successors.forEach(CompactedTable::close);
+      warmers.forEach(CacheWarmer::close);
     }
   }
 

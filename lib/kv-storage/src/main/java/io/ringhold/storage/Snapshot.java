@@ -11,16 +11,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A shard as it was at one moment, for any number of threads. It keeps replaced tables on disk and
-/// flushed memtables in memory until it is closed.
+/// A thread-safe, point-in-time read view of a shard. It keeps replaced tables on disk and flushed
+/// memtables in memory until it is closed.
 public final class Snapshot implements AutoCloseable {
-  private final View view;
+  private final ReadView view;
   private final long sequence;
   private final LogPosition position;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /// Takes over the caller's hold on the view.
-  Snapshot(View view, long sequence, LogPosition position) {
+  Snapshot(ReadView view, long sequence, LogPosition position) {
     this.view = view;
     this.sequence = sequence;
     this.position = position;
@@ -69,7 +69,7 @@ public final class Snapshot implements AutoCloseable {
                     .toList())
             .toList();
     return new Snapshot(
-        new View(view.active(), view.sealed(), Version.of(levels)), sequence, position);
+        new ReadView(view.active(), view.sealed(), Version.of(levels)), sequence, position);
   }
 
   /// The memory that some snapshots keep together. They often share memtables.

@@ -5,16 +5,16 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
 import java.io.IOException;
 
-/// Shows the puts of a view and steps over the deletes, and over what has expired.
+/// Iterates over the entries of a snapshot, skipping tombstones and expired values.
 final class SnapshotCursor implements Cursor {
-  private final View view;
+  private final ReadView view;
   private final EntryCursor entries;
   private final long nowMs;
   private boolean at;
   private boolean closed;
 
   /// Takes over the caller's hold on the view.
-  SnapshotCursor(View view, EntryCursor entries, long nowMs) {
+  SnapshotCursor(ReadView view, EntryCursor entries, long nowMs) {
     this.view = view;
     this.entries = entries;
     this.nowMs = nowMs;

@@ -8,7 +8,7 @@ import io.ringhold.storage.sstable.TableGoneException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Why the engine could not do what it was asked.
+/// A failure of the storage engine, with one subclass for each cause.
 public abstract sealed class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -22,13 +22,11 @@ public abstract sealed class StorageException extends RuntimeException {
 
     private final String file;
     private final long offset;
-    private final String what;
 
     Corruption(CorruptFileException cause) {
       super(cause.getMessage(), cause);
       file = cause.file();
       offset = cause.offset();
-      what = cause.what();
     }
 
     public String file() {
@@ -37,10 +35,6 @@ public abstract sealed class StorageException extends RuntimeException {
 
     public long offset() {
       return offset;
-    }
-
-    public String what() {
-      return what;
     }
   }
 

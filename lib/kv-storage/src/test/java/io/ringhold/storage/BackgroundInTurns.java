@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Background work in the thread of the test, whenever that gives a turn or waits for it, so that a
 /// seed repeats a history up to the order of its I/O.
-final class BackgroundInTurns implements Background {
+final class BackgroundInTurns implements BackgroundScheduler {
   private final Random random;
   private final Queue<Runnable> flushes = new ArrayDeque<>();
   private final Queue<Runnable> compactions = new ArrayDeque<>();

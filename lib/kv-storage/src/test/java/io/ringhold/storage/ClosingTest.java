@@ -228,7 +228,7 @@ class ClosingTest {
   }
 
   /// Does the work of those who wait for it, but for the one time that something else happens.
-  private static final class Meeting implements Background {
+  private static final class Meeting implements BackgroundScheduler {
     private final BackgroundInTurns turns = new BackgroundInTurns(new Random(1));
     private @Nullable Runnable underLock;
 

@@ -41,7 +41,7 @@ final class StoreModel {
   final Random random;
   private final LocalStoreOptions options;
   private final BackgroundInTurns turns;
-  private Supplier<Background> background;
+  private Supplier<BackgroundScheduler> background;
   private @Nullable LocalStore store;
 
   /// By the last sequence: each is a prefix of the history.

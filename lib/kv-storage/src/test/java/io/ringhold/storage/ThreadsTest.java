@@ -100,7 +100,7 @@ class ThreadsTest {
   void workThatIsAskedForWhileItRunsFollowsOnce() {
     Queue<Runnable> pool = new ArrayDeque<>();
     Queue<Runnable> steps = new ArrayDeque<>();
-    var work = new SerialWork((run, _) -> pool.add(run), () -> steps.remove().run());
+    var work = new SerialTask((run, _) -> pool.add(run), () -> steps.remove().run());
     var followed = new AtomicBoolean();
     steps.add(() -> {
       work.ask(Duration.ZERO);

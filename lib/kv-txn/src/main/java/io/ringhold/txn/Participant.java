@@ -56,7 +56,7 @@ public final class Participant {
   /// Begins a log entry.
   ///
   /// @param shardTimeMs may be wrong
-  /// @param sinceLastEntryMs by a clock that nobody can set, so that patience ends in any case
+  /// @param sinceLastEntryMs by a clock that nobody can set, so that timeouts end in any case
   public void advance(long shardTimeMs, long sinceLastEntryMs) {
     nowMs = Math.max(nowMs, shardTimeMs);
     timeMs = Math.max(timeMs, nowMs);
@@ -96,8 +96,8 @@ public final class Participant {
                 var _ = resolve(attempt, anchor, new IntentResolution.Aborted());
                 return new TxnReply.Aborted();
               });
-      case TxnLogCommand.Resolve(var _, var keys, var fate) ->
-          new TxnReply.Done(resolve(attempt, keys, fate));
+      case TxnLogCommand.Resolve(var _, var keys, var resolution) ->
+          new TxnReply.Done(resolve(attempt, keys, resolution));
       case TxnLogCommand.Settle _ -> {
         if (open.remove(attempt) instanceof TxnRow.Decision decision) {
           rows.put(decision.withUnresolved(List.of()));
@@ -269,7 +269,7 @@ public final class Participant {
     if (!unresolved.isEmpty() && open.bytes() >= limits.openBytes()) {
       return new TxnReply.Refused(TxnFailureReason.FULL);
     }
-    var written = resolve(attempt, requireNonNull(here.get(true)), answer.fate());
+    var written = resolve(attempt, requireNonNull(here.get(true)), answer.resolution());
     var decision = new TxnRow.Decision(attempt, answer, written, unresolved, elapsedMs);
     record(decision);
     return new TxnReply.Decided(decision);
@@ -283,7 +283,7 @@ public final class Participant {
   }
 
   private Map<Bytes, TxnWriteResult> resolve(
-      Attempt attempt, List<Bytes> keys, IntentResolution fate) {
+      Attempt attempt, List<Bytes> keys, IntentResolution resolution) {
     List<TxnWrite> staged = new ArrayList<>();
     List<Bytes> deletedTooLate = new ArrayList<>();
     for (Bytes key : keys) {
@@ -296,7 +296,7 @@ public final class Participant {
       }
     }
     Map<Bytes, TxnWriteResult> written = new TreeMap<>();
-    if (fate instanceof IntentResolution.Committed(var commitMs)) {
+    if (resolution instanceof IntentResolution.Committed(var commitMs)) {
       // Also for a key that was only read: whoever has it next must not get an earlier time.
       timeMs = Math.max(timeMs, commitMs);
       written.putAll(write(staged, attempt, commitMs));
@@ -413,7 +413,7 @@ public final class Participant {
 
   /// What seems abandoned, or keeps an older one waiting. The leader runs a [TxnResolver] for each.
   public List<LockHolder> overdue() {
-    long sinceMs = elapsedMs - limits.patienceMs();
+    long sinceMs = elapsedMs - limits.abandonedAfterMs();
     return Stream.concat(locks.inTheWay(sinceMs, nowMs), open.openSince(sinceMs)).toList();
   }
 

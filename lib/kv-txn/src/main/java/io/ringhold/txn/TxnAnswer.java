@@ -47,7 +47,7 @@ public sealed interface TxnAnswer {
     public static final int CANNOT_EDIT = -2;
   }
 
-  default IntentResolution fate() {
+  default IntentResolution resolution() {
     return this instanceof Committed(var timeMs, var _)
         ? new IntentResolution.Committed(timeMs)
         : new IntentResolution.Aborted();

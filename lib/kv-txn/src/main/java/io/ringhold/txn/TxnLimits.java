@@ -2,7 +2,7 @@ package io.ringhold.txn;
 
 /// Time and size limits of transactions. All replicas must apply a log entry with the same ones.
 ///
-/// @param patienceMs a lock or an open decision of this age is taken for abandoned
+/// @param abandonedAfterMs a lock or an open decision of this age is taken for abandoned
 /// @param keepMs a transaction is remembered for so long after it was issued, and refused
 ///   afterwards
 /// @param readBytes of the keys and values that one transaction reads
@@ -10,4 +10,4 @@ package io.ringhold.txn;
 /// @param openBytes of a shard's locks, and again of its open decisions, which are in memory. One
 ///   more transaction is let in while there are fewer, so that a large one is not left waiting
 public record TxnLimits(
-    long patienceMs, long keepMs, long readBytes, long recordedBytes, long openBytes) {}
+    long abandonedAfterMs, long keepMs, long readBytes, long recordedBytes, long openBytes) {}

@@ -41,7 +41,7 @@ public sealed interface TxnLogCommand {
   record Abort(Attempt attempt) implements TxnLogCommand {}
 
   /// Applies or drops the intents at these keys.
-  record Resolve(Attempt attempt, List<Bytes> keys, IntentResolution fate)
+  record Resolve(Attempt attempt, List<Bytes> keys, IntentResolution resolution)
       implements TxnLogCommand {}
 
   /// Says that a committed attempt has no intent left, so that its decision may be forgotten.

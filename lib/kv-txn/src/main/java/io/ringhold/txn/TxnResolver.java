@@ -46,10 +46,11 @@ public final class TxnResolver implements TxnStateMachine {
   public List<Action> on(TxnLogCommand sent, TxnReply reply) {
     return switch (reply) {
       case TxnReply.Decided(var decision) ->
-          switch (decision.fateOf(holder.attempt())) {
+          switch (decision.resolutionOf(holder.attempt())) {
             // All of its keys, not only those that were met: only then can it be settled.
-            case IntentResolution.Committed fate -> resolve(decision.unresolved(), fate);
-            case IntentResolution.Aborted fate -> resolve(holder.keys(), fate);
+            case IntentResolution.Committed resolution ->
+                resolve(decision.unresolved(), resolution);
+            case IntentResolution.Aborted resolution -> resolve(holder.keys(), resolution);
           };
       case TxnReply.Aborted _ -> resolve(holder.keys(), new IntentResolution.Aborted());
       // What the anchor has forgotten has no intent to commit. No other refusal proves anything.
@@ -58,27 +59,27 @@ public final class TxnResolver implements TxnStateMachine {
       case TxnReply.Done _ ->
           sent instanceof TxnLogCommand.Resolve resolve ? resolved(resolve) : List.of();
       case TxnReply.Elsewhere _, TxnReply.Silent _, TxnReply.Refused _ ->
-          sent instanceof TxnLogCommand.Resolve(var _, var keys, var fate)
-              ? commands(keys, fate).<Action>map(Action.SendLater::new).toList()
+          sent instanceof TxnLogCommand.Resolve(var _, var keys, var resolution)
+              ? commands(keys, resolution).<Action>map(Action.SendLater::new).toList()
               : List.of(new Action.SendLater(sent));
       case TxnReply.Voted _, TxnReply.Blocked _ ->
           throw new IllegalArgumentException(reply + " is no reply to " + sent);
     };
   }
 
-  private List<Action> resolve(List<Bytes> keys, IntentResolution fate) {
+  private List<Action> resolve(List<Bytes> keys, IntentResolution resolution) {
     unresolved.addAll(keys);
-    return commands(keys, fate).<Action>map(Action.Send::new).toList();
+    return commands(keys, resolution).<Action>map(Action.Send::new).toList();
   }
 
-  private Stream<TxnLogCommand> commands(List<Bytes> keys, IntentResolution fate) {
+  private Stream<TxnLogCommand> commands(List<Bytes> keys, IntentResolution resolution) {
     return routes.divide(keys).stream()
-        .map(part -> new TxnLogCommand.Resolve(holder.attempt(), part, fate));
+        .map(part -> new TxnLogCommand.Resolve(holder.attempt(), part, resolution));
   }
 
   private List<Action> resolved(TxnLogCommand.Resolve resolve) {
     resolve.keys().forEach(unresolved::remove);
-    return unresolved.isEmpty() && resolve.fate() instanceof IntentResolution.Committed
+    return unresolved.isEmpty() && resolve.resolution() instanceof IntentResolution.Committed
         ? List.of(new Action.Send(new TxnLogCommand.Settle(holder.attempt())))
         : List.of();
   }

@@ -79,8 +79,8 @@ public sealed interface TxnRow {
       return attempt.anchor();
     }
 
-    IntentResolution fateOf(Attempt asked) {
-      return asked.equals(attempt) ? answer.fate() : new IntentResolution.Aborted();
+    IntentResolution resolutionOf(Attempt asked) {
+      return asked.equals(attempt) ? answer.resolution() : new IntentResolution.Aborted();
     }
 
     Decision withUnresolved(List<Bytes> keys) {

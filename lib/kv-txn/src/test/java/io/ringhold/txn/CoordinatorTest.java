@@ -290,8 +290,8 @@ class CoordinatorTest {
         .toList();
   }
 
-  private static Action resolve(Bytes key, IntentResolution fate) {
-    return send(new TxnLogCommand.Resolve(FIRST, List.of(key), fate));
+  private static Action resolve(Bytes key, IntentResolution resolution) {
+    return send(new TxnLogCommand.Resolve(FIRST, List.of(key), resolution));
   }
 
   private static Action answered(TxnAnswer answer) {

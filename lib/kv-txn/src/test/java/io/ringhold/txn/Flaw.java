@@ -134,7 +134,7 @@ enum Flaw {
 
   TxnLimits distort(TxnLimits limits) {
     return new TxnLimits(
-        limits.patienceMs(),
+        limits.abandonedAfterMs(),
         this == FORGOTTEN_AND_NOT_REFUSED ? Long.MAX_VALUE : limits.keepMs(),
         limits.readBytes(),
         limits.recordedBytes(),

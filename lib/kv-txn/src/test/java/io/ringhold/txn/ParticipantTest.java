@@ -597,7 +597,7 @@ class ParticipantTest {
     return shard.apply(new TxnLogCommand.Abort(attempt));
   }
 
-  private TxnReply resolve(Attempt attempt, Bytes key, IntentResolution fate) {
-    return shard.apply(new TxnLogCommand.Resolve(attempt, List.of(key), fate));
+  private TxnReply resolve(Attempt attempt, Bytes key, IntentResolution resolution) {
+    return shard.apply(new TxnLogCommand.Resolve(attempt, List.of(key), resolution));
   }
 }

@@ -72,7 +72,7 @@ class TxnResolverTest {
             new Action.SendLater(resolve(COMMITTED, C)));
   }
 
-  private static TxnLogCommand resolve(IntentResolution fate, Bytes... keys) {
-    return new TxnLogCommand.Resolve(MET, List.of(keys), fate);
+  private static TxnLogCommand resolve(IntentResolution resolution, Bytes... keys) {
+    return new TxnLogCommand.Resolve(MET, List.of(keys), resolution);
   }
 }

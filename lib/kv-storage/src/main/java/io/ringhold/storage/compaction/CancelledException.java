@@ -2,7 +2,7 @@ package io.ringhold.storage.compaction;
 
 import java.io.IOException;
 
-/// The shard closes; the work was given up and has left nothing behind.
+/// Thrown when a flush or compaction is abandoned because its shard closes. It leaves no files.
 public final class CancelledException extends IOException {
   private static final long serialVersionUID = 1;
 

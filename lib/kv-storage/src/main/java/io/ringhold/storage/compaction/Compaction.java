@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Tables of one level to merge into the next, or to write anew where they are.
+/// The plan of one compaction: which tables to merge into the next level, or to rewrite in place.
 ///
 /// @param level where the upper tables are
 /// @param target where the result goes: the level below, or the same

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Leveled compaction: each level may hold ten times the bytes of the one above. Decides from a
-/// version alone.
+/// Chooses the next leveled compaction: each level may hold ten times the bytes of the one above.
+/// Decides from a version alone.
 ///
 /// @param levelZeroTablesMax level 0 is merged when it has so many tables
 /// @param levelOneBytesMax target of level 1

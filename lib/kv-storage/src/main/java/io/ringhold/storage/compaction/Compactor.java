@@ -42,14 +42,14 @@ public record Compactor(TableOutput flushed, TableOutput merged, int threads, Ex
       return new VersionEdit(null, removed, at(target, moved));
     }
     var borders = compaction.borders();
-    var slices = new ArrayList<Slice>();
+    var slices = new ArrayList<Subcompaction>();
     for (var span : compaction.slices(threads)) {
       slices.add(
-          new Slice(() ->
+          new Subcompaction(() ->
               merged.write(living(version, compaction, span, kept, nowMs), borders, true, nowMs)));
     }
     var added =
-        Slice.writeAll(slices, others, merged).stream()
+        Subcompaction.writeAll(slices, others, merged).stream()
             .map(table -> new VersionEdit.Added(compaction.levelOf(table.firstKey()), table))
             .toList();
     return new VersionEdit(null, removed, added);

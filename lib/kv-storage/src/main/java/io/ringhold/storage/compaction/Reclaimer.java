@@ -102,7 +102,7 @@ public final class Reclaimer {
         if (!table.info().endsIn(kept) || mayHaveDeadEntries(table, above, nowMs)) {
           return measure(
               new Compaction(level, level, tables, List.of(), true),
-              new LiveEntries(version, level, tables, kept, nowMs),
+              new LiveEntryCursor(version, level, tables, kept, nowMs),
               above.stream().mapToLong(Compaction::sequenceMax).max().orElse(0));
         }
       }
@@ -123,7 +123,7 @@ public final class Reclaimer {
         || Compaction.haveKeyIn(newer, table.info());
   }
 
-  private @Nullable Rewrite measure(Compaction compaction, LiveEntries live, long sequence)
+  private @Nullable Rewrite measure(Compaction compaction, LiveEntryCursor live, long sequence)
       throws IOException {
     long entries =
         compaction.inputs().mapToLong(table -> table.info().properties().entries()).sum();
@@ -156,7 +156,7 @@ public final class Reclaimer {
       Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
       throws IOException {
     int level = compaction.level();
-    var live = new LiveEntries(version, level, compaction.upper(), kept, nowMs);
+    var live = new LiveEntryCursor(version, level, compaction.upper(), kept, nowMs);
     var added = Compactor.at(level, output.write(live, List.of(), true, nowMs));
     replaced.addAll(compaction.upper());
     return new VersionEdit(

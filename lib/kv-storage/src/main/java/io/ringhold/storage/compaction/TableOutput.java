@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a walk over newest entries into as many tables as it takes. When it returns, the tables
-/// and their names are durable.
+/// Writes the output of a flush or compaction into as many tables as it takes. When it returns, the
+/// tables and their names are durable.
 ///
 /// @param numbers gives each table its number
 /// @param cancelled asked now and then; when true the work ends with [CancelledException]

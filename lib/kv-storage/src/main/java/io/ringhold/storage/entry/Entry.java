@@ -3,9 +3,8 @@ package io.ringhold.storage.entry;
 import io.ringhold.storage.io.LittleEndian;
 import java.util.Arrays;
 
-/// Where one version of one key is: a put with its value, or a delete without one. The same object
-/// is at one entry after the other; the bytes that it is at are somebody else's, and stay as they
-/// are at least until it moves on.
+/// A reusable, zero-copy view of one version of a key: a put with its value, or a delete. It does
+/// not own the bytes that it points at; they stay unchanged at least until it moves on.
 ///
 /// A put may expire: the time of that is stored in front of its value. Whether it has expired is
 /// for the reader to say, who knows what time it is.

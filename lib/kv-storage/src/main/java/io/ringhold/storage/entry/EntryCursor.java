@@ -2,8 +2,8 @@ package io.ringhold.storage.entry;
 
 import java.io.IOException;
 
-/// A walk over entries in the order of their keys, or exactly against it; each key once. What it is
-/// at stays readable until it has moved twice.
+/// Iterates over entries in ascending or descending key order, each key once. An entry stays
+/// readable until the cursor has moved twice.
 public abstract class EntryCursor extends Entry {
 
   /// Moves to the next entry, at first to the first one.

@@ -4,8 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// Eight bytes of a key as one number, so that most comparisons are comparisons of numbers; and a
-/// hash of all of them.
+/// Hashes keys, and packs eight bytes of a key into a number (a *head*) for fast comparisons.
 public final class Keys {
   private static final VarHandle BIG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

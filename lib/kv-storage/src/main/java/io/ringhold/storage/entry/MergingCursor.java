@@ -3,7 +3,7 @@ package io.ringhold.storage.entry;
 import java.io.IOException;
 import java.util.List;
 
-/// Many cursors walked as one; of a key that several have, the newest version.
+/// Merges sorted cursors into one, which returns only the newest version of each key.
 ///
 /// A tournament tree of losers (Knuth, TAOCP 5.4.1): after the winner has moved, one comparison a
 /// level finds the next one. Keys are compared by their heads behind a prefix, that of the winner's

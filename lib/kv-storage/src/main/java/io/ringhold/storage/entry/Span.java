@@ -3,40 +3,20 @@ package io.ringhold.storage.entry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Which keys to walk, and which way.
-public final class Span {
+/// The key bounds and direction of a cursor.
+///
+/// @param from first key
+/// @param to first key behind the end, or null for no end
+@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+public record Span(byte[] from, byte @Nullable [] to, Way way) {
   public enum Way {
     ASCENDING,
     DESCENDING
   }
 
-  private final byte[] from;
-  private final byte @Nullable [] to;
-  private final Way way;
-
-  /// @param from first key
-  /// @param to first key behind the end, or null for no end
-  public Span(byte[] from, byte @Nullable [] to, Way way) {
-    this.from = from;
-    this.to = to;
-    this.way = way;
-  }
-
   /// All entries, ascending.
   public static Span all() {
     return new Span(new byte[0], null, Way.ASCENDING);
-  }
-
-  public byte[] from() {
-    return from;
-  }
-
-  public byte @Nullable [] to() {
-    return to;
-  }
-
-  public Way way() {
-    return way;
   }
 
   public boolean ascending() {

@@ -3,7 +3,7 @@ package io.ringhold.storage.io;
 import java.io.Closeable;
 import java.io.IOException;
 
-/// A file under construction.
+/// A file that is open for sequential writes and fsync.
 public interface AppendFile extends Closeable {
 
   /// Appends the first `length` bytes, or fails with an unknown part of them written.

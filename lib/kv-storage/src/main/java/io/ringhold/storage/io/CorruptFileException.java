@@ -9,13 +9,11 @@ public final class CorruptFileException extends IOException {
 
   private final String file;
   private final long offset;
-  private final String what;
 
   public CorruptFileException(Path file, long offset, String what) {
     super(file + " is damaged at byte " + offset + ": " + what);
     this.file = file.toString();
     this.offset = offset;
-    this.what = what;
   }
 
   public String file() {
@@ -24,9 +22,5 @@ public final class CorruptFileException extends IOException {
 
   public long offset() {
     return offset;
-  }
-
-  public String what() {
-    return what;
   }
 }

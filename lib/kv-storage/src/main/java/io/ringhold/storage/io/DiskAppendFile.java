@@ -9,7 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Writes and syncs that survive interrupts.
+/// An [AppendFile] on the real disk, whose writes and syncs survive thread interrupts.
 ///
 /// The JDK closes a file channel for everybody when one thread is interrupted inside a call, but
 /// only a channel has the quicker kind of sync. So it is used for nothing else, and when it is

@@ -11,7 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A file that is held against all other processes, and against everybody else in this one.
+/// An exclusive file lock, which holds against other processes and within this one.
 ///
 /// The system gives a lock up as soon as its process closes any channel to that file. So who asks
 /// for one that is held here must not even open the file.

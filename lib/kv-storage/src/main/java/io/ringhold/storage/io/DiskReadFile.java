@@ -8,7 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Positional reads that survive interrupts.
+/// A [ReadFile] on the real disk, whose positional reads survive thread interrupts.
 ///
 /// The JDK closes a file channel for everybody when one thread is interrupted inside a read. So the
 /// interrupt flag is taken down for the time of the read, a channel closed under us is opened

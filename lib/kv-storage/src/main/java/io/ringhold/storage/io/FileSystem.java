@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Everything the engine asks of a disk. Files are written once, front to back, and never changed
+/// The engine's interface to the disk. Files are written once, front to back, and never changed
 /// afterwards; but for the segments of a write-ahead log, which are zeros at first.
 ///
 /// Nothing is durable before it is asked for: bytes by [AppendFile#sync], names (created, renamed,

@@ -3,7 +3,7 @@ package io.ringhold.storage.io;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A whole file of a format version this build does not know.
+/// Thrown for an intact file whose format version this build does not know.
 public final class IncompatibleFormatException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -2,7 +2,7 @@ package io.ringhold.storage.io;
 
 import java.io.IOException;
 
-/// Another engine holds the directory.
+/// Thrown when another engine holds the lock of the data directory.
 public final class LockedException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -4,48 +4,18 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.ByteReader;
 import io.ringhold.storage.io.ByteWriter;
 
-/// Up to where the tables hold the history of a shard, and what the caller wants remembered with
-/// exactly that.
-public final class DurableState {
+/// The log position and sequence up to which a shard is flushed, as the manifest records them, with
+/// the caller's opaque metadata for that position.
+@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+public record DurableState(
+    long term, long index, long timestampMs, long lastSequence, byte[] attachment) {
   /// A shard without history.
   public static final DurableState NONE = new DurableState(0, 0, 0, 0, new byte[0]);
 
-  private final long term;
-  private final long index;
-  private final long timestampMs;
-  private final long lastSequence;
-  private final byte[] attachment;
-
-  public DurableState(
-      long term, long index, long timestampMs, long lastSequence, byte[] attachment) {
+  public DurableState {
     if (lastSequence < 0 || lastSequence > Entry.SEQUENCE_MAX) {
       throw new IllegalArgumentException("the last sequence " + lastSequence);
     }
-    this.term = term;
-    this.index = index;
-    this.timestampMs = timestampMs;
-    this.lastSequence = lastSequence;
-    this.attachment = attachment;
-  }
-
-  public long term() {
-    return term;
-  }
-
-  public long index() {
-    return index;
-  }
-
-  public long timestampMs() {
-    return timestampMs;
-  }
-
-  public long lastSequence() {
-    return lastSequence;
-  }
-
-  public byte[] attachment() {
-    return attachment;
   }
 
   void writeTo(ByteWriter out) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What all edits so far add up to: the durable state, and the live tables with their levels.
+/// The result of all manifest edits so far: the durable state, and the tables of each level.
 public final class LiveTables {
   private final SortedMap<Long, VersionEdit.Added> tables;
   private final DurableState state;
@@ -67,10 +67,6 @@ public final class LiveTables {
 
   public List<VersionEdit.Added> tables() {
     return List.copyOf(tables.values());
-  }
-
-  public boolean contains(TableInfo table) {
-    return tables.containsKey(table.number());
   }
 
   /// The one edit that leads here from nothing.

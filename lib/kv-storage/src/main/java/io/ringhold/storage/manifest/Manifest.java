@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The history of a shard's live tables, on disk. One thread at a time.
+/// The append-only file that logs each change to a shard's set of tables. It is not thread-safe.
 ///
 /// ```
 /// header: magic u64 | number u64 | format version u32 | checksum u32

@@ -64,6 +64,10 @@ public final class Version {
     return List.of(levels[level]);
   }
 
+  public Stream<Table> tables() {
+    return Stream.of(levels).flatMap(Stream::of);
+  }
+
   public long bytes(int level) {
     return Stream.of(levels[level]).mapToLong(table -> table.info().bytes()).sum();
   }
@@ -83,7 +87,7 @@ public final class Version {
 
   public void release() {
     if (holders.decrementAndGet() == 0) {
-      Stream.of(levels).flatMap(Stream::of).forEach(Table::release);
+      tables().forEach(Table::release);
     }
   }
 

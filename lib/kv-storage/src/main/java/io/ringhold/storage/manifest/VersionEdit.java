@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One atomic step from a set of live tables to the next.
+/// One manifest record, which atomically adds and removes tables.
 ///
 /// @param state the new durable state of a flush; null for a compaction, which leaves it as it is
 /// @param removed numbers of tables

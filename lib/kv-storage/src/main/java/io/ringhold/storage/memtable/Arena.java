@@ -3,8 +3,8 @@ package io.ringhold.storage.memtable;
 import io.ringhold.storage.io.LittleEndian;
 import java.util.Arrays;
 
-/// Records side by side in big arrays, which a garbage collector need not look into. One thread
-/// adds; whoever was given a reference through an acquiring read may read the record.
+/// Allocates a memtable's records in big arrays, which the garbage collector need not scan. One
+/// thread adds; whoever was given a reference through an acquiring read may read the record.
 ///
 /// ```
 /// sequence << 8 | kind, u64 | older u32 | key length u32 | value length u32 | key | value

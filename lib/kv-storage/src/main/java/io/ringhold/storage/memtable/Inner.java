@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Child `i` has the keys from separator `i - 1` up to, not including, separator `i`. Nothing but
-/// the children changes: a child is replaced by one for the same range.
+/// An inner node of the memtable's B+ tree. Child `i` has the keys from separator `i - 1` up to,
+/// not including, separator `i`. Only children change: each is replaced by one for the same range.
 final class Inner extends Node {
   static final int CHILDREN_MAX = 64;
   private static final VarHandle CHILD = MethodHandles.arrayElementVarHandle(Node[].class);

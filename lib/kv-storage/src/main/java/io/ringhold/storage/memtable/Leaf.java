@@ -5,9 +5,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
-/// Up to 15 keys of a range. Slots are filled one after the other and keep their keys; their order
-/// is one number, `size | slot of the first key << 4 | ...`, so that a new key comes to light with
-/// one store (Mao, Kohler and Morris 2012, Masstree).
+/// A leaf of the memtable's B+ tree, with up to 15 keys. Slots are filled one after the other and
+/// keep their keys; their order is one number, `size | slot of the first key << 4 | ...`, so that a
+/// new key comes to light with one store (Mao, Kohler and Morris 2012, Masstree).
 ///
 /// A leaf that is full is left as it is and replaced by two others, so a reader that still has it
 /// finds all that was there when it came.

@@ -6,8 +6,8 @@ import io.ringhold.storage.entry.Span;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// All versions written since the last rotation: a B+ tree of keys, each with a chain of versions,
-/// newest first. One writer, any number of readers at the same time, which never wait.
+/// The in-memory write buffer of a shard: a B+ tree of keys, each with a chain of versions, newest
+/// first. One writer, any number of readers at the same time, which never wait.
 ///
 /// A reader that knows a sequence of which it was told after that was written finds all up to it:
 /// what it sees of the tree may be old, but not older than that. Nodes are never taken apart, only

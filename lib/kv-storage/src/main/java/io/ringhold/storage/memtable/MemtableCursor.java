@@ -4,8 +4,8 @@ import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.Span;
 import org.jspecify.annotations.Nullable;
 
-/// Walks leaf by leaf: it keeps a leaf as it was on entering, and finds the next one by the bound
-/// of its range.
+/// Iterates over a memtable leaf by leaf. It keeps a leaf as it was on entering, and finds the next
+/// one by the bound of its range.
 final class MemtableCursor extends EntryCursor {
   private final Memtable memtable;
   private final Arena arena;

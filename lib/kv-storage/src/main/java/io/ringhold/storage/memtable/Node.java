@@ -4,9 +4,9 @@ import io.ringhold.storage.entry.Keys;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A node of the tree, for a range of keys. All of them share its first `prefix` bytes, so it
-/// compares them by the eight bytes behind those, and looks at whole keys only when these are
-/// equal.
+/// A node of the memtable's B+ tree, for a range of keys. All of them share its first `prefix`
+/// bytes, so it compares them by the eight bytes behind those, and looks at whole keys only when
+/// these are equal.
 abstract sealed class Node permits Inner, Leaf {
   final int prefix;
 

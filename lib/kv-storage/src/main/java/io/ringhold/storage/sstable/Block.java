@@ -5,8 +5,8 @@ import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.LittleEndian;
 import java.util.Arrays;
 
-/// A sorted run of entries that is read, checked and cached as one. Index blocks have the same
-/// form, without tags.
+/// An SSTable block: sorted entries that are read, checked and cached together. Index blocks have
+/// the same form, without tags.
 ///
 /// ```
 /// count u16 | prefix length u16 | flags u8 | prefix

@@ -5,8 +5,7 @@ import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.ByteWriter;
 import java.util.Arrays;
 
-/// Collects entries, in order, into the bytes that [Block] reads; no more of them than it can
-/// count.
+/// Encodes sorted entries, at most 65,535, into one SSTable [Block].
 final class BlockBuilder {
   private static final int COUNT_MAX = 0xffff;
   private static final int PREFIX_MAX = 0xffff;

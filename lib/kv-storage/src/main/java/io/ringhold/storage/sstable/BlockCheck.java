@@ -3,8 +3,8 @@ package io.ringhold.storage.sstable;
 import io.ringhold.storage.entry.Entry;
 import java.util.Arrays;
 
-/// Looks once at what a block has of offsets and lengths, so that nobody who reads it later needs
-/// to: a right checksum only says that it was written like this.
+/// Validates the offsets and lengths of an SSTable block once, so that its readers need not. A
+/// right checksum only says that the block was written like this.
 ///
 /// The rows follow each other without gaps up to the end, their keys ascend, and what is stored
 /// with each is of its kind.

@@ -19,13 +19,13 @@ final class BlockIndex extends CacheSlots<IndexPage> {
   private final int blocks;
   private final byte[] prefix;
   private final SortedKeys pageKeys;
-  private final Pages heads;
-  private final Pages rows;
+  private final PageReader heads;
+  private final PageReader rows;
 
   /// Of the checked bytes before `end`. It keeps none of them.
   ///
   /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when they are no index
-  BlockIndex(Part parts, Footer footer, byte[] bytes, int end, BlockCache cache) {
+  BlockIndex(PartReader parts, Footer footer, byte[] bytes, int end, BlockCache cache) {
     super(cache, parts.id(), footer.indexAt(), Math.ceilDiv(Block.count(bytes), IndexPage.BLOCKS));
     var whole = new Block(bytes, end);
     checkPlaces(whole, footer.dataBytes());
@@ -40,8 +40,9 @@ final class BlockIndex extends CacheSlots<IndexPage> {
             IntStream.range(0, pages).mapToObj(i -> whole.key(i * IndexPage.BLOCKS)).toList());
     long at = footer.indexAt();
     int headsEnd = whole.headAt(blocks);
-    heads = new Pages(parts, at, bytes, pages, i -> whole.headAt(i * IndexPage.BLOCKS), headsEnd);
-    rows = new Pages(parts, at, bytes, pages, i -> whole.row(i * IndexPage.BLOCKS), end);
+    heads =
+        new PageReader(parts, at, bytes, pages, i -> whole.headAt(i * IndexPage.BLOCKS), headsEnd);
+    rows = new PageReader(parts, at, bytes, pages, i -> whole.row(i * IndexPage.BLOCKS), end);
   }
 
   /// The blocks lie side by side, from the beginning of the file to the end of the data.
@@ -79,11 +80,11 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     return pageKeys.floor(key);
   }
 
-  IndexPage page(int number, Reading reading) throws IOException {
-    var page = get(number, reading);
+  IndexPage page(int number, CachePolicy policy) throws IOException {
+    var page = get(number, policy);
     if (page == null) {
       page = decode(number, heads.read(number), rows.read(number));
-      put(number, page, reading);
+      put(number, page, policy);
     }
     return page;
   }

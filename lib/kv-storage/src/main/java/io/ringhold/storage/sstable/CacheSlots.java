@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
-/// Those of some neighbouring blocks or pages that are in the cache, by their number: finding one
-/// is reading one place of an array.
+/// Holds the [BlockCache] entries of neighbouring blocks or pages in an array, by their number, so
+/// that a lookup is one array read.
 ///
 /// Each object on the way of a get costs it a miss in the processor's cache. So owners extend this,
 /// and the slots hold the values themselves.
@@ -72,9 +72,9 @@ abstract class CacheSlots<T> {
   abstract int bytesOf(T value);
 
   @SuppressWarnings("unchecked") // only put fills the slots
-  final @Nullable T get(int number, Reading reading) {
+  final @Nullable T get(int number, CachePolicy policy) {
     Object found = SLOT.getAcquire(slots, number);
-    if (found != null && reading == Reading.ASKED) {
+    if (found != null && policy == CachePolicy.ASKED) {
       used(number);
     }
     return (T) found;
@@ -95,15 +95,15 @@ abstract class CacheSlots<T> {
 
   /// Without being counted as a reader.
   @Nullable T peek(int number) {
-    return get(number, Reading.ONCE);
+    return get(number, CachePolicy.ONCE);
   }
 
-  void put(int number, T value, Reading reading) {
+  void put(int number, T value, CachePolicy policy) {
     var cached = new Cached(this, number, (long) bytesOf(value) + OVERHEAD_BYTES);
-    if (reading != Reading.ONCE
+    if (policy != CachePolicy.ONCE
         && cache.wants(cached)
         && SLOT.compareAndSet(slots, number, (Object) null, value)) {
-      if (reading == Reading.AHEAD) {
+      if (policy == CachePolicy.AHEAD) {
         cache.addUsed(cached);
       } else {
         cache.add(cached);

@@ -8,8 +8,8 @@ import io.ringhold.storage.io.LittleEndian;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The last 64 bytes of a table: who it is and where its parts lie. The parts follow each other
-/// without gaps.
+/// The last 64 bytes of an SSTable, with its id and the lengths of its parts. The parts follow each
+/// other without gaps.
 ///
 /// ```
 ///  0 magic u64 | 8 id 2 * u64 | 24 data u64 | 32 filter u64 | 40 index u32 | 44 properties u32    lengths in bytes

@@ -1,7 +1,7 @@
 package io.ringhold.storage.sstable;
 
-/// The first keys and the places of neighbouring blocks, and those of them that are in the cache.
-/// When a page leaves the cache, nobody finds its blocks any more, and they follow it.
+/// One page of an SSTable's index: the first keys, offsets and cache slots of up to 64 blocks. When
+/// a page leaves the cache, nobody finds its blocks any more, and they follow it.
 ///
 /// Extending [SortedKeys], instead of holding one, saves a get one miss in the processor's cache.
 final class IndexPage extends SortedKeys {

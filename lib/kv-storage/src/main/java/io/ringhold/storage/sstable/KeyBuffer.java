@@ -2,7 +2,7 @@ package io.ringhold.storage.sstable;
 
 import org.jspecify.annotations.Nullable;
 
-/// Room for the key that a cursor is at, and for the one that it was at before: two halves in turn.
+/// A double buffer in which a table cursor assembles its current key, and keeps the previous one.
 /// What a half begins with stays there while its keys come from one block.
 final class KeyBuffer {
   private static final byte[] NONE = new byte[0];

@@ -3,7 +3,7 @@ package io.ringhold.storage.sstable;
 import io.ringhold.storage.io.LittleEndian;
 import java.util.Arrays;
 
-/// The LZ4 block format (Yann Collet): literals, then a copy of earlier bytes, and so on.
+/// Compresses and decompresses the LZ4 block format (Yann Collet): literals alternate with copies.
 ///
 /// ```
 /// number of literals, 4 bits | length of the copy - 4, 4 bits | more of the first number | literals

@@ -11,24 +11,21 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// An open file. Opening checks its filter and index as a whole; from then on they are read in
-/// pages, through the cache.
+/// Reads keys and blocks from an open SSTable file. Opening checks its filter and index as a whole;
+/// from then on they are read in pages, through the cache.
 final class OpenTable implements Closeable {
-  private final ReadFile file;
-  private final Part parts;
+  private final PartReader parts;
   private final TableInfo info;
   private final @Nullable PagedFilter filter;
   private final BlockIndex index;
   private final BlockCache cache;
 
   private OpenTable(
-      ReadFile file,
-      Part parts,
+      PartReader parts,
       TableInfo info,
       @Nullable PagedFilter filter,
       BlockIndex index,
       BlockCache cache) {
-    this.file = file;
     this.parts = parts;
     this.info = info;
     this.filter = filter;
@@ -56,16 +53,16 @@ final class OpenTable implements Closeable {
         throw new CorruptFileException(path, 0, "no table: it has " + file.size() + " bytes");
       }
       var footer = footer(path, file, footerAt);
-      var properties = properties(new Part(path, file, footer.id()), footer);
+      var properties = properties(new PartReader(path, file, footer.id()), footer);
       return new TableInfo(0, footer.id(), file.size(), properties);
     }
   }
 
   private static Footer footer(Path path, ReadFile file, long at) throws IOException {
-    return Footer.read(path, Part.readWhole(path, file, at, Footer.BYTES), at);
+    return Footer.read(path, PartReader.readWhole(path, file, at, Footer.BYTES), at);
   }
 
-  private static TableProperties properties(Part parts, Footer footer) throws IOException {
+  private static TableProperties properties(PartReader parts, Footer footer) throws IOException {
     return parts.read(
         footer.propertiesAt(),
         footer.propertiesBytes(),
@@ -89,7 +86,7 @@ final class OpenTable implements Closeable {
     if (!footer.id().equals(info.id())) {
       throw new CorruptFileException(path, footerAt, "another table: " + footer.id());
     }
-    var parts = new Part(path, file, footer.id());
+    var parts = new PartReader(path, file, footer.id());
     if (!properties(parts, footer).equals(info.properties())) {
       throw new CorruptFileException(path, footer.propertiesAt(), "not what the manifest says");
     }
@@ -106,7 +103,7 @@ final class OpenTable implements Closeable {
             footer.indexAt(),
             footer.indexBytes(),
             (bytes, end) -> new BlockIndex(parts, footer, bytes, end, cache));
-    return new OpenTable(file, parts, info, filter, index, cache);
+    return new OpenTable(parts, info, filter, index, cache);
   }
 
   PagedFilter.Answer askCache(long hash) {
@@ -127,8 +124,8 @@ final class OpenTable implements Closeable {
         return false;
       }
     }
-    var page = index.page(number, Reading.ASKED);
-    return block(page, page.floor(key), Reading.ASKED).get(key, hash, found);
+    var page = index.page(number, CachePolicy.ASKED);
+    return block(page, page.floor(key), CachePolicy.ASKED).get(key, hash, found);
   }
 
   private boolean getIfCached(int number, byte[] key, long hash, Entry found) {
@@ -151,17 +148,16 @@ final class OpenTable implements Closeable {
     return index;
   }
 
-  Block block(int number, Reading reading) throws IOException {
-    return block(
-        index.page(number / IndexPage.BLOCKS, reading), number % IndexPage.BLOCKS, reading);
+  Block block(int number, CachePolicy policy) throws IOException {
+    return block(index.page(number / IndexPage.BLOCKS, policy), number % IndexPage.BLOCKS, policy);
   }
 
-  Block block(IndexPage page, int slot, Reading reading) throws IOException {
-    var block = page.blocks.get(slot, reading);
+  Block block(IndexPage page, int slot, CachePolicy policy) throws IOException {
+    var block = page.blocks.get(slot, policy);
     if (block == null) {
-      return load(page, slot, reading);
+      return load(page, slot, policy);
     }
-    if (reading == Reading.ASKED) {
+    if (policy == CachePolicy.ASKED) {
       cache.hit();
     }
     return block;
@@ -172,15 +168,15 @@ final class OpenTable implements Closeable {
     return page != null && page.blocks.peek(page.floor(key)) != null;
   }
 
-  private Block load(IndexPage page, int slot, Reading reading) throws IOException {
-    if (reading == Reading.ASKED) {
+  private Block load(IndexPage page, int slot, CachePolicy policy) throws IOException {
+    if (policy == CachePolicy.ASKED) {
       cache.missed();
     }
     var block = parts.read(page.offset(slot), page.length(slot), Block::new);
     if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
       throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }
-    page.blocks.put(slot, block, reading);
+    page.blocks.put(slot, block, policy);
     return block;
   }
 
@@ -192,6 +188,6 @@ final class OpenTable implements Closeable {
   @Override
   public void close() throws IOException {
     cache.dropped(index.clear() + (filter == null ? 0 : filter.clear()));
-    file.close();
+    parts.file().close();
   }
 }

@@ -15,14 +15,14 @@ final class PagedFilter extends CacheSlots<byte[]> {
   }
 
   private final FuseFilter.Shape shape;
-  private final Pages pages;
+  private final PageReader pages;
 
   /// Of the part at `at`, whose checked bytes are those before `end`. It keeps none of them.
-  PagedFilter(Part parts, long at, byte[] bytes, int end, BlockCache cache) {
+  PagedFilter(PartReader parts, long at, byte[] bytes, int end, BlockCache cache) {
     super(cache, parts.id(), at, count(end));
     shape = FuseFilter.Shape.read(bytes, end);
     pages =
-        new Pages(
+        new PageReader(
             parts, at, bytes, count(end), page -> FuseFilter.HEADER_BYTES + page * PAGE_BYTES, end);
   }
 
@@ -65,7 +65,7 @@ final class PagedFilter extends CacheSlots<byte[]> {
     byte[] page = peek(number);
     if (page == null) {
       page = pages.read(number);
-      put(number, page, Reading.ASKED);
+      put(number, page, CachePolicy.ASKED);
     }
     return page[place & IN_PAGE];
   }

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A live table: opened at its first read, closed when the last version that lists it is gone, and
-/// then deleted if a durable edit has removed it.
+/// A reference-counted SSTable. It is opened at its first read, closed when the last version that
+/// lists it is gone, and then deleted if a durable edit has removed it.
 public final class Table {
   private final TableDirectory directory;
   private final Path path;
@@ -68,13 +68,13 @@ public final class Table {
   }
 
   public EntryCursor cursor(Span span) throws IOException {
-    return new TableCursor(opened(), Reading.ASKED, span);
+    return new TableCursor(opened(), CachePolicy.ASKED, span);
   }
 
   /// For a compaction: it reads everything once and must not push the readers' blocks out of the
   /// cache.
   public EntryCursor cursorPastCache(Span span) throws IOException {
-    return new TableCursor(opened(), Reading.ONCE, span);
+    return new TableCursor(opened(), CachePolicy.ONCE, span);
   }
 
   /// Whether the block where the key is or would be is in the cache.
@@ -89,9 +89,9 @@ public final class Table {
   public void check() throws IOException {
     try (var again = OpenTable.open(directory.files(), path, info, new BlockCache(0))) {
       for (int number = 0; number < again.index().pages(); number++) {
-        var page = again.index().page(number, Reading.ONCE);
+        var page = again.index().page(number, CachePolicy.ONCE);
         for (int slot = 0; slot < page.count(); slot++) {
-          var _ = again.block(page, slot, Reading.ONCE);
+          var _ = again.block(page, slot, CachePolicy.ONCE);
         }
       }
     }

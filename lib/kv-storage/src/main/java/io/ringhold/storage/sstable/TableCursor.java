@@ -5,10 +5,10 @@ import io.ringhold.storage.entry.Span;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Walks one table, a block at a time.
+/// Iterates over the entries of one SSTable, a block at a time.
 final class TableCursor extends EntryCursor {
   private final OpenTable table;
-  private final Reading reading;
+  private final CachePolicy policy;
   private final Span span;
   private final KeyBuffer keys = new KeyBuffer();
   private IndexPage page;
@@ -18,16 +18,16 @@ final class TableCursor extends EntryCursor {
   /// The entry that comes next.
   private int index;
 
-  TableCursor(OpenTable table, Reading reading, Span span) throws IOException {
+  TableCursor(OpenTable table, CachePolicy policy, Span span) throws IOException {
     this.table = table;
-    this.reading = reading;
+    this.policy = policy;
     this.span = span;
     byte[] start = span.ascending() ? span.from() : span.to();
     var pages = table.index();
-    page = pages.page(start == null ? pages.pages() - 1 : pages.pageOf(start), reading);
+    page = pages.page(start == null ? pages.pages() - 1 : pages.pageOf(start), policy);
     int slot = start == null ? page.count() - 1 : page.floor(start);
     number = page.number() * IndexPage.BLOCKS + slot;
-    block = table.block(page, slot, reading);
+    block = table.block(page, slot, policy);
     int before = start == null ? block.count() : block.lowerBound(start);
     index = span.ascending() ? before : before - 1;
   }
@@ -70,9 +70,9 @@ final class TableCursor extends EntryCursor {
 
   private Block readBlock() throws IOException {
     if (page.number() != number / IndexPage.BLOCKS) {
-      page = table.index().page(number / IndexPage.BLOCKS, reading);
+      page = table.index().page(number / IndexPage.BLOCKS, policy);
     }
-    return table.block(page, number % IndexPage.BLOCKS, reading);
+    return table.block(page, number % IndexPage.BLOCKS, policy);
   }
 
   private boolean end() {

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/// What is known of a table without opening it.
+/// The metadata of an SSTable that the manifest holds, so it is known without opening the file.
 ///
 /// @param number names the file within its shard
 /// @param bytes size of the file

@@ -4,65 +4,24 @@ import io.ringhold.storage.io.ByteReader;
 import io.ringhold.storage.io.ByteWriter;
 import java.util.Arrays;
 
-/// What a table holds.
-public final class TableProperties {
-  private final long entries;
-  private final long tombstones;
-  private final long mergeAtMs;
-  private final long sequenceMin;
-  private final long sequenceMax;
-  private final byte[] firstKey;
-  private final byte[] lastKey;
-
-  TableProperties(
-      long entries,
-      long tombstones,
-      long mergeAtMs,
-      long sequenceMin,
-      long sequenceMax,
-      byte[] firstKey,
-      byte[] lastKey) {
+/// The entry counts, sequence range and key range of an SSTable.
+///
+/// @param mergeAtMs from when on the table is worth a compaction, because half of its entries are
+///   deletes or have expired, or the first of them has long been dead; in ms since 1970. It is 0
+///   when they are deletes, or when the table deletes a range; [Long#MAX_VALUE] = never
+@SuppressWarnings("ArrayRecordComponent") // compared by content below
+public record TableProperties(
+    long entries,
+    long tombstones,
+    long mergeAtMs,
+    long sequenceMin,
+    long sequenceMax,
+    byte[] firstKey,
+    byte[] lastKey) {
+  public TableProperties {
     if (Arrays.compareUnsigned(firstKey, lastKey) > 0) {
       throw new IllegalArgumentException("the last key is before the first one");
     }
-    this.entries = entries;
-    this.tombstones = tombstones;
-    this.mergeAtMs = mergeAtMs;
-    this.sequenceMin = sequenceMin;
-    this.sequenceMax = sequenceMax;
-    this.firstKey = firstKey;
-    this.lastKey = lastKey;
-  }
-
-  public long entries() {
-    return entries;
-  }
-
-  public long tombstones() {
-    return tombstones;
-  }
-
-  /// From when on the table is worth a compaction, for half of its entries are deletes or have
-  /// expired, or the first of them is dead for long; in ms since 1970, 0 when they are deletes, or
-  /// when it deletes a range; [Long#MAX_VALUE] = never.
-  public long mergeAtMs() {
-    return mergeAtMs;
-  }
-
-  public long sequenceMin() {
-    return sequenceMin;
-  }
-
-  public long sequenceMax() {
-    return sequenceMax;
-  }
-
-  byte[] firstKey() {
-    return firstKey;
-  }
-
-  byte[] lastKey() {
-    return lastKey;
   }
 
   void writeTo(ByteWriter out) {

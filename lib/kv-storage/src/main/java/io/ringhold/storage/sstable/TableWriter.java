@@ -219,23 +219,23 @@ public final class TableWriter implements Closeable {
     int from = pending.length();
     if (compressed < 0) {
       pending.bytes(scratch.array(), 0, raw);
-      return end(from, Part.RAW, raw);
+      return end(from, PartReader.RAW, raw);
     }
     rawInARow = 0;
     pending.bytes(lz4.array(), 0, compressed);
-    return end(from, Part.LZ4, raw);
+    return end(from, PartReader.LZ4, raw);
   }
 
   private int append(BlockBuilder entries) throws IOException {
     int from = pending.length();
     entries.finish(pending);
-    return end(from, Part.RAW, pending.length() - from);
+    return end(from, PartReader.RAW, pending.length() - from);
   }
 
   private int append(ByteWriter part) throws IOException {
     int from = pending.length();
     pending.bytes(part.array(), 0, part.length());
-    return end(from, Part.RAW, part.length());
+    return end(from, PartReader.RAW, part.length());
   }
 
   /// Ends the part that begins there; it goes to the file together with its neighbours.

@@ -6,7 +6,7 @@ import io.ringhold.storage.io.LittleEndian;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// What was written at once, whole or not at all.
+/// One atomic, checksummed record of the write-ahead log.
 ///
 /// ```
 /// checksum u32 | length of entries u32 | first sequence u64 | synced u64 | count u32 | entries | zeros
@@ -15,47 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// filled up to a multiple of 8. The checksum is of what is behind it, seeded by the log, the
 /// segment's number and the frame's offset: what an earlier use of the file left behind is no
 /// frame.
-public final class Frame {
+///
+/// @param at its offset in the segment
+/// @param synced up to this offset the segment was durable when the frame was written, and all
+///   segments before it were; 0 when not even those
+/// @param count the number of entries, each with a sequence of its own
+@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+public record Frame(long at, long firstSequence, long synced, int count, byte[] entries) {
   static final int HEADER_BYTES = 28;
   static final int ALIGNMENT = 8;
-
-  private final long at;
-  private final long firstSequence;
-  private final long synced;
-  private final int count;
-  private final byte[] entries;
-
-  Frame(long at, long firstSequence, long synced, int count, byte[] entries) {
-    this.at = at;
-    this.firstSequence = firstSequence;
-    this.synced = synced;
-    this.count = count;
-    this.entries = entries;
-  }
-
-  /// Its offset in the segment.
-  public long at() {
-    return at;
-  }
-
-  public long firstSequence() {
-    return firstSequence;
-  }
-
-  /// Up to this offset the segment was durable when the frame was written, and all segments before
-  /// it were; 0 when not even those.
-  long synced() {
-    return synced;
-  }
-
-  /// Number of entries, each with a sequence of its own.
-  public int count() {
-    return count;
-  }
-
-  public byte[] entries() {
-    return entries;
-  }
 
   public long lastSequence() {
     return firstSequence + count - 1;

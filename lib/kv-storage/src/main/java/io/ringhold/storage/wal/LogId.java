@@ -2,7 +2,7 @@ package io.ringhold.storage.wal;
 
 import java.util.UUID;
 
-/// Tells the segments of one log from those of all others; part of every checksum in them.
+/// The random id of a write-ahead log. It seeds each checksum, so no other log's segment passes.
 record LogId(long high, long low) {
   static LogId random() {
     var id = UUID.randomUUID();

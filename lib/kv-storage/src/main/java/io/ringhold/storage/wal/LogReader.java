@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads all segments of a log, in order, up to a torn tail.
+/// Replays all segments of a write-ahead log, in order, up to a torn tail.
 ///
 /// Segments whose writes nobody wanted to be durable may lose their ends in a power cut while later
 /// ones keep theirs. What is behind the first hole is no part of the log; when any of it says that
@@ -28,7 +28,7 @@ public final class LogReader {
   /// @param behind the files of segments that were never begun, or are behind a torn tail
   record Contents(List<Read> segments, int durable, List<Path> behind) {}
 
-  private final Segments segments;
+  private final SegmentFiles segments;
   private final Replay replay;
   private final List<Read> read = new ArrayList<>();
   private final List<Path> behind = new ArrayList<>();
@@ -36,17 +36,17 @@ public final class LogReader {
   private boolean torn;
   private long lastSequence;
 
-  private LogReader(Segments segments, Replay replay) {
+  private LogReader(SegmentFiles segments, Replay replay) {
     this.segments = segments;
     this.replay = replay;
   }
 
   /// @throws CorruptFileException when something that was durable cannot be read
   public static void read(FileSystem files, Path directory, Replay replay) throws IOException {
-    var _ = contents(new Segments(files, directory), replay);
+    var _ = contents(new SegmentFiles(files, directory), replay);
   }
 
-  static Contents contents(Segments segments, Replay replay) throws IOException {
+  static Contents contents(SegmentFiles segments, Replay replay) throws IOException {
     var reader = new LogReader(segments, replay);
     reader.readAll();
     return new Contents(reader.read, reader.durable, reader.behind);

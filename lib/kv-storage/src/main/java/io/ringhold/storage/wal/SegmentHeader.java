@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The first 64 bytes of a segment. They are durable before its first frame is written.
+/// The first 64 bytes of a WAL segment. They are durable before its first frame is written.
 ///
 /// ```
 ///  0 magic u64 | 8 format version u32 | 12 checksum algorithm u32, 1 = CRC-32C | 16 log id 2 * u64

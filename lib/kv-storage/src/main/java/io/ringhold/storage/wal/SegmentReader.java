@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a segment and tells a torn tail, which nobody was promised, from damage.
+/// Reads the frames of one WAL segment, and tells a torn tail, which was never synced, from damage.
 final class SegmentReader {
   private final Path path;
   private final byte[] bytes;

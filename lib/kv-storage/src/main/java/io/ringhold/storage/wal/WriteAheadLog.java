@@ -13,8 +13,8 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Frames one behind the other, in segments of a fixed size that were filled with zeros before: a
-/// sync of such a file is quicker than that of one that grows. For one thread at a time.
+/// Appends frames to segment files of a fixed size that were filled with zeros before: a sync of
+/// such a file is quicker than that of one that grows. For one thread at a time.
 ///
 /// After an error of a write or a sync nobody knows what the disk holds: the log refuses everything
 /// and has to be opened anew. A full disk is no such error, because it is met only between two
@@ -33,7 +33,7 @@ public final class WriteAheadLog implements Closeable {
   /// Larger frames leave no array behind.
   private static final int FRAME_BYTES_KEPT = 2 << 20;
 
-  private final Segments segments;
+  private final SegmentFiles segments;
   private final long segmentBytes;
   private final LogId log;
   private final Deque<Whole> whole = new ArrayDeque<>();
@@ -53,7 +53,7 @@ public final class WriteAheadLog implements Closeable {
   private long lastSequence;
   private boolean failed;
 
-  private WriteAheadLog(Segments segments, long segmentBytes, List<LogReader.Read> before) {
+  private WriteAheadLog(SegmentFiles segments, long segmentBytes, List<LogReader.Read> before) {
     this.segments = segments;
     this.segmentBytes = segmentBytes;
     for (var segment : before) {
@@ -80,7 +80,7 @@ public final class WriteAheadLog implements Closeable {
       FileSystem files, Path directory, long segmentBytes, LogReader.Replay replay)
       throws IOException {
     files.createDirectories(directory);
-    var segments = new Segments(files, directory);
+    var segments = new SegmentFiles(files, directory);
     var contents = LogReader.contents(segments, replay);
     var read = contents.segments();
     for (var segment : read.subList(contents.durable(), read.size())) {

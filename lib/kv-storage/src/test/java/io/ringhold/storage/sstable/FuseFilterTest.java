@@ -39,7 +39,7 @@ class FuseFilterTest {
     var path = Path.of("/filter");
     files.overwrite(path, written);
     try (var file = files.open(path)) {
-      var parts = new Part(path, file, new TableId(1, 2));
+      var parts = new PartReader(path, file, new TableId(1, 2));
       var filter = new PagedFilter(parts, 0, written, written.length, new BlockCache(1 << 20));
       int found = 0;
       int differ = 0;

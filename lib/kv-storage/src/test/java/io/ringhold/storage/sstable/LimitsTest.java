@@ -84,7 +84,8 @@ class LimitsTest {
       try (var table =
           OpenTable.open(files, DIRECTORY.resolve(info.fileName()), info, new BlockCache(0))) {
         assertThat(table.index().blocks()).isEqualTo(COUNT_MAX);
-        assertThat(table.block(COUNT_MAX - 1, Reading.ONCE).key(0)).isEqualTo(key(COUNT_MAX - 1));
+        assertThat(table.block(COUNT_MAX - 1, CachePolicy.ONCE).key(0))
+            .isEqualTo(key(COUNT_MAX - 1));
       }
       entry.at(Entry.put(COUNT_MAX + 1), key(COUNT_MAX), 0, Integer.BYTES, NOTHING, 0, 0);
       assertThatIllegalStateException().isThrownBy(() -> next.add(entry));

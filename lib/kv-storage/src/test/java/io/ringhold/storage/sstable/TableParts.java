@@ -35,7 +35,7 @@ public final class TableParts {
     try (var file = files.open(path)) {
       long footerAt = file.size() - Footer.BYTES;
       var footer = Footer.read(path, file.read(footerAt, Footer.BYTES), footerAt);
-      var parts = new Part(path, file, footer.id());
+      var parts = new PartReader(path, file, footer.id());
       id = footer.id();
       filter = parts.read(footer.filterAt(), (int) footer.filterBytes(), Arrays::copyOf);
       properties = parts.read(footer.propertiesAt(), footer.propertiesBytes(), Arrays::copyOf);
@@ -104,10 +104,10 @@ public final class TableParts {
     var lz4 = new Lz4();
     int compressed = random.nextBoolean() ? lz4.compress(part, part.length, part.length) : -1;
     return compressed < 0
-        ? new ByteWriter().bytes(part).u8(Part.RAW).u32(part.length).toArray()
+        ? new ByteWriter().bytes(part).u8(PartReader.RAW).u32(part.length).toArray()
         : new ByteWriter()
             .bytes(lz4.array(), 0, compressed)
-            .u8(Part.LZ4)
+            .u8(PartReader.LZ4)
             .u32(part.length)
             .toArray();
   }

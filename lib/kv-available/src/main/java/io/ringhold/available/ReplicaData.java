@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 /// The disk may be an earlier copy of itself, and then its counter is behind dots that others hold.
 /// So the counter skips every dot of this actor that it hears of, and a new life begins at the
 /// clock.
-final class Contents {
+final class ReplicaData {
   private static final long PAGE_BYTES = 256 << 10;
 
   /// A sweep ends when it has read this much. Each key counts [#KEY_COST_BYTES] extra.
@@ -45,7 +45,7 @@ final class Contents {
   private boolean hasIssued;
   private boolean isCatchingUp = true;
 
-  Contents(Actor self, Policy policy, Store store, int treeDepth) {
+  ReplicaData(Actor self, Policy policy, Store store, int treeDepth) {
     this.self = self;
     this.policy = policy;
     this.store = store;

@@ -3,18 +3,18 @@ package io.ringhold.sql;
 import io.ringhold.bytes.Bytes;
 import java.util.List;
 
-/// State that a [Cursor] passes to the next call of an SQL statement: its snapshot, the keys
+/// The part of an SQL [Cursor] that keeps a statement isolated across calls: its snapshot, the keys
 /// matched for an atomic write, or why it writes row by row. Older nodes neither write nor read it.
-sealed interface Carried {
-  record Nothing() implements Carried {}
+sealed interface IsolationState {
+  record Nothing() implements IsolationState {}
 
-  record Snapshot(String text) implements Carried {}
+  record Snapshot(String text) implements IsolationState {}
 
   /// The rows that have matched so far, none of which is written yet. They are read and judged
   /// again before they are, so a forged key changes no row that the statement does not name.
   ///
   /// @param bytes of their keys and values, as they were read
-  record Matches(List<Bytes> keys, long bytes) implements Carried {
+  record Matches(List<Bytes> keys, long bytes) implements IsolationState {
     static final Matches NONE = new Matches(List.of(), 0);
 
     /// In Base64, more would not fit into a request.
@@ -25,5 +25,5 @@ sealed interface Carried {
     }
   }
 
-  record RowByRow(NotAtomic why) implements Carried {}
+  record RowByRow(NonAtomicReason why) implements IsolationState {}
 }

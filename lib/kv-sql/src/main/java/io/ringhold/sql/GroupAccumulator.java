@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The groups of a SELECT. Each is a row: the values of GROUP BY, then those of the aggregates.
-final class Groups {
+/// Accumulates the groups of a SELECT, each as a row of GROUP BY values and then aggregates.
+final class GroupAccumulator {
   private final Statement.Grouping grouping;
   private final int width;
   private final TreeMap<List<Value>, List<Value>> groups = new TreeMap<>(this::compare);
   private long bytes;
 
-  Groups(Statement.Grouping grouping, Cursor cursor) {
+  GroupAccumulator(Statement.Grouping grouping, Cursor cursor) {
     this.grouping = grouping;
     this.width = grouping.by().size();
     cursor.keptOfWidth(width + grouping.aggregates().size()).forEach(this::keep);
@@ -30,8 +30,8 @@ final class Groups {
 
   private void keep(List<Value> group) {
     groups.put(group, group);
-    bytes += Budget.bytes(group);
-    Budget.requireRoom(groups.size(), bytes);
+    bytes += CallBudget.bytes(group);
+    CallBudget.requireRoom(groups.size(), bytes);
   }
 
   private List<Value> group(List<Value> by) {
@@ -48,8 +48,8 @@ final class Groups {
     List<Value> group = group(row.compute(grouping.by()));
     for (int i = width; i < group.size(); i++) {
       Value next = grouping.aggregates().get(i - width).add(group.get(i), row);
-      bytes += Budget.bytes(next) - Budget.bytes(group.set(i, next));
-      Budget.requireRoom(groups.size(), bytes);
+      bytes += CallBudget.bytes(next) - CallBudget.bytes(group.set(i, next));
+      CallBudget.requireRoom(groups.size(), bytes);
     }
   }
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class WriteRateTest {
+class WriteRateLimiterTest {
   private static final long MS = 1_000_000;
 
   private final AtomicLong now = new AtomicLong();
-  private final WriteRate byteAMs = new WriteRate(1_000, now::get, now::addAndGet);
+  private final WriteRateLimiter byteAMs = new WriteRateLimiter(1_000, now::get, now::addAndGet);
 
   @Test
   void aCompactionWaitsForItsBytesAndForThoseOfFlushes() {
@@ -43,7 +43,7 @@ class WriteRateTest {
 
   @Test
   void withoutALimitNobodyWaits() {
-    new WriteRate(0, now::get, now::addAndGet).compacted(1L << 40, () -> false);
+    new WriteRateLimiter(0, now::get, now::addAndGet).compacted(1L << 40, () -> false);
     assertThat(now).hasValue(0);
   }
 }

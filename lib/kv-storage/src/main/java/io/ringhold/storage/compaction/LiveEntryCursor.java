@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The entries of some tables that a reader of a version still needs. A merge judges by the tables
+/// Iterates over the entries of some tables that readers still need. A merge judges by the tables
 /// that it reads. This cursor looks each key up in the other levels, which is slower, but exact.
-final class LiveEntries extends EntryCursor {
+final class LiveEntryCursor extends EntryCursor {
   private final Version version;
   private final int level;
   private final Predicate<Entry> kept;
@@ -22,7 +22,7 @@ final class LiveEntries extends EntryCursor {
   private long skippedBytes;
 
   /// @param tables one table of a deeper level, or all of level 0
-  LiveEntries(Version version, int level, List<Table> tables, Predicate<Entry> kept, long nowMs)
+  LiveEntryCursor(Version version, int level, List<Table> tables, Predicate<Entry> kept, long nowMs)
       throws IOException {
     this.version = version;
     this.level = level;

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// A placement while it is being made: what can stay stays, shards with too few replicas are
-/// filled, then nodes with many give to nodes with few.
+/// Assigns replicas to nodes: those that can stay do, shards with too few replicas are filled, then
+/// nodes with many give to nodes with few.
 ///
 /// The ring proposes, the loads decide (in the spirit of consistent hashing with bounded loads,
 /// Mirrokni et al., SODA 2018): a replica goes to the first node on its shard's walk that has room.
 /// No zone ever holds more replicas of a shard than it must. Nodes and zones are numbered, and each
 /// node knows its shards, so that a thousand nodes take no longer than a person waits.
-final class Draft {
+final class PlacementBuilder {
   private final List<Node> nodes;
   private final int[] zones;
   private final int replication;
@@ -27,7 +27,7 @@ final class Draft {
   private final BitSet[] full; // by node: zones known to have no room for any shard of it
   private final int[] loads;
 
-  Draft(List<Node> unsorted, int shards, int replication) {
+  PlacementBuilder(List<Node> unsorted, int shards, int replication) {
     this.nodes = unsorted.stream().sorted(Comparator.comparing(Node::name)).toList();
     this.replication = replication;
     this.perZone = Zones.replicasMax(nodes, replication);

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The files of a log: one for each number, and spare ones to be written over.
-record Segments(FileSystem files, Path directory) {
+/// Creates, lists and recycles the segment files of a write-ahead log.
+record SegmentFiles(FileSystem files, Path directory) {
   private static final Pattern NAME = Pattern.compile("([0-9]{12})\\.wal");
   private static final Pattern SPARE = Pattern.compile("[0-9]{12}\\.spare");
 

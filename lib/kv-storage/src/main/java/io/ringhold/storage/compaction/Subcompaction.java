@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a compaction within one range of keys. The first thread that comes writes it.
-final class Slice {
+/// One key range of a parallel compaction. The first thread that comes writes it.
+final class Subcompaction {
   interface Work {
     List<TableInfo> write() throws IOException;
   }
@@ -22,7 +22,7 @@ final class Slice {
   private List<TableInfo> tables = List.of();
   private @Nullable Throwable failure;
 
-  Slice(Work work) {
+  Subcompaction(Work work) {
     untaken = new AtomicReference<>(work);
   }
 
@@ -30,7 +30,7 @@ final class Slice {
   /// runs any more when this ends.
   ///
   /// @throws NoSpaceException or [CancelledException] after the tables of all slices are deleted
-  static List<TableInfo> writeAll(List<Slice> slices, Executor others, TableOutput output)
+  static List<TableInfo> writeAll(List<Subcompaction> slices, Executor others, TableOutput output)
       throws IOException {
     var failed = new AtomicBoolean();
     slices.stream().skip(1).forEach(slice -> others.execute(() -> slice.write(failed)));

@@ -8,14 +8,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Reads the parts of a table: each ends with how it is stored and a checksum.
+/// Reads, verifies and decompresses the parts of an SSTable: blocks, filter, index and properties.
 ///
 /// ```
 /// bytes | codec u8 | raw length u32 | checksum u32        codec 0: as they are, 1: LZ4
 /// ```
 ///
 /// @param id seeds the checksums
-record Part(Path path, ReadFile file, TableId id) {
+record PartReader(Path path, ReadFile file, TableId id) {
   static final int RAW = 0;
   static final int LZ4 = 1;
   private static final int TRAILER_BYTES = 9;

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 /// A dot supersedes the earlier writes of its actor that the actor does not have. So a replica that
 /// [is catching up][Replica#isCatchingUp] gives one only if no other can, and gets the key from the
 /// others first.
-final class Write {
-  private final Group group;
+final class QuorumWrite {
+  private final ReplicaSetClient group;
   private final Hints hints;
   private final Bytes key;
   private final Change change;
@@ -35,8 +35,8 @@ final class Write {
   private int awaited;
   private boolean answered;
 
-  Write(
-      Group group,
+  QuorumWrite(
+      ReplicaSetClient group,
       Hints hints,
       Bytes key,
       Change change,

@@ -3,9 +3,8 @@ package io.ringhold.storage;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 
-/// Who does an engine's work that no caller waits for. A seam: under a seed, tests do it themselves
-/// and choose its order.
-interface Background {
+/// Schedules an engine's flushes, compactions and scrubs. Seeded tests replace it to set the order.
+interface BackgroundScheduler {
   void flush(Runnable work, Duration delay);
 
   void compact(Runnable work, Duration delay);

@@ -1,7 +1,7 @@
 package io.ringhold.storage.sstable;
 
-/// What a read means for the cache.
-enum Reading {
+/// Says whether a read fills the block cache, and whether it counts as a use.
+enum CachePolicy {
   /// A get or a scan: it counts as a use, and what is missing comes in on trial.
   ASKED,
   /// For whoever reads everything once: the cache stays as it is.

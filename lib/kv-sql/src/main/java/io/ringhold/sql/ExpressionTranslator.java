@@ -32,7 +32,7 @@ import net.sf.jsqlparser.statement.select.AllColumns;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the expressions of one statement from JSqlParser's classes into ours.
-final class Expressions {
+final class ExpressionTranslator {
   private static final int NODES_MAX = 10_000;
   private static final int DEPTH_MAX = 100;
   private static final int PATH_MAX = 8;
@@ -49,7 +49,7 @@ final class Expressions {
   private List<String> titles = List.of();
   private List<Expression> titled = List.of();
 
-  Expressions(long nowMs, List<Value> parameters) {
+  ExpressionTranslator(long nowMs, List<Value> parameters) {
     this.nowMs = nowMs;
     this.parameters = parameters;
   }
@@ -104,13 +104,13 @@ final class Expressions {
       case SignedExpression signed
           when signed.getSign() == '-' && signed.getExpression() instanceof DoubleValue digits ->
           number("-", digits);
-      case StringValue text -> new Expr.Constant(Value.of(Tokens.unquoted(text.toString())));
+      case StringValue text -> new Expr.Constant(Value.of(Tokenizer.unquoted(text.toString())));
       case HexValue hex when hex.toString().strip().matches("[xX]'\\w*'") ->
           new Expr.Constant(
               new Value.Text(
                   Bytes.wrap(
                       HexFormat.of()
-                          .parseHex(Tokens.unquoted(hex.toString().strip().substring(1))))));
+                          .parseHex(Tokenizer.unquoted(hex.toString().strip().substring(1))))));
       case Column column ->
           indexOf(titles, column) < 0
               ? column(column)
@@ -166,13 +166,13 @@ final class Expressions {
   }
 
   private static Bytes escape(String literal) {
-    if (literal.equals(Tokens.BACKSLASH)) {
+    if (literal.equals(Tokenizer.BACKSLASH)) {
       return Bytes.utf8("\\");
     }
     if (!literal.matches("'([^']|'')'")) {
       throw SqlException.invalid("ESCAPE takes one character, as in LIKE 'a!_%' ESCAPE '!'");
     }
-    return Bytes.utf8(Tokens.unquoted(literal));
+    return Bytes.utf8(Tokenizer.unquoted(literal));
   }
 
   private Expr in(InExpression in) {
@@ -212,7 +212,7 @@ final class Expressions {
 
   private Expr column(Column column) {
     List<String> path =
-        Stream.of(column.toString().split("\"\\.\"", -1)).map(Expressions::plain).toList();
+        Stream.of(column.toString().split("\"\\.\"", -1)).map(ExpressionTranslator::plain).toList();
     if (path.size() > PATH_MAX) {
       throw tooLarge();
     }
@@ -307,9 +307,9 @@ final class Expressions {
     throw SqlException.invalid("a list in parentheses is needed instead of " + plain(expression));
   }
 
-  /// Without the quotes that [Tokens] added.
+  /// Without the quotes that [Tokenizer] added.
   static String plain(Object parsed) {
-    return parsed.toString().replace("\"", "").replace(Tokens.DOT_IN_NAME, '.');
+    return parsed.toString().replace("\"", "").replace(Tokenizer.DOT_IN_NAME, '.');
   }
 
   static SqlException unsupported(Object parsed) {

@@ -5,12 +5,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// The bytes a second that all flushes and compactions of an engine may write together.
+/// Limits the bytes a second that all flushes and compactions of an engine write together.
 ///
 /// Only compactions wait, also for the bytes of flushes. A flush that waited would soon stop the
 /// thread that applies the log, and reads with it. Compactions keep half of the rate at least,
 /// because nothing slows the flushes of a follower down.
-final class WriteRate {
+final class WriteRateLimiter {
   /// So much of an idle time may be made up for.
   private static final long BURST_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -30,7 +30,7 @@ final class WriteRate {
 
   /// @param bytesPerSecond 0 for no limit
   /// @param clock in nanoseconds, as `sleep` is
-  WriteRate(long bytesPerSecond, LongSupplier clock, LongConsumer sleep) {
+  WriteRateLimiter(long bytesPerSecond, LongSupplier clock, LongConsumer sleep) {
     this.bytesPerSecond = bytesPerSecond;
     nanosPerByte = bytesPerSecond == 0 ? 0 : 1e9 / bytesPerSecond;
     this.clock = clock;

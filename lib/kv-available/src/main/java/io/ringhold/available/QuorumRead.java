@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// One read: values from the nearest replica, digests from the others, and their values only if
-/// they differ. The client is answered at R; replicas that are behind are repaired after that.
-final class Read {
-  private final Group group;
+/// Coordinates one quorum read: it gets values from the nearest replica, digests from the others,
+/// and their values only if they differ. It answers at R, and then repairs stale replicas.
+final class QuorumRead {
+  private final ReplicaSetClient group;
   private final Bytes key;
   private final int r;
   private final Runnable onRepair;
@@ -28,7 +28,7 @@ final class Read {
   private int awaited;
   private boolean answered;
 
-  Read(Group group, Bytes key, int r, Runnable onRepair, Consumer<Outcome> then) {
+  QuorumRead(ReplicaSetClient group, Bytes key, int r, Runnable onRepair, Consumer<Outcome> then) {
     this.group = group;
     this.key = key;
     this.r = r;

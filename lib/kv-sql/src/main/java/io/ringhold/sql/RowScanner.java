@@ -7,12 +7,12 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows that match a condition, until there are no more or the budget is spent.
-final class Reader {
+/// Scans the rows that match a WHERE condition, until they end or the call's budget is spent.
+final class RowScanner {
   private final Store store;
   private final Expr where;
   private final boolean reverse;
-  private final Budget budget;
+  private final CallBudget budget;
   private final RowNotices notices;
   private final Deque<KeyRange> ranges;
   private final Deque<Store.Entry> page = new ArrayDeque<>();
@@ -22,8 +22,13 @@ final class Reader {
   private boolean hasAdvanced;
 
   /// @param position from an earlier reader; empty at the beginning
-  Reader(
-      Store store, Expr where, boolean reverse, Bytes position, Budget budget, RowNotices notices) {
+  RowScanner(
+      Store store,
+      Expr where,
+      boolean reverse,
+      Bytes position,
+      CallBudget budget,
+      RowNotices notices) {
     this.store = store;
     this.where = where;
     this.reverse = reverse;
@@ -101,6 +106,6 @@ final class Reader {
 
   /// Points at the border between the keys that were read and the others.
   Cursor cursor(long returned, List<List<Value>> kept) {
-    return new Cursor(position, returned, kept, notices.undecided(), new Carried.Nothing());
+    return new Cursor(position, returned, kept, notices.undecided(), new IsolationState.Nothing());
   }
 }

@@ -13,11 +13,11 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /// Runs INSERT, UPSERT, UPDATE and DELETE by computing the write for each row.
-record Writing(Store store, Cursor cursor, Budget budget, RowNotices notices) {
+record WriteExecutor(Store store, Cursor cursor, CallBudget budget, RowNotices notices) {
 
   private static final Bytes EMPTY_OBJECT = Bytes.utf8("{}");
 
-  Step insert(Statement.Insert insert) throws InterruptedException {
+  CallResult insert(Statement.Insert insert) throws InterruptedException {
     var constants = new Row(List.of(), budget, notices::comparedMixedTypes);
     Map<Bytes, Store.Change> changes = new LinkedHashMap<>();
     long bytes = 0;
@@ -33,23 +33,24 @@ record Writing(Store store, Cursor cursor, Budget budget, RowNotices notices) {
         throw SqlException.invalid("key %s is in two rows".formatted(Explanation.literal(key)));
       }
       bytes += requireNonNullElse(change.value(), Bytes.EMPTY).length();
-      Budget.requireRoom(changes.size(), bytes);
+      CallBudget.requireRoom(changes.size(), bytes);
     }
     return put(List.copyOf(changes.values()));
   }
 
-  private Step put(List<Store.Change> changes) throws InterruptedException {
+  private CallResult put(List<Store.Change> changes) throws InterruptedException {
     long bytes = changes.stream().mapToLong(Store.Change::bytes).sum();
-    Optional<NotAtomic> why = NotAtomic.of(changes.size(), bytes, store.hasTransactions());
+    Optional<NonAtomicReason> why =
+        NonAtomicReason.of(changes.size(), bytes, store.hasTransactions());
     if (why.isEmpty()) {
       requireNew(store.writeAtomically(changes));
-      return Step.atomic(changes.size());
+      return CallResult.atomic(changes.size());
     }
     for (List<Store.Change> some :
         changes.stream().gather(Gatherers.windowFixed(store.changesAtOnce())).toList()) {
       requireNew(store.write(some).stream().findFirst());
     }
-    return Step.lastOfRowByRow(changes.size(), why.get());
+    return CallResult.lastOfRowByRow(changes.size(), why.get());
   }
 
   private static void requireNew(Optional<Store.Change> refused) {
@@ -68,19 +69,20 @@ record Writing(Store store, Cursor cursor, Budget budget, RowNotices notices) {
     throw SqlException.invalid("a key must be a text, or an integer from -2^48 to 2^62");
   }
 
-  Step update(Statement.Update update) throws InterruptedException {
+  CallResult update(Statement.Update update) throws InterruptedException {
     return change(update.where(), row -> assigned(row.entry(), update.assignments(), row));
   }
 
-  Step delete(Statement.Delete delete) throws InterruptedException {
+  CallResult delete(Statement.Delete delete) throws InterruptedException {
     return change(
         delete.where(),
         row -> new Store.Change(row.entry().key(), null, 0, row.entry().version(), false));
   }
 
-  private Step change(Expr where, Function<Row, Store.Change> change) throws InterruptedException {
-    var reader = new Reader(store, where, false, cursor.position(), budget, notices);
-    return new Changing(store, reader, where, change).run(cursor.carried());
+  private CallResult change(Expr where, Function<Row, Store.Change> change)
+      throws InterruptedException {
+    var scanner = new RowScanner(store, where, false, cursor.position(), budget, notices);
+    return new UpdateDeleteExecutor(store, scanner, where, change).run(cursor.isolation());
   }
 
   private static Store.Change assigned(Store.Entry old, Map<Expr, Expr> assignments, Row row) {
@@ -90,7 +92,7 @@ record Writing(Store store, Cursor cursor, Budget budget, RowNotices notices) {
       Value next = row.compute(assignment.getValue());
       if (assignment.getKey() instanceof Expr.Member(var path)) {
         value =
-            Budget.requireSmall(
+            CallBudget.requireSmall(
                 with(
                         JsonText.tryParse(value).orElseThrow(() -> noObject(old.key())),
                         path,

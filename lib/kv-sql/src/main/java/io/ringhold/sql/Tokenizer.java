@@ -9,10 +9,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Prepares a statement for JSqlParser, which knows the keywords of many dialects. Here every word
+/// Tokenizes SQL text for JSqlParser, which knows the keywords of many dialects. Here every word
 /// that is not one of ours is put in quotes. So `default`, `user` or `size` can be names, and no
 /// input reaches the rest of that grammar.
-final class Tokens {
+final class Tokenizer {
   /// The parser would split a name at a dot, even in quotes. This character has no other meaning.
   static final char DOT_IN_NAME = 0xe000;
 
@@ -38,7 +38,7 @@ final class Tokens {
       Pattern.compile(
           "SELECT|DISTINCT|AS|FROM|WHERE|GROUP|BY|HAVING|ORDER|ASC|DESC|LIMIT|INSERT|UPSERT|INTO|VALUES|UPDATE|SET|DELETE|AND|OR|NOT|IN|IS|NULL|LIKE|BETWEEN|TRUE|FALSE|EXPLAIN");
 
-  private Tokens() {}
+  private Tokenizer() {}
 
   static List<String> of(String statement) {
     if (statement.length() > CHARACTERS_MAX) {

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Work that any thread of a pool may do, but never two at once. Each run sees what the one before
-/// did, and no thread waits for another.
-final class SerialWork {
+/// Runs one task on a thread pool on request, never twice at once. Each run sees what the one
+/// before did, and no thread waits for another.
+final class SerialTask {
   private final BiConsumer<Runnable, Duration> pool;
   private final Runnable work;
 
@@ -15,7 +15,7 @@ final class SerialWork {
 
   private boolean isRunning;
 
-  SerialWork(BiConsumer<Runnable, Duration> pool, Runnable work) {
+  SerialTask(BiConsumer<Runnable, Duration> pool, Runnable work) {
     this.pool = pool;
     this.work = work;
   }

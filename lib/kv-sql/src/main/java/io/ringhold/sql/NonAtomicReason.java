@@ -3,7 +3,7 @@ package io.ringhold.sql;
 import java.util.Optional;
 
 /// Why an SQL statement writes row by row instead of atomically. Cursors hold the constants' names.
-enum NotAtomic {
+enum NonAtomicReason {
   TOO_LARGE("it changed more than 1,000 rows or 3 MiB. Divide it by ranges of keys"),
   TOO_LONG(
       "it needed several calls to find its rows, and they were too large, or too many for your quota, to be read again in one. Narrow its range of keys"),
@@ -14,12 +14,12 @@ enum NotAtomic {
 
   private final String cause;
 
-  NotAtomic(String cause) {
+  NonAtomicReason(String cause) {
     this.cause = cause;
   }
 
   /// Empty if so many changes can be one write.
-  static Optional<NotAtomic> of(int rows, long bytes, boolean hasTransactions) {
+  static Optional<NonAtomicReason> of(int rows, long bytes, boolean hasTransactions) {
     if (rows > ROWS_MAX || bytes > BYTES_MAX) {
       return Optional.of(TOO_LARGE);
     }

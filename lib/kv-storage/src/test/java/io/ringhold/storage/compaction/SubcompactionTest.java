@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class SliceTest {
+class SubcompactionTest {
   private static final Path DIRECTORY = Path.of("/data");
 
   private final MemoryFileSystem files = new MemoryFileSystem();
@@ -55,27 +55,27 @@ class SliceTest {
     var full = new NoSpaceException("full");
     var broken = new IOException("sync");
     var overtaken =
-        new Slice(() -> {
+        new Subcompaction(() -> {
           busyPool.forEach(Runnable::run);
           throw full;
         });
     assertThatThrownBy(() -> writeAll(overtaken, failing(broken))).isSameAs(broken);
   }
 
-  private List<TableInfo> writeAll(Slice... slices) throws IOException {
+  private List<TableInfo> writeAll(Subcompaction... slices) throws IOException {
     files.createDirectories(DIRECTORY);
-    return Slice.writeAll(List.of(slices), busyPool::add, output);
+    return Subcompaction.writeAll(List.of(slices), busyPool::add, output);
   }
 
-  private Slice table() {
+  private Subcompaction table() {
     var memtable = new Memtable();
     memtable.put(new byte[1], 1, new byte[300_000]);
-    return new Slice(
+    return new Subcompaction(
         () -> output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), false, 0));
   }
 
-  private static Slice failing(IOException why) {
-    return new Slice(() -> {
+  private static Subcompaction failing(IOException why) {
+    return new Subcompaction(() -> {
       throw why;
     });
   }

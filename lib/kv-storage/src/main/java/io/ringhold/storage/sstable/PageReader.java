@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 
-/// Reads pieces of a part that has one checksum in the file. Each piece gets its own, in memory,
-/// from bytes that have just passed that of the whole part.
-final class Pages {
-  private final Part parts;
+/// Reads single pages of an SSTable's index or filter, which has only one checksum in the file.
+/// Each page gets its own, in memory, from bytes that have just passed that of the whole.
+final class PageReader {
+  private final PartReader parts;
   private final long partAt;
   private final int[] starts;
   private final int[] checksums;
@@ -16,7 +16,8 @@ final class Pages {
   /// @param checked the part, as it is in the file
   /// @param start where a page begins in it
   /// @param end where the last one ends
-  Pages(Part parts, long partAt, byte[] checked, int count, IntUnaryOperator start, int end) {
+  PageReader(
+      PartReader parts, long partAt, byte[] checked, int count, IntUnaryOperator start, int end) {
     this.parts = parts;
     this.partAt = partAt;
     starts = new int[count + 1];
@@ -30,7 +31,8 @@ final class Pages {
 
   byte[] read(int page) throws IOException {
     long at = partAt + starts[page];
-    byte[] bytes = Part.readWhole(parts.path(), parts.file(), at, starts[page + 1] - starts[page]);
+    byte[] bytes =
+        PartReader.readWhole(parts.path(), parts.file(), at, starts[page + 1] - starts[page]);
     if (checksum(bytes, 0, bytes.length) != checksums[page]) {
       throw new CorruptFileException(parts.path(), at, "checksum of a page of the index or filter");
     }

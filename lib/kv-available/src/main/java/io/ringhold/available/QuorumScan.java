@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// One page of a scan: merges the pages of the first R replicas, as far as all of them reach.
-final class RangeRead {
-  private final Group group;
+/// Reads one page of a scan by merging the pages of R replicas, as far as all of them reach.
+final class QuorumScan {
+  private final ReplicaSetClient group;
   private final Request.GetRange request;
   private final int r;
   private final Consumer<Optional<Reply.Page>> then;
@@ -17,7 +17,11 @@ final class RangeRead {
   private int awaited;
   private boolean answered;
 
-  RangeRead(Group group, Request.GetRange request, int r, Consumer<Optional<Reply.Page>> then) {
+  QuorumScan(
+      ReplicaSetClient group,
+      Request.GetRange request,
+      int r,
+      Consumer<Optional<Reply.Page>> then) {
     this.group = group;
     this.request = request;
     this.r = r;

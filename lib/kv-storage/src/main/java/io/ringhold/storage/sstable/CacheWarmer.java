@@ -5,16 +5,16 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 
-/// A table that is going to take the place of others, also in the cache: what was merged would be
-/// cold to its readers all at once. Holds its table until it is closed.
-public final class CompactedTable implements Closeable {
+/// Loads those blocks of a newly compacted table into the cache whose keys were cached before, or
+/// they would all turn cold at once. Holds its table until it is closed.
+public final class CacheWarmer implements Closeable {
   private final Table table;
   private final BlockCache cache;
 
   /// Blocks that are not in the cache yet, where readers had one.
   private final BitSet wanted = new BitSet();
 
-  public CompactedTable(Table table, BlockCache cache) {
+  public CacheWarmer(Table table, BlockCache cache) {
     this.table = table;
     this.cache = cache;
     table.retain();
@@ -28,7 +28,7 @@ public final class CompactedTable implements Closeable {
   public void prepare(List<Table> before) throws IOException {
     var opened = table.opened();
     for (int number = 0; number < opened.index().pages(); number++) {
-      var page = opened.index().page(number, Reading.ONCE);
+      var page = opened.index().page(number, CachePolicy.ONCE);
       for (int slot = 0; slot < page.count(); slot++) {
         byte[] key = page.key(slot);
         if (before.stream().anyMatch(other -> other.isCached(key))) {
@@ -40,17 +40,17 @@ public final class CompactedTable implements Closeable {
 
   private void want(OpenTable opened, int block) throws IOException {
     if (cache.hasRoom()) {
-      var _ = opened.block(block, Reading.AHEAD);
+      var _ = opened.block(block, CachePolicy.AHEAD);
     } else {
       wanted.set(block);
     }
   }
 
   /// Takes the room that they have left.
-  public void succeed() throws IOException {
+  public void finish() throws IOException {
     var opened = table.opened();
     for (int block = wanted.nextSetBit(0); block >= 0; block = wanted.nextSetBit(block + 1)) {
-      var _ = opened.block(block, Reading.AHEAD);
+      var _ = opened.block(block, CachePolicy.AHEAD);
     }
   }
 

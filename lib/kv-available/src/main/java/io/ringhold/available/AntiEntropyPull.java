@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Fetches what one other replica has, round after round, by descending where the Merkle trees
 /// differ. After a round this replica has everything that the other had when the round began.
-final class Pull {
+final class AntiEntropyPull {
   /// With one at a time, a round would take a round trip for each of thousands of leaves.
   private static final int REQUESTS_AT_ONCE = 32;
 
@@ -25,9 +25,9 @@ final class Pull {
   /// @param from in a leaf, the first key that is still to compare
   private record Difference(int node, long theirs, Bytes from) {}
 
-  private final Group group;
+  private final ReplicaSetClient group;
   private final Actor peer;
-  private final Contents contents;
+  private final ReplicaData contents;
   private final Deque<Difference> differences = new ArrayDeque<>();
   private int awaited;
 
@@ -44,7 +44,7 @@ final class Pull {
   private Reply.@Nullable Status completed;
   private boolean hasNewRound;
 
-  Pull(Group group, Actor peer, Contents contents) {
+  AntiEntropyPull(ReplicaSetClient group, Actor peer, ReplicaData contents) {
     this.group = group;
     this.peer = peer;
     this.contents = contents;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// The row, byte and time limits of one SQL call. A statement that needs more ends with a cursor.
-final class Budget {
+final class CallBudget {
   static final int ROWS_READ_MAX = 200_000;
   static final long BYTES_READ_MAX = 128 << 20;
   static final int PAGE_ROWS = 1_000;
@@ -29,7 +29,7 @@ final class Budget {
   private long rows;
   private long bytes;
 
-  Budget(long rowsMax) {
+  CallBudget(long rowsMax) {
     this.rowsMax = rowsMax;
   }
 
@@ -70,7 +70,7 @@ final class Budget {
   }
 
   static long bytes(List<Value> row) {
-    return row.stream().mapToLong(Budget::bytes).sum();
+    return row.stream().mapToLong(CallBudget::bytes).sum();
   }
 
   static Bytes requireSmall(Bytes value) {

@@ -10,12 +10,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// All places where a shard's entries are at one moment. Whoever retains a view can read it for as
-/// long as it likes: memtables only grow at sequences the reader does not look at, and the tables
-/// of a held version stay on disk.
+/// The memtables and tables that make up a shard at one moment. Whoever retains a view can read it
+/// for as long as it likes: memtables only grow at sequences the reader does not look at, and the
+/// tables of a held version stay on disk.
 ///
 /// @param sealed oldest first
-record View(Memtable active, List<Memtable> sealed, Version version) {
+record ReadView(Memtable active, List<Memtable> sealed, Version version) {
 
   boolean tryRetain() {
     return version.tryRetain();
@@ -57,18 +57,18 @@ record View(Memtable active, List<Memtable> sealed, Version version) {
     return active.bytes() + sealed.stream().mapToLong(Memtable::bytes).sum();
   }
 
-  View afterRotation() {
+  ReadView afterRotation() {
     var older = new ArrayList<>(sealed);
     older.add(active);
-    return new View(new Memtable(), List.copyOf(older), version);
+    return new ReadView(new Memtable(), List.copyOf(older), version);
   }
 
-  View afterFlush(Version next) {
+  ReadView afterFlush(Version next) {
     // A copy, for a part of a list keeps all of it.
-    return new View(active, List.copyOf(sealed.subList(1, sealed.size())), next);
+    return new ReadView(active, List.copyOf(sealed.subList(1, sealed.size())), next);
   }
 
-  View afterCompaction(Version next) {
-    return new View(active, sealed, next);
+  ReadView afterCompaction(Version next) {
+    return new ReadView(active, sealed, next);
   }
 }

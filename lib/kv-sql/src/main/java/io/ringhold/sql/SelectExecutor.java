@@ -1,0 +1,72 @@
+package io.ringhold.sql;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs one call of a SELECT: it streams, sorts or groups the matching rows.
+record SelectExecutor(
+    Statement.Select select, Cursor cursor, CallBudget budget, RowNotices notices) {
+  CallResult run(Store store) throws InterruptedException {
+    var scanner =
+        new RowScanner(
+            store, select.where(), select.isReverse(), cursor.position(), budget, notices);
+    if (select.streams()) {
+      return stream(scanner);
+    }
+    return select.grouping() instanceof Statement.Grouping grouping
+        ? group(scanner, grouping)
+        : sort(scanner);
+  }
+
+  private CallResult stream(RowScanner scanner) throws InterruptedException {
+    List<List<Value>> rows = new ArrayList<>();
+    long wanted = select.limit() - cursor.returned();
+    long bytes = 0;
+    while (rows.size() < wanted
+        && (scanner.isWithinKey()
+            || (rows.size() < CallBudget.PAGE_ROWS && bytes < CallBudget.PAGE_BYTES))
+        && scanner.next() instanceof Row row) {
+      rows.add(row.compute(select.columns()));
+      bytes += CallBudget.bytes(rows.getLast());
+    }
+    return scanner.isAtEnd() || rows.size() >= wanted
+        ? complete(rows)
+        : new CallResult(
+            select.titles(), rows, 0, scanner.cursor(cursor.returned() + rows.size(), List.of()));
+  }
+
+  private CallResult sort(RowScanner scanner) throws InterruptedException {
+    var sorted = new SortedRows(select);
+    sorted.restore(cursor);
+    while (scanner.next() instanceof Row row) {
+      sorted.add(row);
+    }
+    return scanner.isAtEnd() ? complete(sorted.selected()) : unfinished(scanner, sorted.kept());
+  }
+
+  private CallResult group(RowScanner scanner, Statement.Grouping grouping)
+      throws InterruptedException {
+    var groups = new GroupAccumulator(grouping, cursor);
+    while (scanner.next() instanceof Row row) {
+      groups.add(row);
+    }
+    if (!scanner.isAtEnd()) {
+      return unfinished(scanner, groups.rows());
+    }
+    var sorted = new SortedRows(select);
+    groups.rows().stream()
+        .map(group -> new Row(group, budget, notices::comparedMixedTypes))
+        .filter(group -> group.compute(grouping.having()).isTrue())
+        .forEach(sorted::add);
+    return complete(sorted.selected());
+  }
+
+  private CallResult complete(List<List<Value>> rows) {
+    return new CallResult(select.titles(), rows, 0, null);
+  }
+
+  /// Without rows: nobody must take a part of a sum for the whole.
+  private CallResult unfinished(RowScanner scanner, List<List<Value>> kept) {
+    return new CallResult(select.titles(), List.of(), 0, scanner.cursor(0, kept));
+  }
+}
