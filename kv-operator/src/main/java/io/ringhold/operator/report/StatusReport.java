@@ -13,6 +13,7 @@ import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.MemberLoss;
 import io.ringhold.operator.plan.ObjectSync;
 import io.ringhold.operator.plan.Operation;
+import java.lang.module.ModuleDescriptor.Version;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
@@ -101,7 +102,7 @@ public final class StatusReport {
     status.version =
         known.belonging().stream()
             .map(KvView.Member::version)
-            .min(Comparator.naturalOrder())
+            .min(Comparator.comparing(StatusReport::parseVersion))
             .orElse(null);
     KvClusterStatus.Shards shards = new KvClusterStatus.Shards();
     shards.total = known.health().size();
@@ -111,6 +112,15 @@ public final class StatusReport {
     shards.summary = shards.whole + "/" + shards.total;
     status.shards = shards;
     status.members = members(known);
+  }
+
+  /// Text that is no version counts as the oldest, so that the status shows it.
+  private static Version parseVersion(String text) {
+    try {
+      return Version.parse(text);
+    } catch (IllegalArgumentException _) {
+      return Version.parse("0");
+    }
   }
 
   private static int count(KvView.Known known, Level level) {

@@ -11,6 +11,7 @@ import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.Operation;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,10 @@ final class StatusReportTest {
   private final KvCluster cluster = new KvCluster();
 
   private KvClusterStatus report(KubeView.Volume... volumes) {
+    return report(new KvView.Unknown("nobody was asked"), volumes);
+  }
+
+  private KvClusterStatus report(KvView kv, KubeView.Volume... volumes) {
     var kube =
         new KubeView(
             List.of(),
@@ -31,8 +36,7 @@ final class StatusReportTest {
             List.of(),
             true,
             KubeView.Tls.NONE);
-    var seen =
-        new ObservedState(Instant.EPOCH, cluster, kube, new KvView.Unknown("nobody was asked"));
+    var seen = new ObservedState(Instant.EPOCH, cluster, kube, kv);
     var operation = new Operation(Operation.Type.Unknown, "", "AwaitAnswer", "waits");
     return StatusReport.of(seen, operation, null);
   }
@@ -69,5 +73,42 @@ final class StatusReportTest {
     String written = Serialization.asJson(first);
     cluster.setStatus(Serialization.unmarshal(written, KvClusterStatus.class));
     assertThat(Serialization.asJson(report(volume(GIB, GIB)))).isEqualTo(written);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0.9.0, 0.10.0",
+    "0.1.9, 0.1.10",
+    "0.10.0, 1.0.0",
+    "0.10.0-SNAPSHOT, 0.10.0",
+    "'', 0.1.0",
+    "dev, 0.1.0"
+  })
+  void theVersionIsTheOldestThatAMemberRuns(String older, String newer) {
+    assertThat(report(running(older, newer)).version).isEqualTo(older);
+    assertThat(report(running(newer, older)).version).isEqualTo(older);
+  }
+
+  private static KvView running(String... versions) {
+    List<KvView.Member> members =
+        Stream.of(versions)
+            .map(v -> new KvView.Member("on-" + v, v, KvView.State.ACTIVE, "", v, true, true, 0, 0))
+            .toList();
+    return new KvView.Known(
+        "id",
+        1,
+        1,
+        "",
+        KvView.Level.WHOLE,
+        members,
+        List.of(),
+        List.of(),
+        0,
+        0,
+        false,
+        0,
+        true,
+        0,
+        List.of());
   }
 }
