@@ -74,7 +74,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private final Observer observer;
   private final Actuator actuator;
   private final EventRecorder events;
-  private final RestoreJobRunner restores;
+  private final RestoreJobRunner restoreJobs;
   private final OperatorMeters meters;
 
   /// What takes something away is done when two looks in a row lead to it. Forgetting this, in a
@@ -113,7 +113,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   KvClusterReconciler(KubernetesClient client, MeterRegistry registry, Observer observer) {
     this.observer = observer;
     actuator = new Actuator(client, observer.unchanged());
-    restores = new RestoreJobRunner(client);
+    restoreJobs = new RestoreJobRunner(client);
     events =
         new EventRecorder(
             client, Optional.ofNullable(System.getenv("HOSTNAME")).orElse(ResourceNames.OPERATOR));
@@ -166,7 +166,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     Plan plan = Planner.next(seen);
     String error = act(id, seen, plan.action());
     KvClusterStatus status = StatusReport.of(seen, plan.operation(), error);
-    restores.advance(seen, status);
+    restoreJobs.advance(seen, status);
     meters.cluster(seen, status);
     Duration lookAgain = error == null ? plan.lookAgain() : AFTER_FAILURE;
     if (same(seen.status(), status) || seen.cluster().isMarkedForDeletion()) {

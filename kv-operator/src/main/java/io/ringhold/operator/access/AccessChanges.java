@@ -34,7 +34,7 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
   AccessChanges(KubernetesClient client) {
-    this(client, cluster -> ResourceNames.host(cluster) + ":" + ResourceNames.GRPC);
+    this(client, ResourceNames::address);
   }
 
   interface Change {

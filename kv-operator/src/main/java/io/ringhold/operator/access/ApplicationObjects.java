@@ -80,8 +80,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     new SecureRandom().nextBytes(random);
     Secret wanted =
         secret()
-            .addToStringData(
-                "RINGHOLD_ENDPOINTS", ResourceNames.host(cluster) + ":" + ResourceNames.GRPC)
+            .addToStringData("RINGHOLD_ENDPOINTS", ResourceNames.address(cluster))
             .addToStringData("RINGHOLD_USER", user.getMetadata().getName())
             .addToStringData(PASSWORD, Base64.getUrlEncoder().encodeToString(random))
             .build();

@@ -25,7 +25,6 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
   private static final Comparator<ObjectMeta> OLDEST_FIRST =
       Comparator.comparing(ObjectMeta::getCreationTimestamp).thenComparing(ObjectMeta::getName);
 
-  private final KubernetesClient client;
   private final AccessChanges changes;
   private final InstantSource clock;
 
@@ -35,7 +34,6 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
   }
 
   KvUserReconciler(AccessChanges changes, InstantSource clock) {
-    this.client = changes.client();
     this.changes = changes;
     this.clock = clock;
   }
@@ -57,7 +55,7 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
                 "the KvUser %s already describes this service account; delete one of the two"
                     .formatted(older.get()));
           }
-          ApplicationObjects objects = new ApplicationObjects(client, user);
+          ApplicationObjects objects = new ApplicationObjects(changes.client(), user);
           List<String> missing;
           try {
             missing = access.setUser(name(user), user.getSpec());
@@ -79,7 +77,7 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
 
   @Override
   public DeleteControl cleanup(KvUser user, Context<KvUser> context) {
-    new ApplicationObjects(client, user).deleteSecret();
+    new ApplicationObjects(changes.client(), user).deleteSecret();
     return sameUser(user, context)
             .anyMatch(other -> !other.getName().equals(user.getMetadata().getName()))
         ? DeleteControl.defaultDelete()

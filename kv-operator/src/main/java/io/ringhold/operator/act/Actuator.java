@@ -73,12 +73,7 @@ public final class Actuator {
               "/api/v1/namespaces/%s/persistentvolumeclaims/%s".formatted(namespace, name),
               only(uid));
       case Action.NoteDisk(var name, var uid, var storeId) ->
-          editVolume(
-              namespace,
-              name,
-              uid,
-              claim ->
-                  claim.getMetadata().setAnnotations(with(claim, ResourceNames.STORE, storeId)));
+          editVolume(namespace, name, uid, claim -> annotate(claim, ResourceNames.STORE, storeId));
       case Action.ProtectVolume(var name, var uid) ->
           editVolume(namespace, name, uid, claim -> protect(claim, ArgoCd.FOR_CLAIMS));
       case Action.GrowVolume(var name, var uid, var size) ->
@@ -194,18 +189,16 @@ public final class Actuator {
   }
 
   private static void protect(HasMetadata object, List<String> options) {
-    object
-        .getMetadata()
-        .setAnnotations(with(object, ArgoCd.SYNC_OPTIONS, ArgoCd.syncOptions(object, options)));
+    annotate(object, ArgoCd.SYNC_OPTIONS, ArgoCd.syncOptions(object, options));
   }
 
-  private static Map<String, String> with(HasMetadata object, String key, String value) {
+  private static void annotate(HasMetadata object, String key, String value) {
     Map<String, String> annotations = new HashMap<>();
     if (object.getMetadata().getAnnotations() != null) {
       annotations.putAll(object.getMetadata().getAnnotations());
     }
     annotations.put(key, value);
-    return annotations;
+    object.getMetadata().setAnnotations(annotations);
   }
 
   private void editVolume(

@@ -1,5 +1,6 @@
 package io.ringhold.operator.admin;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
@@ -51,11 +52,7 @@ public final class AdminCallException extends Exception {
 
   /// Without the address, which stands for the member, and the names of functions.
   private static String root(StatusRuntimeException e) {
-    Throwable cause = e;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return String.valueOf(cause.getMessage()).replaceFirst("^.*: ", "");
+    return String.valueOf(Throwables.getRootCause(e).getMessage()).replaceFirst("^.*: ", "");
   }
 
   private static String reason(StatusRuntimeException e) {

@@ -31,20 +31,20 @@ public final class AdminClient {
   /// @throws AdminCallException a refusal, or why the first one did not answer when nobody did
   /// @throws CancellationException when the operator is being stopped, which says nothing about the
   ///   cluster
-  public <T> T call(Function<AdminBlockingStub, T> question) throws AdminCallException {
+  public <T> T call(Function<AdminBlockingStub, T> rpc) throws AdminCallException {
     AdminCallException first = null;
     for (Endpoint endpoint : endpoints) {
       try {
-        return ask(endpoint, question);
+        return ask(endpoint, rpc);
       } catch (StatusRuntimeException e) {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("stopped while it asked " + endpoint.member());
         }
-        AdminCallException refusal = AdminCallException.of(endpoint.member(), TIMEOUT, e);
+        AdminCallException failure = AdminCallException.of(endpoint.member(), TIMEOUT, e);
         if (isAnswer(e)) {
-          throw refusal;
+          throw failure;
         }
-        first = first == null ? refusal : first;
+        first = first == null ? failure : first;
       }
     }
     throw first == null ? AdminCallException.nobody() : first;
@@ -58,10 +58,10 @@ public final class AdminClient {
     };
   }
 
-  private <T> T ask(Endpoint endpoint, Function<AdminBlockingStub, T> question) {
+  private <T> T ask(Endpoint endpoint, Function<AdminBlockingStub, T> rpc) {
     ManagedChannel channel = credentials.channel(endpoint.address());
     try {
-      return question.apply(
+      return rpc.apply(
           AdminGrpc.newBlockingStub(channel)
               .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     } finally {

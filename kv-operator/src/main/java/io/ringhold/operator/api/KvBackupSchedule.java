@@ -13,10 +13,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
     message = "the name can have 40 characters at most")
 @Group("ringhold.io")
 @Version("v1alpha1")
-@AdditionalPrinterColumn(
-    name = "Cluster",
-    jsonPath = ".spec.cluster",
-    type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(name = "Cluster", jsonPath = ".spec.cluster")
 @AdditionalPrinterColumn(
     name = "Backed up",
     jsonPath = ".status.lastBackup",
@@ -25,10 +22,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
     name = "Verified",
     jsonPath = ".status.lastVerifiedRestore",
     type = AdditionalPrinterColumn.Type.DATE)
-@AdditionalPrinterColumn(
-    name = "Status",
-    jsonPath = ".status.conditions[0].message",
-    type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(name = "Status", jsonPath = ".status.conditions[0].message")
 public final class KvBackupSchedule extends CustomResource<KvBackupScheduleSpec, BackupStatus>
     implements Namespaced {
   private static final long serialVersionUID = 1L;

@@ -25,10 +25,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
         "!quantity(string(self.spec.storage.size)).isLessThan(quantity(string(oldSelf.spec.storage.size))) || (has(self.status) && has(self.status.volumeSize) && !quantity(string(self.spec.storage.size)).isLessThan(quantity(string(self.status.volumeSize))))",
     message =
         "storage.size can grow, and go back to status.volumeSize, but not below it: volumes never shrink")
-@AdditionalPrinterColumn(
-    name = "Version",
-    jsonPath = ".status.version",
-    type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(name = "Version", jsonPath = ".status.version")
 @AdditionalPrinterColumn(
     name = "Desired",
     jsonPath = ".spec.replicas",
@@ -37,22 +34,12 @@ import io.fabric8.kubernetes.model.annotation.Version;
     name = "Ready",
     jsonPath = ".status.readyReplicas",
     type = AdditionalPrinterColumn.Type.INTEGER)
-@AdditionalPrinterColumn(
-    name = "Shards",
-    jsonPath = ".status.shards.summary",
-    type = AdditionalPrinterColumn.Type.STRING)
-@AdditionalPrinterColumn(
-    name = "Operation",
-    jsonPath = ".status.operation.type",
-    type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(name = "Shards", jsonPath = ".status.shards.summary")
+@AdditionalPrinterColumn(name = "Operation", jsonPath = ".status.operation.type")
 @AdditionalPrinterColumn(
     name = "Available",
-    jsonPath = ".status.conditions[?(@.type==\"Available\")].status",
-    type = AdditionalPrinterColumn.Type.STRING)
-@AdditionalPrinterColumn(
-    name = "Status",
-    jsonPath = ".status.message",
-    type = AdditionalPrinterColumn.Type.STRING)
+    jsonPath = ".status.conditions[?(@.type==\"Available\")].status")
+@AdditionalPrinterColumn(name = "Status", jsonPath = ".status.message")
 @AdditionalPrinterColumn(
     name = "Age",
     jsonPath = ".metadata.creationTimestamp",

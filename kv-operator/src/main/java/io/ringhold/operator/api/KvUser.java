@@ -14,18 +14,9 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @ValidationRule(
     value = "!(self.metadata.name in ['admin', 'node', 'anonymous'])",
     message = "the names admin, node and anonymous are reserved")
-@AdditionalPrinterColumn(
-    name = "Cluster",
-    jsonPath = ".spec.cluster",
-    type = AdditionalPrinterColumn.Type.STRING)
-@AdditionalPrinterColumn(
-    name = "Ready",
-    jsonPath = ".status.conditions[0].status",
-    type = AdditionalPrinterColumn.Type.STRING)
-@AdditionalPrinterColumn(
-    name = "Status",
-    jsonPath = ".status.conditions[0].message",
-    type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(name = "Cluster", jsonPath = ".spec.cluster")
+@AdditionalPrinterColumn(name = "Ready", jsonPath = ".status.conditions[0].status")
+@AdditionalPrinterColumn(name = "Status", jsonPath = ".status.conditions[0].message")
 public final class KvUser extends CustomResource<KvUserSpec, AccessStatus> implements Namespaced {
   private static final long serialVersionUID = 1L;
 }

@@ -65,14 +65,17 @@ public record BackupObjects(
     this(owner, cluster, repository, null);
   }
 
-  /// @param verb of `kv backup`
-  public Job job(String verb, List<String> options) {
-    return new JobBuilder().withMetadata(metadata(verb)).withSpec(jobSpec(verb, options)).build();
+  /// @param command of `kv backup`
+  public Job job(String command, List<String> options) {
+    return new JobBuilder()
+        .withMetadata(metadata(command))
+        .withSpec(jobSpec(command, options))
+        .build();
   }
 
-  public CronJob cronJob(String verb, List<String> options, String schedule, boolean suspended) {
+  public CronJob cronJob(String command, List<String> options, String schedule, boolean suspended) {
     return new CronJobBuilder()
-        .withMetadata(metadata(verb))
+        .withMetadata(metadata(command))
         .withNewSpec()
         .withSchedule(schedule)
         .withTimeZone("Etc/UTC")
@@ -82,7 +85,7 @@ public record BackupObjects(
         .withNewJobTemplate()
         // A job that hangs would keep all later ones from starting.
         .withSpec(
-            jobSpec(verb, options)
+            jobSpec(command, options)
                 .edit()
                 .withActiveDeadlineSeconds(Duration.ofDays(1).toSeconds())
                 .build())
@@ -104,8 +107,8 @@ public record BackupObjects(
         .build();
   }
 
-  private JobSpec jobSpec(String verb, List<String> options) {
-    PodTemplateSpec pod = pod(verb, options, "Never");
+  private JobSpec jobSpec(String command, List<String> options) {
+    PodTemplateSpec pod = pod(command, options, "Never");
     pod.getSpec()
         .getContainers()
         .getFirst()
@@ -113,12 +116,12 @@ public record BackupObjects(
         .add(new EnvVar("RINGHOLD_BACKUP_DETAILED_EXIT_CODES", "true", null));
     return new JobSpecBuilder()
         .withBackoffLimit(RETRIES)
-        .withPodFailurePolicy(failurePolicy(verb))
+        .withPodFailurePolicy(failurePolicy(command))
         .withTemplate(pod)
         .build();
   }
 
-  private PodFailurePolicy failurePolicy(String verb) {
+  private PodFailurePolicy failurePolicy(String command) {
     var policy =
         new PodFailurePolicyBuilder()
             .addNewRule()
@@ -131,7 +134,7 @@ public record BackupObjects(
             .endRule();
     // An eviction for a full disk is a disruption too. If it did not count, a job that fills the
     // disk of its machine would start again for ever.
-    if (scratch != null || verb.equals("create")) {
+    if (scratch != null || command.equals("create")) {
       policy
           .addNewRule()
           .withAction("Ignore")
@@ -144,26 +147,26 @@ public record BackupObjects(
     return policy.build();
   }
 
-  private ObjectMeta metadata(String verb) {
+  private ObjectMeta metadata(String command) {
     return new ObjectMetaBuilder()
         .withNamespace(owner.getMetadata().getNamespace())
-        .withName(owner.getMetadata().getName() + "-" + verb)
-        .withLabels(selector(verb))
+        .withName(owner.getMetadata().getName() + "-" + command)
+        .withLabels(selector(command))
         .withOwnerReferences(ResourceNames.owner(owner))
         .build();
   }
 
-  private Map<String, String> selector(String verb) {
+  private Map<String, String> selector(String command) {
     return Map.of(
         "app.kubernetes.io/name",
         "ringhold-backup",
         "app.kubernetes.io/component",
-        owner.getMetadata().getName() + "-" + verb);
+        owner.getMetadata().getName() + "-" + command);
   }
 
-  private PodTemplateSpec pod(String verb, List<String> options, String restartPolicy) {
+  private PodTemplateSpec pod(String command, List<String> options, String restartPolicy) {
     KvClusterSpec spec = cluster.getSpec();
-    var container = container(verb, options);
+    var container = container(command, options);
     var pod =
         new PodSpecBuilder()
             .withRestartPolicy(restartPolicy)
@@ -177,17 +180,13 @@ public record BackupObjects(
                 spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
             .withVolumes(tmp());
     reachStore(pod, container);
-    if (!verb.equals("verify")) {
+    if (!command.equals("verify")) {
       connect(
-          pod,
-          container,
-          verb.equals("restore")
-              ? members()
-              : ResourceNames.host(cluster) + ":" + ResourceNames.GRPC);
+          pod, container, command.equals("restore") ? members() : ResourceNames.address(cluster));
     }
     return new PodTemplateSpecBuilder()
         .withNewMetadata()
-        .withLabels(selector(verb))
+        .withLabels(selector(command))
         .addToLabels("ringhold.io/backup-of", cluster.getMetadata().getName())
         .endMetadata()
         .withSpec(pod.withContainers(container.build()).build())
@@ -203,11 +202,7 @@ public record BackupObjects(
           .endConfigMap()
           .endVolume();
       container
-          .addNewVolumeMount()
-          .withName("store-ca")
-          .withMountPath(STORE_CA_DIR)
-          .withReadOnly(true)
-          .endVolumeMount()
+          .addToVolumeMounts(StatefulSets.readOnlyMount("store-ca", STORE_CA_DIR))
           .addToEnv(new EnvVar("AWS_CA_BUNDLE", STORE_CA_DIR + "/" + TlsObjects.AUTHORITIES, null));
     }
     if (repository.proxy != null) {
@@ -243,13 +238,13 @@ public record BackupObjects(
         .build();
   }
 
-  private ContainerBuilder container(String verb, List<String> options) {
+  private ContainerBuilder container(String command, List<String> options) {
     KvClusterSpec spec = cluster.getSpec();
     return new ContainerBuilder()
         .withName("kv")
         .withImage(spec.image.repository + ":" + spec.version)
         .withImagePullPolicy(spec.image.pullPolicy.name())
-        .withCommand("kv", "backup", verb, literal(repository.url))
+        .withCommand("kv", "backup", command, literal(repository.url))
         .withArgs(options.stream().map(BackupObjects::literal).toList())
         .withEnv(OPTIONAL_SECRETS.stream().map(name -> secret(name, true)).toList())
         .addToEnv(secret("RINGHOLD_BACKUP_KEY", false))
@@ -259,10 +254,7 @@ public record BackupObjects(
         .withRequests(Map.of("cpu", new Quantity("50m"), "memory", new Quantity("256Mi")))
         .withLimits(Map.of("memory", new Quantity("1Gi")))
         .endResources()
-        .addNewVolumeMount()
-        .withName("tmp")
-        .withMountPath("/tmp")
-        .endVolumeMount();
+        .addToVolumeMounts(StatefulSets.mount("tmp", "/tmp"));
   }
 
   /// Kubernetes would replace `$(NAME)` with a secret, and an error message would show it.
@@ -282,16 +274,9 @@ public record BackupObjects(
 
   /// The Service leads nowhere until the restore has finished.
   private String members() {
-    ObjectMeta of = cluster.getMetadata();
+    String name = cluster.getMetadata().getName();
     return IntStream.range(0, cluster.getSpec().replicas)
-        .mapToObj(member ->
-            "%s-%s.%s.%s.svc:%s"
-                .formatted(
-                    of.getName(),
-                    member,
-                    ResourceNames.peers(cluster),
-                    of.getNamespace(),
-                    ResourceNames.GRPC))
+        .mapToObj(i -> ResourceNames.memberHost(cluster, name + "-" + i) + ":" + ResourceNames.GRPC)
         .collect(Collectors.joining(","));
   }
 
@@ -304,12 +289,7 @@ public record BackupObjects(
           .withSecretName(requireNonNullElse(tls.secretName, ResourceNames.admin(cluster)))
           .endSecret()
           .endVolume();
-      container
-          .addNewVolumeMount()
-          .withName("tls")
-          .withMountPath(TLS_DIR)
-          .withReadOnly(true)
-          .endVolumeMount();
+      container.addToVolumeMounts(StatefulSets.readOnlyMount("tls", TLS_DIR));
       container.addToArgs(
           "--cacert=" + TLS_DIR + "/" + TlsObjects.AUTHORITIES,
           "--cert=" + TLS_DIR + "/" + TlsObjects.CERTIFICATE,

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
-import io.fabric8.kubernetes.api.model.WeightedPodAffinityTermBuilder;
+import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import io.ringhold.operator.api.KvCluster;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +51,7 @@ final class PodPlacement {
           new AffinityBuilder()
               .withNewPodAntiAffinity()
               .withPreferredDuringSchedulingIgnoredDuringExecution(
-                  new WeightedPodAffinityTermBuilder()
-                      .withWeight(100)
-                      .withPodAffinityTerm(term)
-                      .build())
+                  new WeightedPodAffinityTerm(term, 100))
               .endPodAntiAffinity()
               .build();
       case Required ->

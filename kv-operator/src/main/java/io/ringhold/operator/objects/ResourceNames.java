@@ -84,6 +84,16 @@ public final class ResourceNames {
         .formatted(cluster.getMetadata().getName(), cluster.getMetadata().getNamespace());
   }
 
+  /// The `host:port` of its gRPC Service.
+  public static String address(KvCluster cluster) {
+    return host(cluster) + ":" + GRPC;
+  }
+
+  /// The DNS name of one member.
+  static String memberHost(KvCluster cluster, String member) {
+    return "%s.%s.%s.svc".formatted(member, peers(cluster), cluster.getMetadata().getNamespace());
+  }
+
   /// The Secret with the nodes' certificate: the user's, or the operator's own.
   public static String certificate(KvCluster cluster) {
     return cluster.getSpec().tls == null || cluster.getSpec().tls.secretName == null

@@ -1,5 +1,8 @@
 package io.ringhold.operator.objects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
@@ -15,16 +18,14 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,36 +90,31 @@ public final class StatefulSets {
   /// comes from the operator itself.
   public static String wish(KvCluster cluster) {
     KvClusterSpec spec = cluster.getSpec();
-    Map<String, Object> said = said(spec);
-    said.put("restartTime", spec.restartTime == null ? "" : spec.restartTime);
+    Map<String, Object> podSettings = podSettings(spec);
+    podSettings.put("restartTime", spec.restartTime == null ? "" : spec.restartTime);
     if (spec.restartAt != null) {
-      said.put("restartAt", spec.restartAt);
+      podSettings.put("restartAt", spec.restartAt);
     }
-    return hash(said);
+    return hash(podSettings);
   }
 
   /// Whether a hash is that of the wish, also as an operator wrote it that knew only `restartAt`.
   public static boolean isWish(KvCluster cluster, @Nullable String hash) {
     KvClusterSpec spec = cluster.getSpec();
-    Map<String, Object> said = said(spec);
-    said.put("restartAt", spec.restartAt == null ? "" : spec.restartAt);
-    return wish(cluster).equals(hash) || (spec.restartTime == null && hash(said).equals(hash));
+    Map<String, Object> podSettings = podSettings(spec);
+    podSettings.put("restartAt", spec.restartAt == null ? "" : spec.restartAt);
+    return wish(cluster).equals(hash)
+        || (spec.restartTime == null && hash(podSettings).equals(hash));
   }
 
-  private static Map<String, Object> said(KvClusterSpec spec) {
-    Map<String, Object> said = new LinkedHashMap<>();
-    said.put("version", spec.version);
-    said.put("image", spec.image);
-    said.put("resources", spec.resources);
-    said.put("topology", spec.topology);
-    said.put("pod", spec.pod);
-    return said;
-  }
-
-  public static @Nullable String revision(StatefulSet set) {
-    return set.getSpec().getTemplate().getMetadata().getAnnotations() == null
-        ? null
-        : set.getSpec().getTemplate().getMetadata().getAnnotations().get(ResourceNames.REVISION);
+  private static Map<String, Object> podSettings(KvClusterSpec spec) {
+    Map<String, Object> podSettings = new LinkedHashMap<>();
+    podSettings.put("version", spec.version);
+    podSettings.put("image", spec.image);
+    podSettings.put("resources", spec.resources);
+    podSettings.put("topology", spec.topology);
+    podSettings.put("pod", spec.pod);
+    return podSettings;
   }
 
   private static PodTemplateSpec template(KvCluster cluster, int founders, TlsStage tls) {
@@ -195,11 +191,7 @@ public final class StatefulSets {
         .endProjected()
         .endVolume()
         .editFirstContainer()
-        .addNewVolumeMount()
-        .withName("tls")
-        .withMountPath(TLS_DIR)
-        .withReadOnly(true)
-        .endVolumeMount()
+        .addToVolumeMounts(readOnlyMount("tls", TLS_DIR))
         .endContainer()
         .endSpec()
         .build();
@@ -222,19 +214,9 @@ public final class StatefulSets {
         .withStartupProbe(probe(spec, "started", 1, 1800))
         .withLivenessProbe(probe(spec, "live", 10, 6))
         .withReadinessProbe(probe(spec, "ready", 2, 2))
-        .addNewVolumeMount()
-        .withName(ResourceNames.VOLUME)
-        .withMountPath("/data")
-        .endVolumeMount()
-        .addNewVolumeMount()
-        .withName("cluster-info")
-        .withMountPath("/etc/ringhold")
-        .withReadOnly(true)
-        .endVolumeMount()
-        .addNewVolumeMount()
-        .withName("tmp")
-        .withMountPath("/tmp")
-        .endVolumeMount()
+        .addToVolumeMounts(mount(ResourceNames.VOLUME, "/data"))
+        .addToVolumeMounts(readOnlyMount("cluster-info", "/etc/ringhold"))
+        .addToVolumeMounts(mount("tmp", "/tmp"))
         .withSecurityContext(SecurityContexts.ofContainer())
         .build();
   }
@@ -280,9 +262,7 @@ public final class StatefulSets {
 
   /// Names, never addresses: a pod that comes back has another one.
   private static String addresses(KvCluster cluster, String member) {
-    String host =
-        "%s.%s.%s.svc"
-            .formatted(member, ResourceNames.peers(cluster), cluster.getMetadata().getNamespace());
+    String host = ResourceNames.memberHost(cluster, member);
     return "%s:%s/%s:%s".formatted(host, ResourceNames.GRPC, host, ResourceNames.RAFT);
   }
 
@@ -307,10 +287,10 @@ public final class StatefulSets {
         .build();
   }
 
-  private static Probe probe(KvClusterSpec spec, String question, int periodSeconds, int failures) {
+  private static Probe probe(KvClusterSpec spec, String check, int periodSeconds, int failures) {
     return new ProbeBuilder()
         .withNewHttpGet()
-        .withPath("/q/health/" + question)
+        .withPath("/q/health/" + check)
         .withPort(new IntOrString("management"))
         .withScheme(spec.tls == null ? "HTTP" : "HTTPS")
         .endHttpGet()
@@ -339,13 +319,17 @@ public final class StatefulSets {
   }
 
   private static String hash(Object value) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256")
-              .digest(Serialization.asJson(value).getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest, 0, 8);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return Hashing.sha256()
+        .hashString(Serialization.asJson(value), UTF_8)
+        .toString()
+        .substring(0, 16);
+  }
+
+  static VolumeMount mount(String volume, String path) {
+    return new VolumeMountBuilder().withName(volume).withMountPath(path).build();
+  }
+
+  static VolumeMount readOnlyMount(String volume, String path) {
+    return new VolumeMountBuilder(mount(volume, path)).withReadOnly(true).build();
   }
 }

@@ -58,7 +58,7 @@ public final class TlsObjects {
     if (cluster.getSpec().tls.secretName != null) {
       return List.of(trust(cluster, trusted(kube.tls().certificate(), kube)));
     }
-    TlsKeyPair known = identity(kube.objects(), ResourceNames.trust(cluster));
+    TlsKeyPair known = keyPair(kube.objects(), ResourceNames.trust(cluster));
     ClusterCa authority =
         known != null && new ClusterCa(known).isGood(rotated(cluster, now), now)
             ? new ClusterCa(known)
@@ -80,8 +80,8 @@ public final class TlsObjects {
 
   /// Whether the nodes still have a certificate of an earlier authority of the operator.
   public static boolean isChangingAuthority(KvCluster cluster, List<HasMetadata> objects) {
-    return identity(objects, ResourceNames.trust(cluster)) instanceof TlsKeyPair authority
-        && identity(objects, ResourceNames.certificate(cluster)) instanceof TlsKeyPair nodes
+    return keyPair(objects, ResourceNames.trust(cluster)) instanceof TlsKeyPair authority
+        && keyPair(objects, ResourceNames.certificate(cluster)) instanceof TlsKeyPair nodes
         && !nodes.isFrom(authority.certificate());
   }
 
@@ -90,7 +90,7 @@ public final class TlsObjects {
   public static List<String> lateCopies(KvCluster cluster, KubeView kube, Instant now) {
     Duration spread = kube.tls().spread();
     if (kube.tls().copies().isEmpty()
-        || !(identity(kube.objects(), ResourceNames.trust(cluster)) instanceof TlsKeyPair authority)
+        || !(keyPair(kube.objects(), ResourceNames.trust(cluster)) instanceof TlsKeyPair authority)
         || now.isBefore(
             ClusterCa.madeAt(authority.certificate()).plus(spread).plus(CaBundleCopy.PERIOD))) {
       return List.of();
@@ -115,7 +115,7 @@ public final class TlsObjects {
   /// a certificate of it.
   private static List<X509Certificate> authorities(
       KvCluster cluster, KubeView kube, ClusterCa present, Instant now) {
-    TlsKeyPair inUse = identity(kube.objects(), ResourceNames.certificate(cluster));
+    TlsKeyPair inUse = keyPair(kube.objects(), ResourceNames.certificate(cluster));
     Instant oldest =
         inUse != null && present.hasTakenOver(inUse, kube.tls().spread(), now)
             ? rotated(cluster, now)
@@ -144,7 +144,7 @@ public final class TlsObjects {
 
     /// @param role `node` or `admin`
     Secret secret(String name, String role, List<String> hosts) {
-      TlsKeyPair issued = identity(kube.objects(), name);
+      TlsKeyPair issued = keyPair(kube.objects(), name);
       if (issued == null
           || !authority.isGood(
               issued, authorities, isCopied(), rotated(cluster, now), kube.tls().spread(), now)) {
@@ -222,7 +222,7 @@ public final class TlsObjects {
         .findFirst();
   }
 
-  private static @Nullable TlsKeyPair identity(List<HasMetadata> objects, String name) {
+  private static @Nullable TlsKeyPair keyPair(List<HasMetadata> objects, String name) {
     Secret secret = secret(objects, name).orElse(null);
     try {
       return secret == null ? null : TlsKeyPair.read(text(secret, CERTIFICATE), text(secret, KEY));

@@ -35,13 +35,13 @@ final class CachedKubeReader implements KubeReader {
   private record Key(Class<?> kind, @Nullable String namespace, String name) {}
 
   private final Informers informers;
-  private final LiveKubeReader fresh;
+  private final LiveKubeReader live;
   private final Cache<Key, HasMetadata> objects;
   private final Cache<String, String> documents;
 
-  CachedKubeReader(Informers informers, LiveKubeReader fresh, InstantSource clock) {
+  CachedKubeReader(Informers informers, LiveKubeReader live, InstantSource clock) {
     this.informers = informers;
-    this.fresh = fresh;
+    this.live = live;
     Ticker ticker =
         new Ticker() {
           @Override
@@ -63,7 +63,7 @@ final class CachedKubeReader implements KubeReader {
     if (known != null) {
       return kind.cast(known);
     }
-    R found = fresh.get(kind, namespace, name);
+    R found = live.get(kind, namespace, name);
     if (found != null && !watched) {
       objects.put(key, found);
     }
@@ -121,7 +121,7 @@ final class CachedKubeReader implements KubeReader {
   public String document(String path) {
     String document = documents.getIfPresent(path);
     if (document == null) {
-      document = fresh.document(path);
+      document = live.document(path);
       documents.put(path, document);
     }
     return document;

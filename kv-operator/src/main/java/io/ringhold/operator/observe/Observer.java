@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// Collects an [ObservedState]: it reads Kubernetes, live or cached, and then asks the nodes.
 public final class Observer {
   private final Informers informers = new Informers();
-  private final LiveKubeReader fresh;
+  private final LiveKubeReader live;
   private final CachedKubeReader cached;
   private final InstantSource clock;
   private final NoOpApplyCache unchanged;
@@ -53,8 +53,8 @@ public final class Observer {
       NoOpApplyCache unchanged,
       Duration tlsSpread,
       BiFunction<KvCluster, KubeView, KvView> askNodes) {
-    fresh = new LiveKubeReader(client);
-    cached = new CachedKubeReader(informers, fresh, clock);
+    live = new LiveKubeReader(client);
+    cached = new CachedKubeReader(informers, live, clock);
     this.clock = clock;
     this.unchanged = unchanged;
     this.tlsSpread = tlsSpread;
@@ -72,10 +72,10 @@ public final class Observer {
 
   /// What the API server has now. Empty when the resource is gone.
   public Optional<ObservedState> observe(String namespace, String name) {
-    return Optional.ofNullable(fresh.get(KvCluster.class, namespace, name))
+    return Optional.ofNullable(live.get(KvCluster.class, namespace, name))
         .map(cluster -> {
           cached.forget(cluster);
-          return read(fresh, cluster);
+          return read(live, cluster);
         });
   }
 
@@ -84,8 +84,8 @@ public final class Observer {
     return read(cached, cluster);
   }
 
-  private ObservedState read(KubeReader reads, KvCluster cluster) {
-    KubeView kube = kube(reads, cluster);
+  private ObservedState read(KubeReader reader, KvCluster cluster) {
+    KubeView kube = kube(reader, cluster);
     return new ObservedState(clock.instant(), cluster, kube, askNodes.apply(cluster, kube));
   }
 
@@ -106,16 +106,16 @@ public final class Observer {
             .toList());
   }
 
-  private KubeView kube(KubeReader reads, KvCluster cluster) {
-    List<HasMetadata> there = objects(reads, cluster);
+  private KubeView kube(KubeReader reader, KvCluster cluster) {
+    List<HasMetadata> there = objects(reader, cluster);
     List<HasMetadata> ours =
         there.stream()
             .filter(object -> ObjectOwner.of(cluster, object) == ObjectOwner.CLUSTER)
             .toList();
     List<Pod> members =
-        reads.pods(cluster).stream().filter(pod -> isMember(cluster, ours, pod)).toList();
+        reader.pods(cluster).stream().filter(pod -> isMember(cluster, ours, pod)).toList();
     List<KubeView.Pod> pods = members.stream().map(PodReader::read).toList();
-    VolumeReader volumes = new VolumeReader(reads, pods);
+    VolumeReader volumes = new VolumeReader(reader, pods, reader.claims(cluster));
     return new KubeView(
         ours,
         there.stream()
@@ -123,14 +123,14 @@ public final class Observer {
             .toList(),
         unchanged.of(ours),
         pods,
-        volumes.read(cluster),
-        reads.machines(),
+        volumes.read(),
+        reader.machines(),
         volumes.canGrow(cluster),
-        TlsReader.read(reads, cluster, ours, members, tlsSpread));
+        TlsReader.read(reader, cluster, ours, members, tlsSpread));
   }
 
   /// All that there is under a name that the cluster needs, whosever it is.
-  private static List<HasMetadata> objects(KubeReader reads, KvCluster cluster) {
+  private static List<HasMetadata> objects(KubeReader reader, KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     return Stream.of(
             TlsObjects.empty(cluster),
@@ -139,7 +139,7 @@ public final class Observer {
         .flatMap(List::stream)
         .map(wanted ->
             Optional.<HasMetadata>ofNullable(
-                reads.get(wanted.getClass(), namespace, wanted.getMetadata().getName())))
+                reader.get(wanted.getClass(), namespace, wanted.getMetadata().getName())))
         .flatMap(Optional::stream)
         .toList();
   }

@@ -33,7 +33,7 @@ public final class TlsReader {
 
   /// @param ours the cluster's objects
   static KubeView.Tls read(
-      KubeReader reads,
+      KubeReader reader,
       KvCluster cluster,
       List<HasMetadata> ours,
       List<Pod> pods,
@@ -44,13 +44,13 @@ public final class TlsReader {
     List<String> problems = new ArrayList<>();
     String issuers = TlsObjects.issuers(ours);
     try {
-      issuers = TokenKeysReader.read(reads, cluster);
+      issuers = TokenKeysReader.read(reader, cluster);
     } catch (IOException e) {
       problems.add(
           "the keys of service account tokens cannot be read (%s). The members keep the keys that they have, and refuse tokens that are signed with others. Bind the ClusterRole system:service-account-issuer-discovery to the operator"
               .formatted(e.getMessage()));
     }
-    Secret certificate = certificate(reads, cluster);
+    Secret certificate = certificate(reader, cluster);
     if (certificate != null && secure(certificate).isEmpty()) {
       problems.add(
           "the Secret %s cannot be used, so the operator cannot log in and no member can start. Give it ca.crt, tls.crt and tls.key as PEM, the key as PKCS #8"
@@ -71,7 +71,9 @@ public final class TlsReader {
         lowest,
         spread,
         List.copyOf(problems),
-        TlsObjects.isChangingAuthority(cluster, ours) ? reads.authorityCopies(cluster) : List.of());
+        TlsObjects.isChangingAuthority(cluster, ours)
+            ? reader.authorityCopies(cluster)
+            : List.of());
   }
 
   /// The Secret that the nodes use; null when there is none.
@@ -79,10 +81,10 @@ public final class TlsReader {
     return certificate(new LiveKubeReader(client), cluster);
   }
 
-  private static @Nullable Secret certificate(KubeReader reads, KvCluster cluster) {
+  private static @Nullable Secret certificate(KubeReader reader, KvCluster cluster) {
     return cluster.getSpec().tls == null
         ? null
-        : reads.get(
+        : reader.get(
             Secret.class, cluster.getMetadata().getNamespace(), ResourceNames.certificate(cluster));
   }
 

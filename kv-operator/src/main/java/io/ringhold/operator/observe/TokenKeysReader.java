@@ -18,20 +18,22 @@ final class TokenKeysReader {
   /// The file for the nodes.
   ///
   /// @throws IOException when the API server does not tell
-  static String read(KubeReader reads, KvCluster cluster) throws IOException {
+  static String read(KubeReader reader, KvCluster cluster) throws IOException {
     ObjectNode one = JSON.createObjectNode();
-    one.set("issuer", document(reads, "/.well-known/openid-configuration", "issuer").get("issuer"));
+    one.set(
+        "issuer", document(reader, "/.well-known/openid-configuration", "issuer").get("issuer"));
     one.put("audience", "ringhold://" + ResourceNames.clusterName(cluster));
-    one.set("keys", document(reads, "/openid/v1/jwks", "keys"));
+    one.set("keys", document(reader, "/openid/v1/jwks", "keys"));
     ObjectNode all = JSON.createObjectNode();
     all.putArray("issuers").add(one);
     return JSON.writeValueAsString(all);
   }
 
   /// @param field that it must have
-  private static JsonNode document(KubeReader reads, String path, String field) throws IOException {
+  private static JsonNode document(KubeReader reader, String path, String field)
+      throws IOException {
     try {
-      JsonNode document = JSON.readTree(reads.document(path));
+      JsonNode document = JSON.readTree(reader.document(path));
       if (!document.hasNonNull(field)) {
         throw new IOException("%s has no %s".formatted(path, field));
       }

@@ -14,20 +14,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reduces a cluster's PersistentVolumeClaims to the fields that the planner needs.
-final class VolumeReader {
+record VolumeReader(
+    KubeReader reader, List<KubeView.Pod> pods, List<PersistentVolumeClaim> claims) {
   private static final String HOSTNAME = "kubernetes.io/hostname";
 
-  private final KubeReader reads;
-  private final List<KubeView.Pod> pods;
-  private List<PersistentVolumeClaim> claims = List.of();
-
-  VolumeReader(KubeReader reads, List<KubeView.Pod> pods) {
-    this.reads = reads;
-    this.pods = pods;
-  }
-
-  List<KubeView.Volume> read(KvCluster cluster) {
-    claims = reads.claims(cluster);
+  List<KubeView.Volume> read() {
     return claims.stream().map(this::read).toList();
   }
 
@@ -49,13 +40,13 @@ final class VolumeReader {
   }
 
   private @Nullable String boundTo(PersistentVolumeClaim claim, int ordinal) {
-    boolean homeless =
+    boolean unschedulable =
         pods.stream().anyMatch(p -> p.ordinal() == ordinal && p.unschedulableSince() != null);
     String volumeName = claim.getSpec().getVolumeName();
-    if (!homeless || volumeName == null) {
+    if (!unschedulable || volumeName == null) {
       return null;
     }
-    PersistentVolume volume = reads.get(PersistentVolume.class, null, volumeName);
+    PersistentVolume volume = reader.get(PersistentVolume.class, null, volumeName);
     if (volume == null
         || volume.getSpec().getNodeAffinity() == null
         || volume.getSpec().getNodeAffinity().getRequired() == null) {
@@ -86,7 +77,7 @@ final class VolumeReader {
     if (storageClass == null || storageClass.isEmpty()) {
       return false;
     }
-    StorageClass kind = reads.get(StorageClass.class, null, storageClass);
+    StorageClass kind = reader.get(StorageClass.class, null, storageClass);
     return kind != null && Boolean.TRUE.equals(kind.getAllowVolumeExpansion());
   }
 

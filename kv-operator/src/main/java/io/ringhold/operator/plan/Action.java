@@ -37,7 +37,7 @@ public sealed interface Action {
   /// The set has fewer members from now on.
   record Shrink(StatefulSet set) implements Action {}
 
-  /// Whether a pod that does not serve is ended: its set makes another one.
+  /// Deletes a pod that does not serve, bypassing the disruption budget. Its set makes another one.
   record DeletePod(String name, String uid) implements Action {}
 
   /// Ends a pod that serves, unless the disruption budget forbids it.

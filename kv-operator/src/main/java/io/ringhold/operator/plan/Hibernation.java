@@ -28,14 +28,11 @@ final class Hibernation {
     }
     if (kube.size() == 0) {
       return Optional.of(
-          new Plan(
-              new Action.Nothing(),
-              new Operation(
-                  Operation.Type.Hibernated,
-                  "",
-                  "Hibernated",
-                  "hibernated: no pods, the volumes stay"),
-              Plan.LATER));
+          Plan.idle(
+              Operation.Type.Hibernated,
+              "",
+              "Hibernated",
+              "hibernated: no pods, the volumes stay"));
     }
     return isCalm(seen)
         ? Optional.of(

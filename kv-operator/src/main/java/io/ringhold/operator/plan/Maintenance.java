@@ -51,15 +51,12 @@ final class Maintenance {
     return worked.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new Plan(
-                new Action.Nothing(),
-                new Operation(
-                    Operation.Type.Maintenance,
-                    worked.getFirst(),
-                    "InMaintenance",
-                    "%s in maintenance; only repairs are made until spec.maintenance is empty"
-                        .formatted(String.join(", ", worked))),
-                Plan.LATER));
+            Plan.idle(
+                Operation.Type.Maintenance,
+                worked.getFirst(),
+                "InMaintenance",
+                "%s in maintenance; only repairs are made until spec.maintenance is empty"
+                    .formatted(String.join(", ", worked))));
   }
 
   /// Shards with N = 1 would move back to a disk that is gone.

@@ -47,25 +47,22 @@ public final class ObjectSync {
 
   /// Nothing is made before all names are free: the cluster may get another one.
   private static Optional<Plan> takenNames(ObservedState seen) {
-    String strangers =
+    String foreign =
         seen.kube().others().stream()
             .filter(there -> !there.isMarkedForDeletion())
             .filter(there -> ObjectOwner.of(seen.cluster(), there) == ObjectOwner.OTHER)
             .map(ObjectSync::name)
             .collect(Collectors.joining(", "));
-    if (strangers.isEmpty()) {
+    if (foreign.isEmpty()) {
       return seen.kube().others().stream().findFirst().map(ObjectSync::awaitGone);
     }
     return Optional.of(
-        new Plan(
-            new Action.Nothing(),
-            new Operation(
-                Operation.Type.Blocked,
-                "",
-                "ForeignObject",
-                "%s: there already, and not made for this cluster, which needs the name. It is left alone, and nothing else is done. Delete it or give it another name, or make the KvCluster under another one"
-                    .formatted(strangers)),
-            Plan.LATER));
+        Plan.idle(
+            Operation.Type.Blocked,
+            "",
+            "ForeignObject",
+            "%s: there already, and not made for this cluster, which needs the name. It is left alone, and nothing else is done. Delete it or give it another name, or make the KvCluster under another one"
+                .formatted(foreign)));
   }
 
   private static Optional<Plan> around(ObservedState seen) {
@@ -221,8 +218,8 @@ public final class ObjectSync {
   }
 
   static String revision(StatefulSet set) {
-    String revision = StatefulSets.revision(set);
-    return revision == null ? "" : revision;
+    Map<String, String> annotations = set.getSpec().getTemplate().getMetadata().getAnnotations();
+    return annotations == null ? "" : annotations.getOrDefault(ResourceNames.REVISION, "");
   }
 
   static boolean isOld(ObservedState seen, KubeView.Pod pod) {

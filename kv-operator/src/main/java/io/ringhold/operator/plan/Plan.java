@@ -25,4 +25,9 @@ public record Plan(Action action, Operation operation, Duration lookAgain) {
   static Plan await(Operation.Type type, String target, String step, String message) {
     return act(new Action.Nothing(), type, target, step, message);
   }
+
+  /// Nothing changes until a person acts, so the next look can wait.
+  static Plan idle(Operation.Type type, String target, String step, String message) {
+    return new Plan(new Action.Nothing(), new Operation(type, target, step, message), LATER);
+  }
 }

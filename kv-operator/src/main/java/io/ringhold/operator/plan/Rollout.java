@@ -22,7 +22,7 @@ final class Rollout {
     List<KubeView.Pod> old =
         seen.kube().pods().stream()
             .filter(pod -> ObjectSync.isOld(seen, pod))
-            // With its pod a deleted volume goes too: that is decided in Replacement alone.
+            // With its pod a deleted volume goes too: that is decided in DiskReplacement alone.
             .filter(pod -> !seen.kube().isDeleted(pod.ordinal()))
             .toList();
     return old.isEmpty() ? Optional.empty() : Optional.of(next(seen, old));

@@ -93,15 +93,12 @@ final class ScaleIn {
         .filter(member -> member.state() == State.DRAINING)
         .findFirst()
         .map(member ->
-            new Plan(
-                new Action.Nothing(),
-                new Operation(
-                    Operation.Type.Maintenance,
-                    member.name(),
-                    "Drained",
-                    "%s was drained by hand; to let it serve again: kv node undrain %s"
-                        .formatted(member.name(), member.name())),
-                Plan.LATER));
+            Plan.idle(
+                Operation.Type.Maintenance,
+                member.name(),
+                "Drained",
+                "%s was drained by hand; to let it serve again: kv node undrain %s"
+                    .formatted(member.name(), member.name())));
   }
 
   private static boolean hasBegun(ObservedState seen, int ordinal) {

@@ -48,15 +48,12 @@ final class VolumeExpansion {
                     "waits until %s has grown to %s"
                         .formatted(volume.name(), seen.spec().storage.size)))
         : Optional.of(
-            new Plan(
-                new Action.Nothing(),
-                new Operation(
-                    Operation.Type.Blocked,
-                    small.getFirst().name(),
-                    "NotExpandable",
-                    "storage.size is %s, and the storage class does not let the volumes of %s grow: replace their disks (spec.replaceDisks), or set the old size again"
-                        .formatted(seen.spec().storage.size, names(seen, small))),
-                Plan.LATER));
+            Plan.idle(
+                Operation.Type.Blocked,
+                small.getFirst().name(),
+                "NotExpandable",
+                "storage.size is %s, and the storage class does not let the volumes of %s grow: replace their disks (spec.replaceDisks), or set the old size again"
+                    .formatted(seen.spec().storage.size, names(seen, small))));
   }
 
   private static String names(ObservedState seen, List<KubeView.Volume> volumes) {

@@ -14,14 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the `status.conditions` of a KvCluster, such as Available, Ready and Degraded.
-final class Conditions {
+record Conditions(ObservedState seen) {
   static final String TLS_DEGRADED = "TlsDegraded";
-
-  private final ObservedState seen;
-
-  private Conditions(ObservedState seen) {
-    this.seen = seen;
-  }
 
   static List<Condition> of(ObservedState seen, Operation operation, @Nullable String error) {
     Conditions all = new Conditions(seen);
@@ -72,9 +66,11 @@ final class Conditions {
             && seen.kube().pods().stream().filter(KubeView.Pod::ready).count()
                 == seen.spec().replicas;
     boolean whole = seen.kv() instanceof KvView.Known known && known.level() == Level.WHOLE;
+    String reason =
+        operation.type() == Operation.Type.None ? "NotConverged" : operation.type().name();
     return all && whole && operation.type() == Operation.Type.None
         ? condition("Ready", "True", "Converged", "the cluster is what it should be")
-        : condition("Ready", "False", reason(operation, "NotConverged"), operation.message());
+        : condition("Ready", "False", reason, operation.message());
   }
 
   private Condition progressing(Operation operation) {
@@ -146,16 +142,7 @@ final class Conditions {
         : condition(TLS_DEGRADED, "True", "TlsUnreadable", String.join("; ", problems));
   }
 
-  private static String reason(Operation operation, String otherwise) {
-    return operation.type() == Operation.Type.None ? otherwise : operation.type().name();
-  }
-
-  private Condition condition(String type, String status, String reason, String message) {
-    return condition(seen, type, status, reason, message);
-  }
-
-  static Condition condition(
-      ObservedState seen, String type, String status, String reason, String message) {
+  Condition condition(String type, String status, String reason, String message) {
     Condition was =
         seen.status().conditions.stream()
             .filter(condition -> condition.getType().equals(type))

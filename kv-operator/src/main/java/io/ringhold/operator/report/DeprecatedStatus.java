@@ -59,6 +59,7 @@ final class DeprecatedStatus {
 
   private static Condition replaceIgnored(
       List<String> named, KvClusterStatus status, ObservedState seen) {
+    var conditions = new Conditions(seen);
     List<String> asked = seen.spec().replaceDisks;
     List<String> missing =
         status.replacing.stream()
@@ -70,15 +71,15 @@ final class DeprecatedStatus {
       String ids =
           Stream.concat(asked.stream(), missing.stream()).collect(joining("\", \"", "[\"", "\"]"));
       String message = "spec.replace replaces no disk; to do that, set spec.replaceDisks: " + ids;
-      return Conditions.condition(seen, REPLACE_IGNORED, "True", "UseReplaceDisks", message);
+      return conditions.condition(REPLACE_IGNORED, "True", "UseReplaceDisks", message);
     }
     if (status.replacing.size() < named.stream().distinct().count()) {
       String message =
           "spec.replace replaces no disk, and not all of %s are known members; put ids from status.members[].storeId into spec.replaceDisks"
               .formatted(named);
-      return Conditions.condition(seen, REPLACE_IGNORED, "True", "UnknownMember", message);
+      return conditions.condition(REPLACE_IGNORED, "True", "UnknownMember", message);
     }
     String message = "its disks are replaced or in spec.replaceDisks; you can remove spec.replace";
-    return Conditions.condition(seen, REPLACE_IGNORED, "False", "NothingLeft", message);
+    return conditions.condition(REPLACE_IGNORED, "False", "NothingLeft", message);
   }
 }

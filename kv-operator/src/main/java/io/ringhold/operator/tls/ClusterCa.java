@@ -140,8 +140,8 @@ public record ClusterCa(TlsKeyPair own) {
     return nodes.isFrom(own.certificate()) && hasSpread(nodes, spread, now);
   }
 
-  private static boolean hasSpread(TlsKeyPair identity, Duration spread, Instant now) {
-    return !now.isBefore(madeAt(identity.certificate()).plus(spread));
+  private static boolean hasSpread(TlsKeyPair keyPair, Duration spread, Instant now) {
+    return !now.isBefore(madeAt(keyPair.certificate()).plus(spread));
   }
 
   public static Instant madeAt(X509Certificate certificate) {

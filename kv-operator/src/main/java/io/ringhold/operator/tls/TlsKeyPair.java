@@ -32,11 +32,8 @@ public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
   }
 
   private static X509Certificate certificate(String pem) throws GeneralSecurityException {
-    try (var in = new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII))) {
-      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-    } catch (IOException e) {
-      throw new GeneralSecurityException(e);
-    }
+    var in = new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII));
+    return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
   }
 
   boolean isValidFor(Duration time, Instant now) {
