@@ -50,15 +50,15 @@ public final class Backup {
 
   private final AdminRpcClient nodes;
   private final Repository repository;
-  private final BackupRate pace;
+  private final BackupRate rate;
   private final Consumer<String> progress;
   private final Manifest.Builder manifest = Manifest.newBuilder();
 
   private Backup(
-      AdminRpcClient nodes, Repository repository, BackupRate pace, Consumer<String> progress) {
+      AdminRpcClient nodes, Repository repository, BackupRate rate, Consumer<String> progress) {
     this.nodes = nodes;
     this.repository = repository;
-    this.pace = pace;
+    this.rate = rate;
     this.progress = progress;
     manifest.setId(
         ID.format(repository.clock.instant())
@@ -68,13 +68,13 @@ public final class Backup {
   /// The backup has every write that was answered before this call. For an AVAILABLE keyspace that
   /// holds only with R + W > N, and only if it is not among [Repository.Summary#leftOut].
   public static Repository.Summary create(
-      KvClientOptions cluster, Repository repository, BackupRate pace, Consumer<String> progress)
+      KvClientOptions cluster, Repository repository, BackupRate rate, Consumer<String> progress)
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       Context.CancellableContext calls = Context.current().withCancellation();
       Context before = calls.attach();
       try (var nodes = new AdminRpcClient(cluster)) {
-        return new Backup(nodes, repository, pace, progress).run(attempt == ATTEMPTS);
+        return new Backup(nodes, repository, rate, progress).run(attempt == ATTEMPTS);
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
           throw new IOException(
@@ -134,7 +134,7 @@ public final class Backup {
 
   /// A new one after each scan, which the nodes count as a slow operation of a client.
   private BackupThrottle throttle(ClusterResponse cluster) throws InterruptedException {
-    return new BackupThrottle(pace, new ClientLatencyProbe(nodes, cluster));
+    return new BackupThrottle(rate, new ClientLatencyProbe(nodes, cluster));
   }
 
   /// A keyspace that was dropped meanwhile may still have existed at the backup's moment.

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// Limits the reads of a backup to a [BackupRate], for any number of threads.
 ///
-/// The adaptive pace works and rests in turns. It compares the clients' latency in the two, so it
+/// The adaptive rate works and rests in turns. It compares the clients' latency in the two, so it
 /// need not know what latency is normal, and follows a load that changes.
 final class BackupThrottle {
   /// A step holds one table, so this bounds the memory.
@@ -39,7 +39,7 @@ final class BackupThrottle {
   }
 
   /// The clients and the time. Tests have their own.
-  interface Surroundings {
+  interface Probe {
     /// Since the last call.
     Served served() throws InterruptedException;
 
@@ -57,12 +57,12 @@ final class BackupThrottle {
     long run() throws IOException;
   }
 
-  private final BackupRate pace;
-  private final Surroundings around;
-  private final Semaphore places = new Semaphore(STEPS_AT_ONCE);
+  private final BackupRate rate;
+  private final Probe probe;
+  private final Semaphore permits = new Semaphore(STEPS_AT_ONCE);
 
   /// No step begins while another thread holds it.
-  private final ReentrantLock entrance = new ReentrantLock(true);
+  private final ReentrantLock admission = new ReentrantLock(true);
 
   private long turnBeganAt;
   private long paidUntil;
@@ -73,67 +73,67 @@ final class BackupThrottle {
   /// The part of their throughput that clients lose while the backup works. At first a guess.
   private double loss = 0.25;
 
-  BackupThrottle(BackupRate pace, Surroundings around) throws InterruptedException {
-    this.pace = pace;
-    this.around = around;
-    if (pace instanceof BackupRate.Adaptive) {
-      var _ = around.served();
+  BackupThrottle(BackupRate rate, Probe probe) throws InterruptedException {
+    this.rate = rate;
+    this.probe = probe;
+    if (rate instanceof BackupRate.Adaptive) {
+      var _ = probe.served();
     }
-    turnBeganAt = around.nanos();
+    turnBeganAt = probe.nanos();
     paidUntil = turnBeganAt;
   }
 
   /// For bytes that stay on the nodes. They have a fixed rate for themselves, but share the rests.
   BackupThrottle forDigests() throws InterruptedException {
-    return pace instanceof BackupRate.Fixed ? new BackupThrottle(pace, around) : this;
+    return rate instanceof BackupRate.Fixed ? new BackupThrottle(rate, probe) : this;
   }
 
   /// @param knownBytes count at once, so that steps at a fixed rate do not all begin together
   void run(long knownBytes, Step step) throws IOException, InterruptedException {
-    around.sleep(Math.max(0, pay(around.nanos(), knownBytes) - around.nanos()));
+    probe.sleep(Math.max(0, pay(probe.nanos(), knownBytes) - probe.nanos()));
     enter();
     try {
-      long beganAt = around.nanos();
+      long beganAt = probe.nanos();
       var _ = pay(beganAt, step.run() - knownBytes);
     } finally {
-      places.release();
+      permits.release();
     }
   }
 
   /// Returns when the bytes before these are paid for.
   private synchronized long pay(long at, long bytes) {
     long begin = Math.max(paidUntil, at);
-    if (pace instanceof BackupRate.Fixed(long rate) && rate > 0) {
-      paidUntil = begin + (long) (bytes * 1e9 / rate);
+    if (rate instanceof BackupRate.Fixed(long bytesPerSecond) && bytesPerSecond > 0) {
+      paidUntil = begin + (long) (bytes * 1e9 / bytesPerSecond);
     }
     return begin;
   }
 
   private void enter() throws InterruptedException {
-    entrance.lockInterruptibly();
+    admission.lockInterruptibly();
     try {
-      if (pace instanceof BackupRate.Adaptive && around.nanos() - turnBeganAt >= TURN_NANOS) {
-        Served served = around.served();
-        if (hadClients || served.mattersIn(around.nanos() - turnBeganAt)) {
+      if (rate instanceof BackupRate.Adaptive && probe.nanos() - turnBeganAt >= TURN_NANOS) {
+        Served served = probe.served();
+        if (hadClients || served.mattersIn(probe.nanos() - turnBeganAt)) {
           rest(served);
         }
-        turnBeganAt = around.nanos();
+        turnBeganAt = probe.nanos();
       }
-      places.acquire();
+      permits.acquire();
     } finally {
-      entrance.unlock();
+      admission.unlock();
     }
   }
 
   private void rest(Served soFar) throws InterruptedException {
     // A step that went on would slow the clients in the rest too, and hide what the backup costs.
-    places.acquire(STEPS_AT_ONCE);
-    places.release(STEPS_AT_ONCE);
-    Served working = soFar.plus(around.served());
-    long worked = around.nanos() - turnBeganAt;
+    permits.acquire(STEPS_AT_ONCE);
+    permits.release(STEPS_AT_ONCE);
+    Served working = soFar.plus(probe.served());
+    long worked = probe.nanos() - turnBeganAt;
     long rest = Math.clamp((long) (worked * (loss / LOSS_MAX - 1)), REST_NANOS_MIN, REST_NANOS_MAX);
-    around.sleep(rest);
-    Served resting = around.served();
+    probe.sleep(rest);
+    Served resting = probe.served();
     hadClients = resting.mattersIn(rest);
     if (resting.operations() > 0) {
       double seen =

@@ -16,16 +16,18 @@ import java.util.stream.Stream;
 /// Gathers items into batches, and stores those as fast as the cluster takes them: for a restore
 /// and for `kv load`.
 ///
-/// The batches of a lane begin in the order of their items. After the first failure no further
+/// The batches of a partition begin in the order of their items. After the first failure no further
 /// batch begins. One thread adds and finishes.
 public final class BulkWriter<T> implements AutoCloseable {
-  /// Of the items in all lanes. In a pod `kv` has 128 MiB of memory, and a value can have 1 MiB.
+  /// Of the items in all partitions. In a pod `kv` has 128 MiB of memory, and a value can have 1
+  /// MiB.
   private static final int BYTES_MAX = 16 << 20;
 
-  /// Small batches cost the cluster almost as much as full ones, so a lane waits for more items.
+  /// Small batches cost the cluster almost as much as full ones, so a partition waits for more
+  /// items.
   private static final Duration LINGER = Duration.ofMillis(100);
 
-  /// The limits of each lane.
+  /// The limits of each partition.
   ///
   /// @param atOnce batches that are under way. With one, a later item never overtakes an earlier
   ///   one
@@ -54,35 +56,35 @@ public final class BulkWriter<T> implements AutoCloseable {
   private final Consumer<Throwable> failed;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-  /// Guards the fields below, and those of the lanes.
+  /// Guards the fields below, and those of the partitions.
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final Condition room = lock.newCondition();
-  private final List<Lane> lanes;
+  private final Condition notFull = lock.newCondition();
+  private final List<Partition> partitions;
   private State state = State.OPEN;
   private long heldBytes;
 
   /// @param failed is told at once of what `store` throws
-  public BulkWriter(int lanes, Limits limits, Store<T> store, Consumer<Throwable> failed) {
+  public BulkWriter(int partitions, Limits limits, Store<T> store, Consumer<Throwable> failed) {
     this.limits = limits;
     this.store = store;
     this.failed = failed;
-    this.lanes = Stream.generate(() -> new Lane()).limit(lanes).toList();
-    for (Lane lane : this.lanes) {
+    this.partitions = Stream.generate(() -> new Partition()).limit(partitions).toList();
+    for (Partition partition : this.partitions) {
       for (int i = 0; i < limits.atOnce(); i++) {
-        threads.execute(lane::run);
+        threads.execute(partition::run);
       }
     }
   }
 
-  /// Waits for a place in the lane. Returns false after a failure, when nothing more is taken.
-  public boolean add(int lane, T item, long bytes) throws InterruptedException {
+  /// Waits for a place in the partition. Returns false after a failure, when nothing more is taken.
+  public boolean add(int partition, T item, long bytes) throws InterruptedException {
     lock.lock();
     try {
-      Lane to = lanes.get(lane);
+      Partition to = partitions.get(partition);
       while (state == State.OPEN
           && (to.has(limits.waiting()) || (heldBytes > 0 && heldBytes + bytes > BYTES_MAX))) {
-        room.await();
+        notFull.await();
       }
       if (state == State.OPEN) {
         to.add(new Item<>(item, bytes));
@@ -111,14 +113,14 @@ public final class BulkWriter<T> implements AutoCloseable {
     lock.lock();
     try {
       state = state == State.STOPPED ? state : next;
-      room.signal();
-      lanes.forEach(lane -> lane.work.signalAll());
+      notFull.signal();
+      partitions.forEach(partition -> partition.work.signalAll());
     } finally {
       lock.unlock();
     }
   }
 
-  private final class Lane {
+  private final class Partition {
     private final Queue<Item<T>> queue = new ArrayDeque<>();
     private final Condition work = lock.newCondition();
     private long queuedBytes;
@@ -158,7 +160,7 @@ public final class BulkWriter<T> implements AutoCloseable {
       lock.lock();
       try {
         heldBytes -= storedBytes;
-        room.signal();
+        notFull.signal();
         long nanos = LINGER.toNanos();
         while (state == State.OPEN && (queue.isEmpty() || (nanos > 0 && !isDue()))) {
           if (queue.isEmpty()) {
@@ -184,7 +186,7 @@ public final class BulkWriter<T> implements AutoCloseable {
         bytes += item.bytes();
       }
       queuedBytes -= bytes;
-      room.signal();
+      notFull.signal();
       if (!queue.isEmpty()) {
         work.signal();
       }

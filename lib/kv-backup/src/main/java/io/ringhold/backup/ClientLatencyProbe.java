@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Polls all nodes for the latency of client requests, for [BackupThrottle]. A backup reads from
 /// followers, but a slow follower shows in the latency at its leader.
-final class ClientLatencyProbe implements BackupThrottle.Surroundings {
+final class ClientLatencyProbe implements BackupThrottle.Probe {
   private final AdminRpcClient nodes;
   private final List<String> addresses;
   private final Map<String, Traffic> last = new HashMap<>();

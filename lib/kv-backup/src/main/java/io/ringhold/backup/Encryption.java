@@ -2,9 +2,9 @@ package io.ringhold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Optional;
 import javax.crypto.Cipher;
@@ -27,13 +27,7 @@ final class Encryption {
       throw new BackupException(
           "the key needs at least 32 random characters; make one with: openssl rand -base64 32");
     }
-    try {
-      key =
-          new SecretKeySpec(
-              MessageDigest.getInstance("SHA-256").digest(secret.strip().getBytes(UTF_8)), "AES");
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    key = new SecretKeySpec(Hashing.sha256().hashString(secret.strip(), UTF_8).asBytes(), "AES");
   }
 
   /// A buffer for so many bytes, which can be encrypted without a copy.

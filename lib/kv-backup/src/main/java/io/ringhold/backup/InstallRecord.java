@@ -10,7 +10,7 @@ import java.util.Optional;
 /// Records that a restore has installed the SSTables of a hash range. It is a key of the
 /// [RestoreMarker]'s keyspace in those same tables, so the cluster has both or neither.
 ///
-/// @param targets a hash of the keyspaces' ids: the note is void once one is dropped and made anew
+/// @param targets a hash of the keyspaces' ids: it is void once one is dropped and made anew
 record InstallRecord(Arc arc, long targets, long keys) {
   /// The search for [#key] takes about a million tries in so narrow an arc.
   static final double SHARE_MIN = 0x1p-20;

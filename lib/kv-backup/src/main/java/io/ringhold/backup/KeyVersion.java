@@ -3,7 +3,6 @@ package io.ringhold.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.ringhold.api.backup.v1.Segment;
 import io.ringhold.api.v1.Change;
 import java.io.IOException;
 import java.time.Instant;
@@ -35,7 +34,7 @@ public record KeyVersion(String key, long version) {
 
   private List<Change> changesOfKey(Repository repository, SegmentName name) throws IOException {
     ByteString wanted = ByteString.copyFrom(key, UTF_8);
-    return Segment.parseFrom(repository.read(name.toString())).getPagesList().stream()
+    return repository.segment(name).getPagesList().stream()
         .flatMap(page -> page.getChangesList().stream())
         .filter(change -> change.getKey().substring(Integer.BYTES).equals(wanted))
         .toList();

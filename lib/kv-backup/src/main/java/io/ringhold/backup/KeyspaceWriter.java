@@ -29,8 +29,8 @@ final class KeyspaceWriter implements AutoCloseable {
   private final KvClient client;
   private final Keyspace keyspace;
 
-  /// Each shard has a lane. After a split the client divides its batches.
-  private final Sharding lanes;
+  /// Each shard has a partition of the writer. After a split the client divides its batches.
+  private final Sharding sharding;
 
   private final Consumer<String> tooLarge;
   private final LongConsumer progress;
@@ -47,10 +47,10 @@ final class KeyspaceWriter implements AutoCloseable {
     this.client = client;
     this.keyspace = keyspace;
     this.progress = progress;
-    lanes = keyspace.hasAvailable() ? Sharding.equal(1) : client.clusterMap().sharding();
+    sharding = keyspace.hasAvailable() ? Sharding.equal(1) : client.clusterMap().sharding();
     keys =
         new BulkWriter<>(
-            lanes.shards(),
+            sharding.shards(),
             keyspace.hasAvailable() ? AVAILABLE : STRONG,
             this::apply,
             e -> failure.compareAndSet(null, e));
@@ -80,7 +80,7 @@ final class KeyspaceWriter implements AutoCloseable {
     for (Operation one : ofKey) {
       bytes += one.key().length + (one instanceof Operation.Put put ? put.value().length : 0);
     }
-    var _ = keys.add(lanes.shardOf(ofKey.getFirst().key()), List.copyOf(ofKey), bytes);
+    var _ = keys.add(sharding.shardOf(ofKey.getFirst().key()), List.copyOf(ofKey), bytes);
     ofKey.clear();
   }
 

@@ -1,6 +1,5 @@
 package io.ringhold.backup;
 
-import io.ringhold.api.backup.v1.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -34,7 +33,7 @@ record LogEndMarker(Repository repository) {
     }
     if (notedMs == 0
         && lastMs > backupAtMs
-        && Segment.parseFrom(repository.read(log.getLast().toString())).getEndIsNoted()
+        && repository.segment(log.getLast()).getEndIsNoted()
         && notedMs() == 0) {
       throw lost("may be missing: the object %s is lost or damaged".formatted(NAME), lastMs);
     }

@@ -55,7 +55,7 @@ public final class LogShipper implements AutoCloseable {
     List<SegmentName> log = repository.log();
     if (!log.isEmpty()) {
       last = log.getLast();
-      continueAfter(Segment.parseFrom(repository.read(last.toString())));
+      continueAfter(repository.segment(last));
     }
   }
 

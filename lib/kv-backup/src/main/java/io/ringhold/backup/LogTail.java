@@ -33,7 +33,7 @@ record LogTail(Repository repository) {
       return Optional.empty();
     }
     SegmentName last = log.getLast();
-    if (!isAhead(last, read(last))) {
+    if (!isAhead(last, repository.segment(last))) {
       return Optional.empty();
     }
     if (maySplitTransactions(backup, last)) {
@@ -48,7 +48,7 @@ record LogTail(Repository repository) {
   /// batch. Shards are read one after the other, and only their time shows that none of them has a
   /// part left to write. A full page can also end inside a batch, whose writes carry no id.
   boolean maySplitTransactions(Manifest backup, SegmentName end) throws IOException {
-    Segment last = read(end);
+    Segment last = repository.segment(end);
     if (HistoryReader.hasMore(last) || maySplitFrom(end.completeAtMs(), backup)) {
       return true;
     }
@@ -58,7 +58,7 @@ record LogTail(Repository repository) {
     for (SegmentName name : repository.log().reversed()) {
       if (!name.isAfter(end)
           && name.newestAtMs() >= end.completeAtMs()
-          && hasTransactionFrom(end.completeAtMs(), read(name))) {
+          && hasTransactionFrom(end.completeAtMs(), repository.segment(name))) {
         return true;
       }
     }
@@ -88,9 +88,5 @@ record LogTail(Repository repository) {
         .flatMap(page -> page.getChangesList().stream())
         .anyMatch(
             change -> !change.getTransaction().isEmpty() && change.getWrittenAtMs() >= fromMs);
-  }
-
-  Segment read(SegmentName name) throws IOException {
-    return Segment.parseFrom(repository.read(name.toString()));
   }
 }

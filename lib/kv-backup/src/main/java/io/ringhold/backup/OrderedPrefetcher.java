@@ -44,9 +44,9 @@ final class OrderedPrefetcher<T, R> implements AutoCloseable {
 
   static <T, R> List<R> ofShards(List<T> shards, Work<T, R> work) throws IOException {
     List<R> results = new ArrayList<>();
-    try (var ahead = new OrderedPrefetcher<>(shards, SHARDS_AT_ONCE, work)) {
+    try (var prefetcher = new OrderedPrefetcher<>(shards, SHARDS_AT_ONCE, work)) {
       while (results.size() < shards.size()) {
-        results.add(ahead.next());
+        results.add(prefetcher.next());
       }
     }
     return results;

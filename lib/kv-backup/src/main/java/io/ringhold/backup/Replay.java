@@ -45,10 +45,10 @@ public final class Replay implements AutoCloseable {
   private final Consumer<String> progress;
   final Manifest backup;
   final long atMs;
-  private final RestorePoint cut;
+  private final RestorePoint point;
   private boolean lacksMisdatedWrites;
   final List<SavedShard> shards = new ArrayList<>();
-  final ShardRebuilder waves;
+  final ShardRebuilder rebuilder;
   private final Restore.Selection selection;
 
   /// Those that existed at the moment, by name.
@@ -77,16 +77,16 @@ public final class Replay implements AutoCloseable {
     this.repository = repository;
     this.selection = selection;
     this.progress = progress;
-    cut = RestorePoint.of(repository, moment);
-    backup = cut.backup();
-    atMs = cut.atMs();
+    point = RestorePoint.of(repository, moment);
+    backup = point.backup();
+    atMs = point.atMs();
     scratch = new ScratchEngine(scratchParent);
     try {
       openBackup();
       checkScans();
       List<Keyspace> afterwards = readLog();
       keepOnlySelected(afterwards);
-      waves = new ShardRebuilder(shards, progress);
+      rebuilder = new ShardRebuilder(shards, progress);
       checkShards(afterwards);
     } catch (IOException | RuntimeException e) {
       scratch.close();
@@ -159,7 +159,7 @@ public final class Replay implements AutoCloseable {
 
   /// The value of `--to` that rebuilds the same data again.
   public String to() {
-    return cut.segment() instanceof SegmentName end ? end.toString() : at().toString();
+    return point.segment() instanceof SegmentName end ? end.toString() : at().toString();
   }
 
   /// Whether writes from before the moment may be missing, because a shard's time was ahead.
@@ -169,19 +169,19 @@ public final class Replay implements AutoCloseable {
 
   /// This can be true only if [Moment#segment] was given.
   public boolean maySplitTransactions() {
-    return cut.maySplitTransactions();
+    return point.maySplitTransactions();
   }
 
   private void openBackup() throws IOException {
     backup.getKeyspacesList().forEach(this::add);
-    for (int place = 0; place < backup.getCheckpointsCount(); place++) {
-      shards.add(new SavedShard(repository, backup, place, scratch));
+    for (int index = 0; index < backup.getCheckpointsCount(); index++) {
+      shards.add(new SavedShard(repository, backup, index, scratch));
     }
     for (String name : backup.getSegmentsList()) {
       Segment segment = Segment.parseFrom(repository.read(name));
       for (SavedShard shard : shards) {
         shard.takeBeforeDigest(segment);
-        shard.take(segment, cut.untilMs());
+        shard.take(segment, point.untilMs());
       }
     }
   }
@@ -213,7 +213,7 @@ public final class Replay implements AutoCloseable {
 
   /// After this, restoring these keyspaces reads nothing from the repository.
   void fetchAll(List<Keyspace> selected) throws IOException {
-    waves.join();
+    rebuilder.join();
     for (Keyspace keyspace : selected) {
       for (String part : parts(keyspace)) {
         Files.write(local(part), repository.read(part));
@@ -233,7 +233,7 @@ public final class Replay implements AutoCloseable {
 
   private void checkShards(List<Keyspace> afterwards) throws IOException {
     Set<Keyspace> withKeys = new HashSet<>();
-    waves.forEach(
+    rebuilder.forEach(
         wave -> afterwards.stream().filter(later -> hasKeys(wave, later)).forEach(withKeys::add));
     for (Keyspace later : afterwards) {
       if (wasCreatedInTime(later, withKeys.contains(later))) {
@@ -245,21 +245,22 @@ public final class Replay implements AutoCloseable {
   /// Returns the keyspaces that the log lists after the moment.
   private List<Keyspace> readLog() throws IOException {
     Set<Keyspace> afterwards = new LinkedHashSet<>();
-    List<SegmentName> log = repository.log().stream().filter(cut::mayNeed).toList();
+    List<SegmentName> log = repository.log().stream().filter(point::mayNeed).toList();
     try (var objects =
         new OrderedPrefetcher<SegmentName, byte[]>(
             log, SEGMENTS_AHEAD, name -> repository.read(name.toString()))) {
       for (SegmentName name : log) {
-        if (completeAtMs() > cut.untilMs()) {
+        if (completeAtMs() > point.untilMs()) {
           break;
         }
         progress.accept("fetching the log of " + Instant.ofEpochMilli(name.newestAtMs()));
         Segment segment = Segment.parseFrom(objects.next());
         for (SavedShard shard : shards) {
-          shard.take(segment, cut.untilMs());
+          shard.take(segment, point.untilMs());
         }
-        lacksMisdatedWrites |= name.newestAtMs() > cut.untilMs() && LogTail.isAhead(name, segment);
-        if (Math.max(name.newestAtMs(), segment.getKeyspacesAtMs()) <= cut.untilMs()) {
+        lacksMisdatedWrites |=
+            name.newestAtMs() > point.untilMs() && LogTail.isAhead(name, segment);
+        if (Math.max(name.newestAtMs(), segment.getKeyspacesAtMs()) <= point.untilMs()) {
           keyspaces.clear();
           segment.getKeyspacesList().forEach(this::add);
         } else {
@@ -268,7 +269,7 @@ public final class Replay implements AutoCloseable {
         }
       }
     }
-    if (!hasReachedTheCut()) {
+    if (!hasReachedRestorePoint()) {
       throw new BackupException(
           "%s cannot be restored, because the log after backup %s ends earlier or has a gap. The last moment that can be restored from it is: --to %s"
               .formatted(to(), backup.getId(), Instant.ofEpochMilli(completeAtMs() - 1)));
@@ -276,9 +277,9 @@ public final class Replay implements AutoCloseable {
     return List.copyOf(afterwards);
   }
 
-  private boolean hasReachedTheCut() throws IOException {
-    if (cut.segment() instanceof SegmentName end) {
-      Segment last = new LogTail(repository).read(end);
+  private boolean hasReachedRestorePoint() throws IOException {
+    if (point.segment() instanceof SegmentName end) {
+      Segment last = repository.segment(end);
       return shards.stream().allMatch(shard -> shard.hasTaken(last));
     }
     return completeAtMs() > atMs;
@@ -318,7 +319,7 @@ public final class Replay implements AutoCloseable {
   public void read(String keyspace, String prefix, BiConsumer<byte[], byte[]> entries)
       throws IOException, InterruptedException {
     if (keyspaces.get(keyspace) instanceof Keyspace saved) {
-      waves.forEach(
+      rebuilder.forEach(
           wave -> forEach(wave, saved, prefix, put -> entries.accept(put.key(), put.value())));
     }
   }

@@ -6,6 +6,7 @@ import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
+import io.ringhold.api.backup.v1.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -151,9 +152,13 @@ public final class Repository implements AutoCloseable {
     return Manifest.parseFrom(last.orElse(new byte[0]));
   }
 
+  boolean hasBackup(String id) throws IOException {
+    return bucket.list(BACKUPS).contains(BACKUPS + id);
+  }
+
   /// The name of the manifest of a backup that exists.
   String existing(String id) throws IOException {
-    if (!bucket.list(BACKUPS).contains(BACKUPS + id)) {
+    if (!hasBackup(id)) {
       throw new BackupException("%s has no backup '%s'; see: kv backup list".formatted(bucket, id));
     }
     return BACKUPS + id;
@@ -161,6 +166,10 @@ public final class Repository implements AutoCloseable {
 
   List<SegmentName> log() throws IOException {
     return bucket.list(LOG).stream().flatMap(name -> SegmentName.parse(name).stream()).toList();
+  }
+
+  Segment segment(SegmentName name) throws IOException {
+    return Segment.parseFrom(read(name.toString()));
   }
 
   static String nameOf(String backup, ShardCheckpoint shard, ShardCheckpoint.File file) {

@@ -117,7 +117,7 @@ public final class Restore {
     }
     var _ = catalog.create(Keyspace.newBuilder().setName(marker.keyspace()).build());
     try {
-      // First, because --replace deletes keys that its notes call installed.
+      // First, because --replace deletes keys that its install records call installed.
       catalog.drop(otherMarker.keyspace());
       write(keyspaces);
       catalog.drop(marker.keyspace());
@@ -153,11 +153,7 @@ public final class Restore {
   }
 
   private void requireBackup() throws IOException {
-    if (!replay
-        .repository
-        .bucket
-        .list(Repository.BACKUPS)
-        .contains(Repository.BACKUPS + replay.backupId())) {
+    if (!replay.repository.hasBackup(replay.backupId())) {
       throw new BackupException(
           "backup %s has just been deleted, so nothing was changed. Choose another one; see: kv backup list"
               .formatted(replay.backupId()));
@@ -184,7 +180,7 @@ public final class Restore {
         requireEmpty(name, "Restore into a new cluster, or choose one keyspace with --keyspace");
       }
     }
-    Map<Keyspace, Replay.Puts> rooms = new LinkedHashMap<>();
+    Map<Keyspace, Replay.Puts> limitChecks = new LinkedHashMap<>();
     for (Keyspace keyspace : keyspaces) {
       if (!(existing.get(keyspace.getName()) instanceof Keyspace target)) {
         continue;
@@ -195,7 +191,7 @@ public final class Restore {
             && !existing.containsKey(otherMarker.keyspace())) {
           requireNoUnloggedWrites(target);
         }
-        rooms.put(keyspace, roomIn(target));
+        limitChecks.put(keyspace, limitCheck(target));
       } else if (!(existing.get(marker.keyspace()) instanceof Keyspace unlimited)) {
         requireEmpty(
             target.getName(),
@@ -210,7 +206,7 @@ public final class Restore {
                 .build());
       }
     }
-    requireRoom(rooms);
+    requireWithinLimits(limitChecks);
   }
 
   private void write(List<Keyspace> keyspaces) throws IOException, InterruptedException {
@@ -231,7 +227,7 @@ public final class Restore {
         && TableInstaller.suits(replay, catalog.nodes(), warnings)) {
       install(strong);
     } else if (!strong.isEmpty()) {
-      replay.waves.forEach(wave -> copy(wave, strong));
+      replay.rebuilder.forEach(wave -> copy(wave, strong));
     }
     if (selection.isWhole()) {
       // Last, because the data may be older than its limits.
@@ -243,16 +239,14 @@ public final class Restore {
   }
 
   private void install(Map<Keyspace, Keyspace> targets) throws IOException, InterruptedException {
-    if (!(catalog.keyspaces().get(marker.keyspace()) instanceof Keyspace notes)) {
-      throw new IOException("keyspace %s was dropped meanwhile".formatted(marker.keyspace()));
-    }
+    Keyspace records = catalog.keyspace(marker.keyspace());
     SortedMap<Integer, Keyspace> byId = new TreeMap<>();
     targets.forEach((saved, target) -> byId.put(target.getId(), saved));
-    var tables = new SliceTableWriter(replay, byId, notes.getId());
+    var tables = new SliceTableWriter(replay, byId, records.getId());
     var installer =
-        new TableInstaller(client, catalog.nodes(), tables, notes.getName(), progress, warnings);
+        new TableInstaller(client, catalog.nodes(), tables, records.getName(), progress, warnings);
     new ShardPreSplitter(catalog.nodes(), progress).add(replay.shards);
-    replay.waves.forEach(wave -> copy(installer.install(wave), targets));
+    replay.rebuilder.forEach(wave -> copy(installer.install(wave), targets));
     progress.accept("all shards have their keys");
     written += installer.installedKeys();
   }
@@ -327,26 +321,26 @@ public final class Restore {
   }
 
   /// Nothing is deleted for keys that would then be refused.
-  private void requireRoom(Map<Keyspace, Replay.Puts> rooms)
+  private void requireWithinLimits(Map<Keyspace, Replay.Puts> limitChecks)
       throws IOException, InterruptedException {
     Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
-    for (var room : rooms.entrySet()) {
-      if (room.getKey().hasAvailable()) {
-        replay.forEachScanned(room.getKey(), selection.prefix(), room.getValue());
+    for (var check : limitChecks.entrySet()) {
+      if (check.getKey().hasAvailable()) {
+        replay.forEachScanned(check.getKey(), selection.prefix(), check.getValue());
       } else {
-        strong.put(room.getKey(), room.getValue());
+        strong.put(check.getKey(), check.getValue());
       }
     }
     if (!strong.isEmpty()) {
-      replay.waves.forEach(wave -> {
-        for (var room : strong.entrySet()) {
-          replay.forEach(wave, room.getKey(), selection.prefix(), room.getValue());
+      replay.rebuilder.forEach(wave -> {
+        for (var check : strong.entrySet()) {
+          replay.forEach(wave, check.getKey(), selection.prefix(), check.getValue());
         }
       });
     }
   }
 
-  private static Replay.Puts roomIn(Keyspace target) {
+  private static Replay.Puts limitCheck(Keyspace target) {
     var size = new LongSummaryStatistics();
     KeyspaceSize quota = target.getQuota();
     return put -> {

@@ -12,10 +12,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Shows that a restore is unfinished.
+/// Marks a restore as unfinished, both in the target cluster and in the repository.
 ///
-/// In the cluster it is an empty keyspace, which lets the same restore run again over its own keys.
-/// In the repository it is an object, because [Retention] may run for another cluster.
+/// In the cluster it is a keyspace, which lets the same restore run again over its own keys, and
+/// holds its [InstallRecord]s. In the repository it is an object, because [Retention] may run for
+/// another cluster.
 record RestoreMarker(String backup, String hash) {
   private static final String PREFIX = "restoring-";
   private static final Pattern KEYSPACE = Pattern.compile(PREFIX + "\\d{8}-.*-\\p{XDigit}{8}");

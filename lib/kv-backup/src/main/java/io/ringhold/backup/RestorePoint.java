@@ -25,7 +25,10 @@ record RestorePoint(
       Manifest backup =
           backup(repository, moment.backup(), Instant.ofEpochMilli(end.newestAtMs() - 1));
       return new RestorePoint(
-          backup, uploadedAtMs(tail, end, backup), end, tail.maySplitTransactions(backup, end));
+          backup,
+          uploadedAtMs(repository, end, backup),
+          end,
+          tail.maySplitTransactions(backup, end));
     }
     Manifest backup = backup(repository, moment.backup(), moment.at());
     if (!moment.equals(Replay.Moment.LATEST)) {
@@ -38,13 +41,13 @@ record RestorePoint(
     long lastMs = new LogEndMarker(repository).lastMomentMs(backup.getTakenAtMs());
     SegmentName end = tail.defaultEnd(backup, lastMs).orElse(null);
     return new RestorePoint(
-        backup, end == null ? lastMs : uploadedAtMs(tail, end, backup), end, false);
+        backup, end == null ? lastMs : uploadedAtMs(repository, end, backup), end, false);
   }
 
   /// By the time of the shards, values that are still alive would count as expired.
-  private static long uploadedAtMs(LogTail tail, SegmentName end, Manifest backup)
+  private static long uploadedAtMs(Repository repository, SegmentName end, Manifest backup)
       throws IOException {
-    return Math.max(tail.read(end).getKeyspacesAtMs(), backup.getTakenAtMs() + 1);
+    return Math.max(repository.segment(end).getKeyspacesAtMs(), backup.getTakenAtMs() + 1);
   }
 
   private static Manifest backup(

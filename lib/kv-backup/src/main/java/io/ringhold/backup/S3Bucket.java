@@ -185,12 +185,13 @@ final class S3Bucket implements Bucket {
     call("delete", name, () -> s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
   }
 
-  private <T> T call(String verb, String name, Supplier<T> call) throws IOException {
+  private <T> T call(String action, String name, Supplier<T> call) throws IOException {
     try {
       return call.get();
     } catch (SdkException | UncheckedIOException e) {
       throw new IOException(
-          "cannot %s %s%s: %s".formatted(verb, this, name, why(String.valueOf(e.getMessage()))), e);
+          "cannot %s %s%s: %s".formatted(action, this, name, why(String.valueOf(e.getMessage()))),
+          e);
     }
   }
 

@@ -43,14 +43,14 @@ final class SavedShard {
   private long changedBytes;
   private boolean isDigestDue = true;
 
-  /// @param place among the checkpoints of the backup
-  SavedShard(Repository repository, Manifest backup, int place, ScratchEngine scratch)
+  /// @param index among the checkpoints of the backup
+  SavedShard(Repository repository, Manifest backup, int index, ScratchEngine scratch)
       throws IOException {
     this.repository = repository;
     this.scratch = scratch;
     this.backup = backup.getId();
-    checkpoint = backup.getCheckpoints(place);
-    digest = backup.getDigests(place);
+    checkpoint = backup.getCheckpoints(index);
+    digest = backup.getDigests(index);
     beforeDigest = new ChangeLogCoverage(arc(), checkpoint.getVersion());
     coverage = new ChangeLogCoverage(arc(), checkpoint.getDigestVersion());
     manifest = Files.createDirectory(local("manifest"));

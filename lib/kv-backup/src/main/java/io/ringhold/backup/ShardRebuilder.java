@@ -17,9 +17,9 @@ final class ShardRebuilder {
   private List<SavedShard> open = List.of();
   private List<ShardSlice> rebuilt = List.of();
 
-  interface Use<E extends Exception> {
+  interface WaveVisitor<E extends Exception> {
     /// @param wave a slice for each of its shards. They can be read until this returns
-    void of(List<ShardSlice> wave) throws IOException, E;
+    void visit(List<ShardSlice> wave) throws IOException, E;
   }
 
   ShardRebuilder(List<SavedShard> shards, Consumer<String> progress) {
@@ -43,7 +43,7 @@ final class ShardRebuilder {
     forEach(_ -> {});
   }
 
-  <E extends Exception> void forEach(Use<E> use) throws IOException, E {
+  <E extends Exception> void forEach(WaveVisitor<E> visitor) throws IOException, E {
     for (List<SavedShard> wave : waves) {
       if (!wave.equals(open)) {
         open.forEach(SavedShard::dropRebuilt);
@@ -52,7 +52,7 @@ final class ShardRebuilder {
                 wave, shard -> new ShardSlice(shard.rebuild(progress), shard.arc()));
         open = wave;
       }
-      use.of(rebuilt);
+      visitor.visit(rebuilt);
     }
     // The next pass begins with the wave that is still there.
     Collections.reverse(waves);

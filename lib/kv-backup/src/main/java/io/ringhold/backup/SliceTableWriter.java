@@ -29,7 +29,7 @@ record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int m
     for (var keyspace : saved.headMap(markerId).entrySet()) {
       keys += copy(slice, keyspace.getValue(), keyspace.getKey(), reserved, out);
     }
-    // The note has the count, but comes before these in the order of keys.
+    // The record has the count, but comes before these in the order of keys.
     for (Keyspace keyspace : saved.tailMap(markerId).values()) {
       keys += count(slice, keyspace);
     }
@@ -72,11 +72,11 @@ record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int m
     return keys;
   }
 
-  private Entry entry(InstallRecord note, long version) {
-    byte[] name = note.key();
+  private Entry entry(InstallRecord record, long version) {
+    byte[] name = record.key();
     byte[] key =
         ByteBuffer.allocate(Integer.BYTES + name.length).putInt(markerId).put(name).array();
-    byte[] value = note.value();
+    byte[] value = record.value();
     var entry = new Entry();
     entry.at(Entry.put(version), key, 0, key.length, value, 0, value.length);
     return entry;

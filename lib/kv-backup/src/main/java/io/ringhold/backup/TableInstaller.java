@@ -53,7 +53,7 @@ record TableInstaller(
     }
   }
 
-  /// @param problem in case that the part's note does not turn up
+  /// @param problem in case that the part's record does not turn up
   private record Attempt(Part part, boolean refused, String problem) {}
 
   static boolean suits(Replay replay, AdminRpcClient nodes, Consumer<String> warnings)
@@ -108,17 +108,17 @@ record TableInstaller(
 
   /// Of this run and of those before it.
   long installedKeys() {
-    return notes().stream().mapToLong(InstallRecord::keys).sum();
+    return records().stream().mapToLong(InstallRecord::keys).sum();
   }
 
   private List<Part> missing(List<ShardSlice> wave) throws IOException, InterruptedException {
-    List<InstallRecord> notes = notes();
+    List<InstallRecord> records = records();
     List<Part> missing = new ArrayList<>();
     for (ShardArc target : arcs()) {
       for (ShardSlice shard : wave) {
         shard
             .within(ChangeLogCoverage.arc(target))
-            .filter(slice -> notes.stream().noneMatch(note -> note.arc().covers(slice.arc())))
+            .filter(slice -> records.stream().noneMatch(record -> record.arc().covers(slice.arc())))
             .ifPresent(slice -> missing.add(new Part(slice, target)));
       }
     }
@@ -139,15 +139,15 @@ record TableInstaller(
   }
 
   /// Waits for the election that follows an install.
-  private List<InstallRecord> notes() {
+  private List<InstallRecord> records() {
     for (int attempt = 1; ; attempt++) {
-      List<InstallRecord> notes = new ArrayList<>();
+      List<InstallRecord> records = new ArrayList<>();
       try (Scan scan = client.scan(marker, ScanRange.all(), ReadLevel.LINEARIZABLE)) {
         scan.forEachRemaining(entry ->
             InstallRecord.parse(entry.value())
-                .filter(note -> note.targets() == tables.targets())
-                .ifPresent(notes::add));
-        return notes;
+                .filter(record -> record.targets() == tables.targets())
+                .ifPresent(records::add));
+        return records;
       } catch (KvException e) {
         if (attempt == ATTEMPTS) {
           throw e;

@@ -41,10 +41,14 @@ record TargetCatalog(AdminRpcClient nodes) {
   Keyspace create(Keyspace like) throws IOException, InterruptedException {
     change((admin, now) ->
         names(now).contains(like.getName()) ? now : admin.createKeyspace(creation(like, now)));
-    if (keyspaces().get(like.getName()) instanceof Keyspace created) {
-      return created;
+    return keyspace(like.getName());
+  }
+
+  Keyspace keyspace(String name) throws IOException, InterruptedException {
+    if (keyspaces().get(name) instanceof Keyspace found) {
+      return found;
     }
-    throw new IOException("keyspace %s was dropped meanwhile".formatted(like.getName()));
+    throw new IOException("keyspace %s was dropped meanwhile".formatted(name));
   }
 
   /// In a cluster with fewer than N nodes, N, R and W are lowered to the number of nodes.

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /// Each client sends its next request when it has an answer. The time is simulated.
-class BackupThrottleTest implements BackupThrottle.Surroundings {
+class BackupThrottleTest implements BackupThrottle.Probe {
   private static final long STEP_NANOS = 100_000_000;
   private static final int STEPS = 2_000;
 

@@ -121,7 +121,7 @@ class ClockErrorTest extends WithFakeCluster {
     put("{tag}a", "1");
     ship();
     SegmentName last = repository.log().getLast();
-    var full = new LogTail(repository).read(last).toBuilder();
+    var full = repository.segment(last).toBuilder();
     full.getPagesBuilderList().getLast().setMore(true);
     repository.write(last.toString(), full.build().toByteArray());
 
@@ -137,7 +137,7 @@ class ClockErrorTest extends WithFakeCluster {
     RestorePoint whole = RestorePoint.of(repository, moment);
     assertThat(whole.maySplitTransactions()).isFalse();
 
-    var transaction = new LogTail(repository).read(last).toBuilder();
+    var transaction = repository.segment(last).toBuilder();
     var batch = transaction.clone();
     transaction
         .getPagesBuilder(0)

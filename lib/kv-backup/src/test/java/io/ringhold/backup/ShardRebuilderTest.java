@@ -48,7 +48,7 @@ class ShardRebuilderTest extends WithFakeCluster {
 
     try (var replay = Replay.of(repository, of(backup), selection, directory, _ -> {});
         var client = KvClient.connect(cluster.options())) {
-      replay.waves.forEach(_ -> {
+      replay.rebuilder.forEach(_ -> {
         try (var stores = Files.list(replay.scratch.directory.resolve("shards"))) {
           inScratch.add(stores.filter(Files::isDirectory).count());
         }
