@@ -8,31 +8,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs calls that any node can serve or forward, such as admin, SQL and AVAILABLE requests. It
 /// tries node after node until one succeeds, or the deadline passes.
-final class AnyNodeCaller {
+///
+/// @param attemptTimeout how long one node may take
+/// @param staysWithOneNode until that fails. Then requests share calls, and a silent node delays
+///   only those that were under way
+record AnyNodeCaller(
+    ClusterBinding binding, Duration deadline, Duration attemptTimeout, boolean staysWithOneNode) {
   private static final Set<String> MADE_BY_ITSELF =
       Set.of("EPOCH_OLD", "UNAUTHENTICATED", "PERMISSION_DENIED");
 
-  private final ClusterBinding binding;
-  private final Duration deadline;
-  private final Duration attemptTimeout;
-  private final boolean staysWithOneNode;
-
-  /// @param attemptTimeout how long one node may take
   AnyNodeCaller(ClusterBinding binding, Duration deadline, Duration attemptTimeout) {
     this(binding, deadline, attemptTimeout, false);
-  }
-
-  /// @param staysWithOneNode until that fails. Then requests share calls, and a silent node delays
-  ///   only those that were under way
-  AnyNodeCaller(
-      ClusterBinding binding,
-      Duration deadline,
-      Duration attemptTimeout,
-      boolean staysWithOneNode) {
-    this.staysWithOneNode = staysWithOneNode;
-    this.binding = binding;
-    this.deadline = deadline;
-    this.attemptTimeout = attemptTimeout;
   }
 
   <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
@@ -62,17 +48,17 @@ final class AnyNodeCaller {
     return binding.run(
         end,
         () -> effect != Effect.REPEATABLE && RequestPortability.isPortable(request),
-        session -> runIn(session, method, request, effect, end));
+        connection -> runIn(connection, method, request, effect, end));
   }
 
   private <Q, R> R runIn(
-      ClusterConnection session,
+      ClusterConnection connection,
       MethodDescriptor<Q, R> method,
       Q request,
       Effect effect,
       Deadline end)
       throws InterruptedException {
-    ClusterMapCache mapCache = session.mapCache();
+    ClusterMapCache mapCache = connection.mapCache();
     boolean changes = effect != Effect.NONE;
     var backoff = new Backoff();
     if (staysWithOneNode) {
@@ -84,8 +70,9 @@ final class AnyNodeCaller {
     while (true) {
       RpcTarget target = staysWithOneNode ? mapCache.favourite(avoid) : mapCache.anyone(avoid);
       try {
-        R answer = session.channels().call(target, method, request, end.remaining(attemptTimeout));
-        mapCache.heardFrom(target);
+        R answer =
+            connection.channels().call(target, method, request, end.remaining(attemptTimeout));
+        mapCache.heardFrom(target.address());
         return answer;
       } catch (AttemptException e) {
         var failure = e.failure();
@@ -101,7 +88,7 @@ final class AnyNodeCaller {
                 mapCache.silent(target.address());
               }
               throw failure.reason().equals("PARTIALLY_APPLIED")
-                  ? failure.as(Kind.INDETERMINATE, failure.message())
+                  ? failure.as(Kind.INDETERMINATE)
                   : indeterminate(failure);
             }
             doubt = changes ? failure : null;
@@ -109,8 +96,7 @@ final class AnyNodeCaller {
           }
         }
         // The rest of the time must do for a whole attempt: one that is cut off leaves its caller
-        // in
-        // doubt.
+        // in doubt.
         boolean tooLate =
             changes
                 && failure.verdict() != AttemptFailure.Verdict.UNREACHABLE
@@ -140,11 +126,11 @@ final class AnyNodeCaller {
             && (MADE_BY_ITSELF.contains(failure.reason())
                 || failure.reason().equals(AttemptFailure.WRONG_CLUSTER))
         ? indeterminate(doubt)
-        : failure.as(Kind.REFUSED, failure.message());
+        : failure.as(Kind.REFUSED);
   }
 
   private static KvException givenUp(AttemptFailure failure, @Nullable AttemptFailure doubt) {
-    return doubt == null ? failure.as(Kind.UNAVAILABLE, failure.message()) : indeterminate(doubt);
+    return doubt == null ? failure.as(Kind.UNAVAILABLE) : indeterminate(doubt);
   }
 
   private static KvException indeterminate(AttemptFailure doubt) {

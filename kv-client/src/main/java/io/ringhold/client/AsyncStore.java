@@ -103,9 +103,7 @@ public final class AsyncStore<V> {
     if (left.compareTo(deadline.dividedBy(4)) <= 0) {
       throw new UnavailableException(
           "CLIENT_BUSY",
-          "the call waited too long for a thread, and was not sent; make fewer calls at once, or allow more time",
-          Map.of(),
-          null);
+          "the call waited too long for a thread, and was not sent; make fewer calls at once, or allow more time");
     }
     return blocking.withDeadline(left);
   }
@@ -118,11 +116,7 @@ public final class AsyncStore<V> {
             10,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            call -> {
-              var thread = new Thread(call, "ringhold-async");
-              thread.setDaemon(true);
-              return thread;
-            });
+            DaemonThreads.named("ringhold-async"));
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }

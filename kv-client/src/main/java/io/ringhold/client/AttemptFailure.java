@@ -80,6 +80,10 @@ record AttemptFailure(
         || reason.equals("CONNECTION_LOST");
   }
 
+  KvException as(KvException.Kind kind) {
+    return as(kind, message);
+  }
+
   KvException as(KvException.Kind kind, String message) {
     return KvException.of(kind, reason, message, metadata, cause);
   }

@@ -16,24 +16,27 @@ public final class AvailableStore<V> {
 
   private final ObservedClient calls;
   private final String keyspace;
-  private final StoreEncoding<V> layout;
+  private final StoreEncoding<V> encoding;
   private final AvailableKeyspace replicas;
 
   AvailableStore(
-      ObservedClient calls, String keyspace, StoreEncoding<V> layout, AvailableKeyspace replicas) {
+      ObservedClient calls,
+      String keyspace,
+      StoreEncoding<V> encoding,
+      AvailableKeyspace replicas) {
     this.calls = calls;
     this.keyspace = keyspace;
-    this.layout = layout;
+    this.encoding = encoding;
     this.replicas = replicas;
   }
 
   /// This store with other quorums for single keys, each from 1 to N. 0 means that of the keyspace.
   public AvailableStore<V> withQuorums(int r, int w) {
-    return new AvailableStore<>(calls, keyspace, layout, replicas.withQuorums(r, w));
+    return new AvailableStore<>(calls, keyspace, encoding, replicas.withQuorums(r, w));
   }
 
   public Values<V> get(String key) {
-    Siblings found = call("get", () -> replicas.get(layout.key(key)));
+    Siblings found = call("get", () -> replicas.get(encoding.key(key)));
     return new Values<>(decode(key, found.values()), found.context());
   }
 
@@ -44,12 +47,12 @@ public final class AvailableStore<V> {
 
   /// Supersedes the values that came with the context.
   public void put(String key, V value, String context) {
-    call("put", () -> replicas.put(layout.key(key), layout.encode(key, value), context));
+    call("put", () -> replicas.put(encoding.key(key), encoding.encode(key, value), context));
   }
 
   /// Supersedes all values that the node finds.
   public void replace(String key, V value) {
-    call("replace", () -> replicas.replace(layout.key(key), layout.encode(key, value)));
+    call("replace", () -> replicas.replace(encoding.key(key), encoding.encode(key, value)));
   }
 
   /// Deletes all values that the node finds.
@@ -59,17 +62,17 @@ public final class AvailableStore<V> {
 
   /// Deletes the values that came with the context.
   public void delete(String key, String context) {
-    call("delete", () -> replicas.delete(layout.key(key), context));
+    call("delete", () -> replicas.delete(encoding.key(key), context));
   }
 
   /// For the policy `COUNTER`. Read the count with [Codec#LONGS].
   public void increment(String key, long by) {
-    call("increment", () -> replicas.increment(layout.key(key), by));
+    call("increment", () -> replicas.increment(encoding.key(key), by));
   }
 
   /// For the policy `ADD_WINS_SET`.
   public void add(String key, V element) {
-    call("add", () -> replicas.add(layout.key(key), layout.encode(key, element)));
+    call("add", () -> replicas.add(encoding.key(key), encoding.encode(key, element)));
   }
 
   /// For the policy `ADD_WINS_SET`: removes the element as far as the node finds it.
@@ -79,23 +82,24 @@ public final class AvailableStore<V> {
 
   /// Removes the element, unless it was added again after the context was read.
   public void remove(String key, V element, String context) {
-    call("remove", () -> replicas.remove(layout.key(key), layout.encode(key, element), context));
+    call(
+        "remove", () -> replicas.remove(encoding.key(key), encoding.encode(key, element), context));
   }
 
   /// All keys of this store, each with its values.
   public Listing<Map.Entry<String, List<V>>> scan() {
     return new Listing<>(
-        layout,
-        layout.range(""),
+        encoding,
+        encoding.range(""),
         () -> calls.steps("scan", keyspace, (kv, range) -> kv.scan(keyspace, range)),
         entry -> {
-          String key = layout.shortKey(entry.key());
+          String key = encoding.shortKey(entry.key());
           return Map.entry(key, decode(key, entry.values()));
         });
   }
 
   private List<V> decode(String key, List<byte[]> values) {
-    return values.stream().map(value -> layout.decode(key, value)).toList();
+    return values.stream().map(value -> encoding.decode(key, value)).toList();
   }
 
   private Siblings call(String verb, Supplier<Siblings> body) {

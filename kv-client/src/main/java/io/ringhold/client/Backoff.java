@@ -13,7 +13,7 @@ final class Backoff {
   /// The next wait, and never less than the server asked for.
   Duration next(Duration asked) {
     Duration own = jittered(next.dividedBy(2), next);
-    next = next.multipliedBy(2).compareTo(MOST) < 0 ? next.multipliedBy(2) : MOST;
+    next = Deadline.shorter(next.multipliedBy(2), MOST);
     Duration polite = jittered(asked, asked.multipliedBy(5).dividedBy(4));
     return own.compareTo(polite) > 0 ? own : polite;
   }

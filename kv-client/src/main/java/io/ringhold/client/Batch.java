@@ -7,11 +7,11 @@ import java.util.List;
 /// Collects the writes for [Store#batch]. A key that is incremented, or gets another time to live,
 /// can be written only once.
 public final class Batch<V> {
-  private final StoreEncoding<V> layout;
+  private final StoreEncoding<V> encoding;
   final List<Mutation> mutations = new ArrayList<>();
 
-  Batch(StoreEncoding<V> layout) {
-    this.layout = layout;
+  Batch(StoreEncoding<V> encoding) {
+    this.encoding = encoding;
   }
 
   /// @param options any but [WriteOption#keepTtl]
@@ -21,17 +21,17 @@ public final class Batch<V> {
       throw new IllegalArgumentException("a batch cannot keep a time to live; give it with ttl");
     }
     return add(
-        new Operation.Put(layout.key(key), layout.encode(key, value), all.condition, all.ttl));
+        new Operation.Put(encoding.key(key), encoding.encode(key, value), all.condition, all.ttl));
   }
 
   public Batch<V> delete(String key, WriteOption... condition) {
-    return add(new Operation.Delete(layout.key(key), WriteOption.onlyCondition(condition)));
+    return add(new Operation.Delete(encoding.key(key), WriteOption.onlyCondition(condition)));
   }
 
   /// @param options as for [Store#increment]
   public Batch<V> increment(String key, long by, WriteOption... options) {
     var all = WriteOption.all(options);
-    return add(new Edit.Increment(layout.key(key), by, all.condition, all.ttl));
+    return add(new Edit.Increment(encoding.key(key), by, all.condition, all.ttl));
   }
 
   /// If the key does not exist, the batch fails with `NO_SUCH_KEY`.
@@ -45,7 +45,7 @@ public final class Batch<V> {
   }
 
   private Batch<V> setTtl(String key, Duration ttl, WriteOption... condition) {
-    return add(new Edit.SetTtl(layout.key(key), ttl, WriteOption.onlyCondition(condition)));
+    return add(new Edit.SetTtl(encoding.key(key), ttl, WriteOption.onlyCondition(condition)));
   }
 
   private Batch<V> add(Mutation mutation) {

@@ -20,22 +20,10 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a write batch, either as one atomic request or as parallel requests, one for each shard.
-final class BatchSender {
+record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
   /// Starting a thread costs more than a small batch.
   private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(part -> {
-        var thread = new Thread(part, "ringhold-batch");
-        thread.setDaemon(true);
-        return thread;
-      });
-
-  private final ShardCaller calls;
-  private final ProtoMapper.Guard guard;
-
-  BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
-    this.guard = guard;
-    this.calls = calls;
-  }
+      Executors.newCachedThreadPool(DaemonThreads.named("ringhold-batch"));
 
   /// All operations to the shard of their [AnchorRouting], whose leader coordinates any others.
   BatchResult atomic(String keyspace, List<Mutation> operations) {

@@ -11,7 +11,7 @@ final class BatchingBarrier {
   private final Set<Object> awaited = new HashSet<>();
 
   /// It closes when the first of several nodes answers, and opens when the last one does.
-  private volatile CountDownLatch gate = new CountDownLatch(0);
+  private volatile CountDownLatch latch = new CountDownLatch(0);
 
   synchronized void enter(Object node) {
     awaited.add(node);
@@ -20,19 +20,19 @@ final class BatchingBarrier {
   synchronized void leave(Object node) {
     awaited.remove(node);
     if (awaited.isEmpty()) {
-      gate.countDown();
+      latch.countDown();
     } else if (isOpen()) {
-      gate = new CountDownLatch(1);
+      latch = new CountDownLatch(1);
     }
   }
 
   boolean isOpen() {
-    return gate.getCount() == 0;
+    return latch.getCount() == 0;
   }
 
   void await(long nanosMax) {
     try {
-      if (!gate.await(nanosMax, TimeUnit.NANOSECONDS)) {
+      if (!latch.await(nanosMax, TimeUnit.NANOSECONDS)) {
         giveUp();
       }
     } catch (InterruptedException e) {
@@ -43,6 +43,6 @@ final class BatchingBarrier {
   /// All go on together. A node that is overdue delays nobody again until it has answered.
   private synchronized void giveUp() {
     awaited.clear();
-    gate.countDown();
+    latch.countDown();
   }
 }

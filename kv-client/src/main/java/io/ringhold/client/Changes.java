@@ -18,12 +18,12 @@ public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseab
       String key, Optional<V> value, long version, Optional<Instant> expiresAt) {}
 
   private final Watch watch;
-  private final StoreEncoding<V> layout;
+  private final StoreEncoding<V> encoding;
   private String transaction = "";
 
-  Changes(Watch watch, StoreEncoding<V> layout) {
+  Changes(Watch watch, StoreEncoding<V> encoding) {
     this.watch = watch;
-    this.layout = layout;
+    this.encoding = encoding;
   }
 
   /// Waits for the next change.
@@ -32,10 +32,10 @@ public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseab
   public Event<V> next() {
     Change change = watch.next();
     transaction = watch.transactionOf(change);
-    String key = layout.shortKey(change.key());
+    String key = encoding.shortKey(change.key());
     return new Event<>(
         key,
-        Optional.ofNullable(change.value()).map(value -> layout.decode(key, value)),
+        Optional.ofNullable(change.value()).map(value -> encoding.decode(key, value)),
         change.version(),
         Optional.ofNullable(change.expiresAt()));
   }

@@ -43,7 +43,7 @@ final class ChannelPool implements AutoCloseable {
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final BatchingBarrier writeBarrier = new BatchingBarrier();
   private final TxnPacer<NodePipeline.Waiting> pacer = TxnPacer.of(NodePipeline::sendAll);
-  private final ClusterIdVerifier identity;
+  private final ClusterIdVerifier verifier;
   private final AtomicBoolean asksEndpoints = new AtomicBoolean();
 
   /// What every attempt fails with once the client is closed, or has left this cluster.
@@ -60,11 +60,11 @@ final class ChannelPool implements AutoCloseable {
     this.connecting = connecting;
     this.epochs = epochs;
     this.attemptTimeout = attemptTimeout;
-    identity = new ClusterIdVerifier(endpoints, this::send);
+    verifier = new ClusterIdVerifier(endpoints, this::send);
   }
 
-  ClusterIdVerifier identity() {
-    return identity;
+  ClusterIdVerifier verifier() {
+    return verifier;
   }
 
   /// Whether the endpoints have been found to lead to another cluster. That is final.
@@ -75,13 +75,13 @@ final class ChannelPool implements AutoCloseable {
   // A connection, how it is used, and the same with the header that forbids to forward.
   private record Link(
       ManagedChannel connection,
-      NodePipeline way,
+      NodePipeline forwarding,
       NodePipeline direct,
       AtomicReference<@Nullable Deadline> toSend) {
     /// A request can be left unsent on a good connection, while a slow node takes no more calls.
     /// But a channel can also call itself ready for ever without a connection (grpc-java 12958).
-    boolean isWorthKeeping(Duration patience) {
-      toSend.compareAndSet(null, Deadline.in(patience));
+    boolean isWorthKeeping(Duration timeout) {
+      toSend.compareAndSet(null, Deadline.in(timeout));
       Deadline end = toSend.get();
       ConnectivityState state = connection.getState(false);
       return (state == ConnectivityState.READY || state == ConnectivityState.CONNECTING)
@@ -95,7 +95,7 @@ final class ChannelPool implements AutoCloseable {
     }
 
     NodePipeline to(RpcTarget target) {
-      return target.direct() ? direct : way;
+      return target.direct() ? direct : forwarding;
     }
   }
 
@@ -103,7 +103,7 @@ final class ChannelPool implements AutoCloseable {
   void retain(Set<String> addresses) {
     links.forEach((address, link) -> {
       if (!addresses.contains(address) && links.remove(address, link)) {
-        identity.disconnected(address);
+        verifier.disconnected(address);
         link.connection().shutdown();
       }
     });
@@ -113,7 +113,7 @@ final class ChannelPool implements AutoCloseable {
   <Q, R> R call(RpcTarget target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws AttemptException {
     // The status changes nothing, and a node tells it even when it has no map to show.
-    if (!identity.needsConfirmation(target.address())
+    if (!verifier.needsConfirmation(target.address())
         || method.equals(AdminGrpc.getStatusMethod())) {
       return send(target, method, request, timeout);
     }
@@ -125,7 +125,7 @@ final class ChannelPool implements AutoCloseable {
   /// Returns the map at an address, if it is of this cluster.
   ClusterMapResponse mapAt(String address, Deadline deadline) throws AttemptException {
     try {
-      return identity.mapAt(address, deadline);
+      return verifier.mapAt(address, deadline);
     } catch (AttemptException e) {
       throw unconfirmed(address, e.failure());
     }
@@ -133,7 +133,7 @@ final class ChannelPool implements AutoCloseable {
 
   private void confirm(String address, Deadline deadline) throws AttemptException {
     try {
-      identity.confirm(address, deadline);
+      verifier.confirm(address, deadline);
     } catch (AttemptException e) {
       throw unconfirmed(address, e.failure());
     }
@@ -147,7 +147,7 @@ final class ChannelPool implements AutoCloseable {
     Verdict verdict =
         switch (failure.verdict()) {
           case LOST, IN_DOUBT -> Verdict.UNREACHABLE;
-          case REFUSED -> identity.isEndpoint(address) ? Verdict.REFUSED : Verdict.STRANGER;
+          case REFUSED -> verifier.isEndpoint(address) ? Verdict.REFUSED : Verdict.STRANGER;
           case NOT_NOW, UNABLE, UNREACHABLE, STRANGER -> failure.verdict();
         };
     return new AttemptException(
@@ -177,31 +177,31 @@ final class ChannelPool implements AutoCloseable {
   <Q, R> Answers<R> stream(
       RpcTarget target, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
       throws AttemptException {
-    if (identity.needsConfirmation(target.address())) {
+    if (verifier.needsConfirmation(target.address())) {
       confirm(target.address(), Deadline.in(deadline.remaining(attemptTimeout)));
     }
     var link = link(target.address());
-    var mark = new SendTracker();
+    var tracker = new SendTracker();
     var call =
         ClientCalls.blockingV2ServerStreamingCall(
             link.to(target).channel(),
             method,
-            CallOptions.DEFAULT.withStreamTracerFactory(mark),
+            CallOptions.DEFAULT.withStreamTracerFactory(tracker),
             request);
-    return new Answers<>(target.address(), link, mark, call);
+    return new Answers<>(target.address(), link, tracker, call);
   }
 
   /// A stream of answers from one node.
   final class Answers<R> {
     private final String address;
     private final Link link;
-    private final SendTracker mark;
+    private final SendTracker tracker;
     private final BlockingClientCall<?, R> call;
 
-    private Answers(String address, Link link, SendTracker mark, BlockingClientCall<?, R> call) {
+    private Answers(String address, Link link, SendTracker tracker, BlockingClientCall<?, R> call) {
       this.address = address;
       this.link = link;
-      this.mark = mark;
+      this.tracker = tracker;
       this.call = call;
     }
 
@@ -220,7 +220,7 @@ final class ChannelPool implements AutoCloseable {
 
     private AttemptException failed(StatusException e) {
       return ChannelPool.this.failed(
-          new AttemptException(GrpcErrorClassifier.of(e, mark.sent(), address)), address, link);
+          new AttemptException(GrpcErrorClassifier.of(e, tracker.sent(), address)), address, link);
     }
 
     void cancel() {
@@ -248,7 +248,7 @@ final class ChannelPool implements AutoCloseable {
     var forbidding = new Metadata();
     forbidding.put(NO_FORWARD, "1");
     var connection = connecting.apply(address).build();
-    var channel = ClientInterceptors.intercept(connection, epochs, identity);
+    var channel = ClientInterceptors.intercept(connection, epochs, verifier);
     return new Link(
         connection,
         new NodePipeline(address, channel, attemptTimeout, writeBarrier, pacer),
@@ -264,13 +264,13 @@ final class ChannelPool implements AutoCloseable {
 
   private AttemptException failed(AttemptException e, String address, Link link) {
     if (e.failure().mayBeAnotherNodeNext()) {
-      identity.disconnected(address);
+      verifier.disconnected(address);
     }
     if (e.failure().reason().equals(AttemptFailure.WRONG_CLUSTER)) {
       // The name may have other addresses, which only a new connection can reach.
       links.remove(address, link);
       link.connection().shutdown();
-      if (identity.isEndpoint(address) && asksEndpoints.compareAndSet(false, true)) {
+      if (verifier.isEndpoint(address) && asksEndpoints.compareAndSet(false, true)) {
         DaemonThreads.start("ringhold-endpoints", this::endIfReplaced);
       }
     }
@@ -289,7 +289,7 @@ final class ChannelPool implements AutoCloseable {
   /// Calls that are under way may finish, because cutting them off would leave them in doubt.
   private void endIfReplaced() {
     try {
-      if (identity.haveEndpointsLeft()
+      if (verifier.haveEndpointsLeft()
           && end.compareAndSet(null, AttemptFailure.OF_OTHER_CLUSTER)) {
         retain(Set.of());
       }

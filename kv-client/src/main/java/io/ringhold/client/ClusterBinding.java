@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// them. The calls of one operation stay in the cluster that answered the first of them.
 final class ClusterBinding {
   interface Call<R> {
-    R in(ClusterConnection session) throws InterruptedException;
+    R in(ClusterConnection connection) throws InterruptedException;
   }
 
-  private final SharedClientState connection;
+  private final SharedClientState shared;
 
   /// This is null if each call stands alone, and holds null until the operation has had an answer.
   private final @Nullable AtomicReference<@Nullable ClusterConnection> bound;
@@ -22,21 +22,21 @@ final class ClusterBinding {
   /// The clusters that have given out what the calls rely on. With two, every call is refused.
   private final Set<String> requiredIds;
 
-  ClusterBinding(SharedClientState connection) {
-    this(connection, null, Set.of());
+  ClusterBinding(SharedClientState shared) {
+    this(shared, null, Set.of());
   }
 
   private ClusterBinding(
-      SharedClientState connection,
+      SharedClientState shared,
       @Nullable AtomicReference<@Nullable ClusterConnection> bound,
       Set<String> requiredIds) {
-    this.connection = connection;
+    this.shared = shared;
     this.bound = bound;
     this.requiredIds = requiredIds;
   }
 
-  SharedClientState connection() {
-    return connection;
+  SharedClientState shared() {
+    return shared;
   }
 
   Set<String> requiredIds() {
@@ -45,13 +45,11 @@ final class ClusterBinding {
 
   /// An operation within another stays in the cluster of that one.
   ClusterBinding forOperation() {
-    return bound != null
-        ? this
-        : new ClusterBinding(connection, new AtomicReference<>(), requiredIds);
+    return bound != null ? this : new ClusterBinding(shared, new AtomicReference<>(), requiredIds);
   }
 
-  ClusterBinding to(ClusterConnection session) {
-    return new ClusterBinding(connection, new AtomicReference<>(session), requiredIds);
+  ClusterBinding to(ClusterConnection connection) {
+    return new ClusterBinding(shared, new AtomicReference<>(connection), requiredIds);
   }
 
   /// An empty id stands for a cluster that has not told its id, and requires nothing.
@@ -59,7 +57,7 @@ final class ClusterBinding {
     var all = new HashSet<>(requiredIds);
     all.addAll(ids);
     all.remove("");
-    return new ClusterBinding(connection, bound, all);
+    return new ClusterBinding(shared, bound, all);
   }
 
   <R> R run(Deadline deadline, Call<R> call) {
@@ -68,19 +66,19 @@ final class ClusterBinding {
 
   /// @param mayFollow whether the call would mean the same in a new cluster
   <R> R run(Deadline deadline, BooleanSupplier mayFollow, Call<R> call) {
-    ClusterConnection session = session();
+    ClusterConnection connection = connection();
     try {
-      return runIn(session, deadline, call);
+      return runIn(connection, deadline, call);
     } catch (KvException e) {
       // Only a single call switches the client to the new cluster. So a program that
       // has read a version is refused when it uses it, even if a lease has noticed the change
       // first.
       if (!isWrongCluster(e)
-          || !session.channels().isReplaced()
-          || session.equals(boundSession())) {
+          || !connection.channels().isReplaced()
+          || connection.equals(boundConnection())) {
         throw e;
       }
-      ClusterConnection successor = connection.successorOf(session);
+      ClusterConnection successor = shared.successorOf(connection);
       if (!mayFollow.getAsBoolean()) {
         throw e;
       }
@@ -88,24 +86,24 @@ final class ClusterBinding {
     }
   }
 
-  private @Nullable ClusterConnection boundSession() {
+  private @Nullable ClusterConnection boundConnection() {
     return bound == null ? null : bound.get();
   }
 
-  ClusterConnection session() {
-    ClusterConnection session = boundSession();
-    return session == null ? connection.session() : session;
+  ClusterConnection connection() {
+    ClusterConnection connection = boundConnection();
+    return connection == null ? shared.connection() : connection;
   }
 
-  private <R> R runIn(ClusterConnection session, Deadline deadline, Call<R> call) {
+  private <R> R runIn(ClusterConnection connection, Deadline deadline, Call<R> call) {
     try {
-      requireIds(session, deadline);
-      R answer = call.in(session);
-      bindTo(session);
+      requireIds(connection, deadline);
+      R answer = call.in(connection);
+      bindTo(connection);
       return answer;
     } catch (KvException e) {
       if (e.kind() != Kind.UNAVAILABLE && !isWrongCluster(e)) {
-        bindTo(session);
+        bindTo(connection);
       }
       throw e;
     } catch (InterruptedException e) {
@@ -113,21 +111,20 @@ final class ClusterBinding {
     }
   }
 
-  private void bindTo(ClusterConnection session) {
+  private void bindTo(ClusterConnection connection) {
     if (bound != null) {
-      bound.compareAndSet(null, session);
+      bound.compareAndSet(null, connection);
     }
   }
 
-  private void requireIds(ClusterConnection session, Deadline deadline)
+  private void requireIds(ClusterConnection connection, Deadline deadline)
       throws InterruptedException {
     for (String required : requiredIds) {
-      String id = session.clusterId(deadline);
+      String id = connection.clusterId(deadline);
       if (!id.isEmpty() && !id.equals(required)) {
-        // If it is the session that is out of date, this finds it replaced.
-        session.mapCache().fetch(deadline);
-        throw AttemptFailure.OF_OTHER_CLUSTER.as(
-            Kind.REFUSED, AttemptFailure.OF_OTHER_CLUSTER.message());
+        // If it is the connection that is out of date, this finds it replaced.
+        connection.mapCache().fetch(deadline);
+        throw AttemptFailure.OF_OTHER_CLUSTER.as(Kind.REFUSED);
       }
     }
   }

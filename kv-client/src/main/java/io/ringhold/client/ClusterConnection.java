@@ -22,6 +22,6 @@ record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache) {
   /// The id is empty if the nodes are older, and do not tell it to this user.
   String clusterId(Deadline deadline) throws InterruptedException {
     mapCache.clusterMap(deadline);
-    return channels.identity().id();
+    return channels.verifier().id();
   }
 }

@@ -74,7 +74,7 @@ final class ClusterMapCache {
           return ask(address, deadline.remaining(MAP_TIMEOUT));
         } catch (AttemptException e) {
           if (e.failure().verdict() == Verdict.REFUSED) { // whoever calls may not even see the map
-            throw e.failure().as(KvException.Kind.REFUSED, e.failure().message());
+            throw e.failure().as(KvException.Kind.REFUSED);
           }
           failures.add(e.failure());
           reachability.failed(address);
@@ -104,7 +104,7 @@ final class ClusterMapCache {
 
   private ClusterMap ask(String address, Duration timeout) throws AttemptException {
     var answer = channels.mapAt(address, Deadline.in(timeout));
-    answered(address);
+    heardFrom(address);
     for (var shard : answer.getShardsList()) {
       guessedLeaders.put(shard.getShard(), shard.getGuessedLeader());
     }
@@ -325,7 +325,7 @@ final class ClusterMapCache {
       case "NOT_LEADER" -> leaderIs(shard, elsewhere(target, failure.metadata().get("leader")));
       case "NO_LEADER", "SHARD_UNAVAILABLE" -> leaderIs(shard, null);
       case "NOT_READY" -> silent(target.address());
-      default -> answered(target.address()); // it leads and is well, only busy
+      default -> heardFrom(target.address()); // it leads and is well, only busy
     }
   }
 
@@ -361,21 +361,17 @@ final class ClusterMapCache {
             .orElse(null);
   }
 
-  /// A node answered what any node can.
-  void heardFrom(RpcTarget target) {
-    answered(target.address());
-  }
-
   /// A node answered for a shard.
   void answered(RpcTarget target) {
-    answered(target.address());
+    heardFrom(target.address());
     if (!target.direct()) {
       // That node has just found the leader, of which most nodes of a large cluster know nothing.
       refresh(target.address());
     }
   }
 
-  private void answered(String address) {
+  /// A node answered what any node can.
+  void heardFrom(String address) {
     if (!reached) { // this runs for every answer
       reached = true;
     }

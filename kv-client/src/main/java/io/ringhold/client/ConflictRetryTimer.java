@@ -1,7 +1,6 @@
 package io.ringhold.client;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /// The deadline and backoff of a read-modify-write call that starts again after each conflict.
@@ -55,9 +54,6 @@ final class ConflictRetryTimer {
 
   private KvException outOfTime() {
     return new UnavailableException(
-        "NOT_APPLIED",
-        what.get() + ". Nothing was written; try again with more time",
-        Map.of(),
-        null);
+        "NOT_APPLIED", what.get() + ". Nothing was written; try again with more time");
   }
 }

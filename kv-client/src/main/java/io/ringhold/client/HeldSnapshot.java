@@ -31,7 +31,7 @@ final class HeldSnapshot implements AutoCloseable {
     text = snapshot;
     var held = resource;
     if (held == null && !isLastPage) {
-      resource = binding.connection().resources().add(() -> end(keyspace, start));
+      resource = binding.shared().resources().add(() -> end(keyspace, start));
     } else if (held != null && isLastPage) {
       held.forget();
     }

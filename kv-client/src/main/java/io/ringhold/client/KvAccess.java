@@ -25,14 +25,14 @@ import java.util.List;
 public final class KvAccess {
   private static final int PASSWORD_BYTES = 24;
 
-  private final AnyNodeCaller meta;
+  private final AnyNodeCaller caller;
 
-  KvAccess(AnyNodeCaller meta) {
-    this.meta = meta;
+  KvAccess(AnyNodeCaller caller) {
+    this.caller = caller;
   }
 
   public Access list() {
-    var answer = meta.read(AdminGrpc.getAccessMethod(), AccessRequest.getDefaultInstance());
+    var answer = caller.read(AdminGrpc.getAccessMethod(), AccessRequest.getDefaultInstance());
     return new Access(
         answer.getRolesList().stream().map(KvAccess::role).toList(),
         answer.getUsersList().stream()
@@ -77,7 +77,7 @@ public final class KvAccess {
               .setEnd(ProtoMapper.bytes(grant.keys().to())));
     }
     var request = SetRoleRequest.newBuilder().setRole(wire).setEpoch(epoch).build();
-    return change(meta.change(AdminGrpc.getSetRoleMethod(), request));
+    return change(caller.change(AdminGrpc.getSetRoleMethod(), request));
   }
 
   private static Grant.Permission permission(Access.Permission permission) {
@@ -94,14 +94,14 @@ public final class KvAccess {
   /// Refused while a user has the role.
   public Access.Change dropRole(String name, long epoch) {
     var request = DropRoleRequest.newBuilder().setName(name).setEpoch(epoch).build();
-    return change(meta.change(AdminGrpc.getDropRoleMethod(), request));
+    return change(caller.change(AdminGrpc.getDropRoleMethod(), request));
   }
 
   /// Creates a user without a password, or replaces the roles of one.
   public Access.Change setUser(String name, List<String> roles, long epoch) {
     var request =
         SetUserRequest.newBuilder().setName(name).addAllRoles(roles).setEpoch(epoch).build();
-    return change(meta.change(AdminGrpc.getSetUserMethod(), request));
+    return change(caller.change(AdminGrpc.getSetUserMethod(), request));
   }
 
   /// A random password, for [#addPassword].
@@ -124,7 +124,7 @@ public final class KvAccess {
             .setOnly(only)
             .setEpoch(epoch)
             .build();
-    return change(meta.change(AdminGrpc.getAddPasswordMethod(), request));
+    return change(caller.change(AdminGrpc.getAddPasswordMethod(), request));
   }
 
   private static ByteString sha256(String password) {
@@ -146,13 +146,13 @@ public final class KvAccess {
             .setBytesPerSecond(quota.bytesPerSecond())
             .setEpoch(epoch)
             .build();
-    return change(meta.change(AdminGrpc.getLimitUserMethod(), request));
+    return change(caller.change(AdminGrpc.getLimitUserMethod(), request));
   }
 
   /// The user's calls are refused from now on, on connections that exist, too.
   public Access.Change dropUser(String name, long epoch) {
     var request = DropUserRequest.newBuilder().setName(name).setEpoch(epoch).build();
-    return change(meta.change(AdminGrpc.getDropUserMethod(), request));
+    return change(caller.change(AdminGrpc.getDropUserMethod(), request));
   }
 
   private static Access.Change change(ChangeResponse wire) {

@@ -28,6 +28,7 @@ import io.ringhold.api.admin.v1.TransferLeaderRequest;
 import io.ringhold.client.AttemptFailure.Verdict;
 import io.ringhold.client.KvException.Kind;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -50,32 +51,32 @@ public final class KvAdmin {
   private final ClusterBinding binding;
   private final ShardCaller calls;
   private final KvClientOptions options;
-  private final AnyNodeCaller meta;
+  private final AnyNodeCaller caller;
 
   KvAdmin(ClusterBinding binding, ShardCaller calls, KvClientOptions options) {
     this.binding = binding;
     this.calls = calls;
     this.options = options;
-    meta = new AnyNodeCaller(binding, options.deadline(), META_ATTEMPT);
+    caller = new AnyNodeCaller(binding, options.deadline(), META_ATTEMPT);
   }
 
   /// Users and roles.
   public KvAccess access() {
-    return new KvAccess(meta);
+    return new KvAccess(caller);
   }
 
   /// The cluster as its meta group has confirmed it.
   public Answer<ClusterState> cluster() {
     return answer(() ->
         AdminProtoMapper.cluster(
-            meta.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance())));
+            caller.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance())));
   }
 
   /// Whether no move is open and no shard is being split. A rebalance that splits shards plans its
   /// moves only afterwards, so [ClusterState#unfinishedMoves] alone does not tell that it is over.
   public Answer<Boolean> isSettled() {
     return answer(() -> {
-      var wire = meta.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance());
+      var wire = caller.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance());
       return wire.getSplits() == 0 && AdminProtoMapper.cluster(wire).unfinishedMoves().isEmpty();
     });
   }
@@ -84,13 +85,13 @@ public final class KvAdmin {
   public Answer<ClusterHealth> health() {
     return answer(() ->
         AdminProtoMapper.health(
-            meta.read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())));
+            caller.read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())));
   }
 
   /// How busy the shards are. Those whose load has not been measured yet are left out.
   public Answer<List<ShardLoad>> loads() {
     return answer(() ->
-        meta
+        caller
             .read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())
             .getShardsList()
             .stream()
@@ -99,9 +100,9 @@ public final class KvAdmin {
             .toList());
   }
 
-  private static <T> Answer<T> answer(Supplier<T> question) {
+  private static <T> Answer<T> answer(Supplier<T> query) {
     try {
-      return new Answer.Known<>(question.get());
+      return new Answer.Known<>(query.get());
     } catch (KvException e) {
       if (e.kind() == Kind.REFUSED) {
         throw e;
@@ -112,26 +113,26 @@ public final class KvAdmin {
 
   /// Takes all replicas and leaderships off a node, move by move; see [ClusterState#isDrained].
   public long drainNode(String node, long epoch) {
-    return meta.change(AdminGrpc.getDrainNodeMethod(), node(node, epoch)).getEpoch();
+    return caller.change(AdminGrpc.getDrainNodeMethod(), node(node, epoch)).getEpoch();
   }
 
   /// The node takes replicas again.
   public long undrainNode(String node, long epoch) {
-    return meta.change(AdminGrpc.getUndrainNodeMethod(), node(node, epoch)).getEpoch();
+    return caller.change(AdminGrpc.getUndrainNodeMethod(), node(node, epoch)).getEpoch();
   }
 
   /// The node keeps its replicas and votes, but leads nothing and is not ready.
   public long beginMaintenance(String node, long epoch) {
-    return meta.change(AdminGrpc.getBeginMaintenanceMethod(), node(node, epoch)).getEpoch();
+    return caller.change(AdminGrpc.getBeginMaintenanceMethod(), node(node, epoch)).getEpoch();
   }
 
   public long endMaintenance(String node, long epoch) {
-    return meta.change(AdminGrpc.getEndMaintenanceMethod(), node(node, epoch)).getEpoch();
+    return caller.change(AdminGrpc.getEndMaintenanceMethod(), node(node, epoch)).getEpoch();
   }
 
   /// Removes a drained node from the cluster. Its disk can never join again.
   public long removeNode(String node, long epoch) {
-    return meta.change(AdminGrpc.getRemoveNodeMethod(), node(node, epoch)).getEpoch();
+    return caller.change(AdminGrpc.getRemoveNodeMethod(), node(node, epoch)).getEpoch();
   }
 
   private static NodeRequest node(String node, long epoch) {
@@ -154,7 +155,7 @@ public final class KvAdmin {
 
   private long replace(ReplaceNodeRequest.Builder request, String node, String with, long epoch) {
     request.setNode(node).setReplacement(with).setEpoch(epoch);
-    return meta.change(AdminGrpc.getReplaceNodeMethod(), request.build()).getEpoch();
+    return caller.change(AdminGrpc.getReplaceNodeMethod(), request.build()).getEpoch();
   }
 
   /// The fewest moves that would even out the load. Changes nothing.
@@ -171,7 +172,7 @@ public final class KvAdmin {
   public RebalanceReport rebalanceWithReport(long epoch, boolean dryRun) {
     var request = RebalanceRequest.newBuilder().setEpoch(epoch).setDryRun(dryRun).build();
     var method = AdminGrpc.getRebalanceMethod();
-    var answer = dryRun ? meta.read(method, request) : meta.change(method, request);
+    var answer = dryRun ? caller.read(method, request) : caller.change(method, request);
     return new RebalanceReport(
         AdminProtoMapper.plan(answer), answer.getLeaders(), answer.getNote());
   }
@@ -179,18 +180,18 @@ public final class KvAdmin {
   /// No move begins, and none goes further than copying.
   public long pauseMoves(long epoch) {
     var request = MovesRequest.newBuilder().setEpoch(epoch).build();
-    return meta.change(AdminGrpc.getPauseMovesMethod(), request).getEpoch();
+    return caller.change(AdminGrpc.getPauseMovesMethod(), request).getEpoch();
   }
 
   public long resumeMoves(long epoch) {
     var request = MovesRequest.newBuilder().setEpoch(epoch).build();
-    return meta.change(AdminGrpc.getResumeMovesMethod(), request).getEpoch();
+    return caller.change(AdminGrpc.getResumeMovesMethod(), request).getEpoch();
   }
 
   /// Possible until the move's swap has begun.
   public long cancelMove(long id, long epoch) {
     var request = CancelMoveRequest.newBuilder().setId(id).setEpoch(epoch).build();
-    return meta.change(AdminGrpc.getCancelMoveMethod(), request).getEpoch();
+    return caller.change(AdminGrpc.getCancelMoveMethod(), request).getEpoch();
   }
 
   public long limitMoves(Move.Limits limits, long epoch) {
@@ -201,7 +202,7 @@ public final class KvAdmin {
     if (limits.bytesPerSecond() != null) {
       request.setBytesPerSecond(limits.bytesPerSecond());
     }
-    return meta.change(AdminGrpc.getLimitMovesMethod(), request.build()).getEpoch();
+    return caller.change(AdminGrpc.getLimitMovesMethod(), request.build()).getEpoch();
   }
 
   /// Moves one replica by hand.
@@ -212,19 +213,19 @@ public final class KvAdmin {
             .setFromNode(from)
             .setToNode(to)
             .setEpoch(epoch);
-    return AdminProtoMapper.plan(meta.change(AdminGrpc.getMoveShardMethod(), request.build()));
+    return AdminProtoMapper.plan(caller.change(AdminGrpc.getMoveShardMethod(), request.build()));
   }
 
   /// Splits a shard in two. The new one, which has the next free number, begins on the same nodes.
   public long splitShard(int shard, long epoch) {
     var request = SplitShardRequest.newBuilder().setShard(shard).setEpoch(epoch).build();
-    return meta.change(AdminGrpc.getSplitShardMethod(), request).getEpoch();
+    return caller.change(AdminGrpc.getSplitShardMethod(), request).getEpoch();
   }
 
   /// Gives the leadership of a shard to the replica on a node. Returns the node that leads then.
   public String transferLeader(int shard, String to) {
     var request = TransferLeaderRequest.newBuilder().setShard(shard).setToNode(to).build();
-    return meta.change(AdminGrpc.getTransferLeaderMethod(), request).getLeader();
+    return caller.change(AdminGrpc.getTransferLeaderMethod(), request).getLeader();
   }
 
   public Keyspace createKeyspace(String name, Keyspace.Limits limits, long epoch) {
@@ -264,7 +265,7 @@ public final class KvAdmin {
             .setQuorums(AdminProtoMapper.quorums(quorums))
             .setEpoch(epoch);
     return AdminProtoMapper.keyspace(
-        meta.change(AdminGrpc.getSetQuorumsMethod(), request.build()).getKeyspace());
+        caller.change(AdminGrpc.getSetQuorumsMethod(), request.build()).getKeyspace());
   }
 
   private Keyspace create(
@@ -276,13 +277,13 @@ public final class KvAdmin {
             .setEpoch(epoch)
             .build();
     return AdminProtoMapper.keyspace(
-        meta.change(AdminGrpc.getCreateKeyspaceMethod(), request).getKeyspace());
+        caller.change(AdminGrpc.getCreateKeyspaceMethod(), request).getKeyspace());
   }
 
   /// The name is free at once; the keys are deleted in the background, out of everybody's reach.
   public long dropKeyspace(String name, long epoch) {
     var request = DropKeyspaceRequest.newBuilder().setName(name).setEpoch(epoch).build();
-    return meta.change(AdminGrpc.getDropKeyspaceMethod(), request).getEpoch();
+    return caller.change(AdminGrpc.getDropKeyspaceMethod(), request).getEpoch();
   }
 
   /// Replaces the quota of a keyspace. The cluster counts the keyspace from time to time, so puts
@@ -295,7 +296,7 @@ public final class KvAdmin {
             .setEpoch(epoch)
             .build();
     return AdminProtoMapper.keyspace(
-        meta.change(AdminGrpc.getSetKeyspaceQuotaMethod(), request).getKeyspace());
+        caller.change(AdminGrpc.getSetKeyspaceQuotaMethod(), request).getKeyspace());
   }
 
   public Keyspace limitKeyspace(String name, Keyspace.Limits limits, long epoch) {
@@ -307,7 +308,7 @@ public final class KvAdmin {
             .setEpoch(epoch)
             .build();
     return AdminProtoMapper.keyspace(
-        meta.change(AdminGrpc.getLimitKeyspaceMethod(), request).getKeyspace());
+        caller.change(AdminGrpc.getLimitKeyspaceMethod(), request).getKeyspace());
   }
 
   /// The node as it sees itself.
@@ -338,7 +339,8 @@ public final class KvAdmin {
   public Digest readDigest(String node, int shard, long index) {
     var request = ReadDigestRequest.newBuilder().setShard(shard).setIndex(index).build();
     var answer = once(node, AdminGrpc.getReadDigestMethod(), request, options.deadline());
-    return Digest.of(answer.getSha256().toByteArray(), answer.getEntries());
+    return new Digest(
+        HexFormat.of().formatHex(answer.getSha256().toByteArray()), answer.getEntries());
   }
 
   /// Writes the memtables of a node's replicas to tables, so that their logs can be cut.
@@ -351,25 +353,16 @@ public final class KvAdmin {
     var deadline = Deadline.in(options.deadline());
     return binding.run(
         deadline,
-        session -> {
-          var target = new RpcTarget(address(session.mapCache(), node, deadline), true);
-          return once(session.channels(), target, method, request, timeout);
+        connection -> {
+          var target = new RpcTarget(address(connection.mapCache(), node, deadline), true);
+          try {
+            return connection.channels().call(target, method, request, timeout);
+          } catch (AttemptException e) {
+            var failure = e.failure();
+            var kind = failure.verdict() == Verdict.REFUSED ? Kind.REFUSED : Kind.UNAVAILABLE;
+            throw failure.as(kind);
+          }
         });
-  }
-
-  private static <Q, R> R once(
-      ChannelPool channels,
-      RpcTarget target,
-      MethodDescriptor<Q, R> method,
-      Q request,
-      Duration timeout) {
-    try {
-      return channels.call(target, method, request, timeout);
-    } catch (AttemptException e) {
-      var failure = e.failure();
-      var kind = failure.verdict() == Verdict.REFUSED ? Kind.REFUSED : Kind.UNAVAILABLE;
-      throw failure.as(kind, failure.message());
-    }
   }
 
   private static String address(ClusterMapCache mapCache, String node, Deadline deadline)

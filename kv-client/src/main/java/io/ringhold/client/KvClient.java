@@ -223,7 +223,7 @@ public final class KvClient implements AutoCloseable {
   /// A receipt may be of the earlier cluster, and name a state that this one will never reach. A
   /// linearizable read is at least as fresh as any receipt of this one asks for.
   private ReadLevel usable(ReadLevel level) {
-    return level instanceof ReadLevel.Session && binding.connection().hasChangedCluster()
+    return level instanceof ReadLevel.Session && binding.shared().hasChangedCluster()
         ? ReadLevel.LINEARIZABLE
         : level;
   }
@@ -322,9 +322,9 @@ public final class KvClient implements AutoCloseable {
             guard.equals(ProtoMapper.Guard.NONE)
                 && operations.stream()
                     .noneMatch(one -> one.condition() instanceof Condition.IfVersion),
-        session ->
-            new BatchSender(calls.with(binding.to(session)), guard)
-                .perShard(keyspace, operations, session.mapCache().clusterMap(deadline)));
+        connection ->
+            new BatchSender(calls.with(binding.to(connection)), guard)
+                .perShard(keyspace, operations, connection.mapCache().clusterMap(deadline)));
   }
 
   /// Checks, reads and writes keys of any shards in one step. One without writes is never
@@ -418,7 +418,7 @@ public final class KvClient implements AutoCloseable {
       String statement, List<?> parameters, Consumer<SqlResult> pages) {
     KvClient operation = inOneCluster();
     KvClient releasing = operation.withDeadline(HeldSnapshot.RELEASE_TIMEOUT);
-    try (var snapshot = new SqlSnapshot(binding.connection().resources(), releasing::sqlResponse)) {
+    try (var snapshot = new SqlSnapshot(binding.shared().resources(), releasing::sqlResponse)) {
       return new SqlPager(request -> snapshot.received(request, operation.sqlResponse(request)))
           .inSnapshot(statement, parameters, pages);
     }
@@ -518,7 +518,7 @@ public final class KvClient implements AutoCloseable {
   /// user lacks the permission `observe`.
   public String clusterId() {
     var deadline = Deadline.in(options.deadline());
-    return binding.run(deadline, session -> session.clusterId(deadline));
+    return binding.run(deadline, connection -> connection.clusterId(deadline));
   }
 
   /// This client, with calls that are refused with `WRONG_CLUSTER` in any other cluster. Use it for
@@ -556,7 +556,7 @@ public final class KvClient implements AutoCloseable {
   }
 
   boolean hasConnectionOf(KvClient other) {
-    return binding.connection().equals(other.binding.connection());
+    return binding.shared().equals(other.binding.shared());
   }
 
   public KvClientOptions options() {
@@ -577,7 +577,7 @@ public final class KvClient implements AutoCloseable {
   /// Asks a node for the map of the cluster now.
   public ClusterMap clusterMap() {
     var deadline = Deadline.in(options.deadline());
-    return binding.run(deadline, session -> session.mapCache().fetch(deadline));
+    return binding.run(deadline, connection -> connection.mapCache().fetch(deadline));
   }
 
   public KvAdmin admin() {
@@ -589,7 +589,7 @@ public final class KvClient implements AutoCloseable {
   @Override
   public void close() {
     if (ownsChannels) {
-      binding.connection().close();
+      binding.shared().close();
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// How a client reaches its cluster.
+/// The settings of a client: its endpoints, timeouts, concurrency limit, TLS files and login.
 ///
 /// @param endpoints host:port of one or more nodes; the client learns the others from them
 /// @param deadline how long one call may take, all its retries included

@@ -56,7 +56,7 @@ public final class Lease implements AutoCloseable {
                     request.setIdentity(identity).setWaitMs(giveUp.remaining().toMillis()).build());
     fence = new Fence(request.getKey().toStringUtf8(), acquired.getVersion());
     FenceOrigins.remember(fence, client.clusterId());
-    resource = client.binding().connection().resources().add(this::release);
+    resource = client.binding().shared().resources().add(this::release);
   }
 
   static Optional<Lease> acquire(
@@ -150,7 +150,7 @@ public final class Lease implements AutoCloseable {
 
   /// Whether this process still holds it, as far as it knows. Once false, it stays false.
   public boolean isHeld() {
-    if (validUntil.remaining().isZero() || client.binding().session().channels().isReplaced()) {
+    if (validUntil.remaining().isZero() || client.binding().connection().channels().isReplaced()) {
       ended.countDown();
     }
     return ended.getCount() > 0;

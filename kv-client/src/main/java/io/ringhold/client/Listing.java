@@ -24,18 +24,18 @@ public final class Listing<T> implements Iterable<T> {
   private static final int ENTRIES_MAX = 8192;
   static final int BYTES_PER_STEP = 4 << 20;
 
-  private final StoreEncoding<?> layout;
+  private final StoreEncoding<?> encoding;
   private final ScanRange range;
   private final Supplier<Function<ScanRange, Step>> loops;
   private final Function<Entry, T> convert;
 
   /// @param loops gives each loop the function that fetches its steps
   Listing(
-      StoreEncoding<?> layout,
+      StoreEncoding<?> encoding,
       ScanRange range,
       Supplier<Function<ScanRange, Step>> loops,
       Function<Entry, T> convert) {
-    this.layout = layout;
+    this.encoding = encoding;
     this.range = range;
     this.loops = loops;
     this.convert = convert;
@@ -43,7 +43,7 @@ public final class Listing<T> implements Iterable<T> {
 
   /// Only this key and higher ones.
   public Listing<T> from(String key) {
-    byte[] from = layout.key(key);
+    byte[] from = encoding.key(key);
     return Arrays.compareUnsigned(from, range.from()) > 0
         ? of(new ScanRange(from, range.to(), range.reverse(), 0))
         : this;
@@ -52,7 +52,7 @@ public final class Listing<T> implements Iterable<T> {
   /// Only keys below this one.
   public Listing<T> before(String key) {
     // An empty end would mean "no end". No key is below a single zero.
-    byte[] to = layout.fullKey(key).isEmpty() ? new byte[1] : layout.key(key);
+    byte[] to = encoding.fullKey(key).isEmpty() ? new byte[1] : encoding.key(key);
     return endsAfter(range, to) ? of(new ScanRange(range.from(), to, range.reverse(), 0)) : this;
   }
 
@@ -97,14 +97,14 @@ public final class Listing<T> implements Iterable<T> {
   }
 
   ScanRange rangeIn(StoreEncoding<?> store) {
-    if (!store.prefix().equals(layout.prefix())) {
+    if (!store.prefix().equals(encoding.prefix())) {
       throw new IllegalArgumentException("the keys are of another store; take them from this one");
     }
     return range;
   }
 
   private Listing<T> of(ScanRange other) {
-    return new Listing<>(layout, other, loops, convert);
+    return new Listing<>(encoding, other, loops, convert);
   }
 
   private static boolean endsAfter(ScanRange range, byte[] key) {

@@ -2,7 +2,6 @@ package io.ringhold.client;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +22,7 @@ public final class Mirror<V> implements AutoCloseable {
 
   private final KvClient client;
   private final String keyspace;
-  private final StoreEncoding<V> layout;
+  private final StoreEncoding<V> encoding;
   private final Duration toleratedOutage;
   private final Thread follower = new Thread(this::follow, "ringhold-mirror");
   private volatile Copy copy;
@@ -40,17 +39,17 @@ public final class Mirror<V> implements AutoCloseable {
   }
 
   private Mirror(
-      KvClient client, String keyspace, StoreEncoding<V> layout, Duration toleratedOutage) {
+      KvClient client, String keyspace, StoreEncoding<V> encoding, Duration toleratedOutage) {
     this.client = client;
     this.keyspace = keyspace;
-    this.layout = layout;
+    this.encoding = encoding;
     this.toleratedOutage = toleratedOutage;
     copy = load();
   }
 
   static <V> Mirror<V> start(
-      KvClient client, String keyspace, StoreEncoding<V> layout, Duration toleratedOutage) {
-    var mirror = new Mirror<>(client, keyspace, layout, toleratedOutage);
+      KvClient client, String keyspace, StoreEncoding<V> encoding, Duration toleratedOutage) {
+    var mirror = new Mirror<>(client, keyspace, encoding, toleratedOutage);
     mirror.follower.setDaemon(true);
     mirror.follower.start();
     return mirror;
@@ -58,14 +57,14 @@ public final class Mirror<V> implements AutoCloseable {
 
   /// The value; empty if the key does not exist. Each read decodes it anew.
   public Optional<V> get(String key) {
-    return entries().get(layout.key(key), Instant.now()).map(entry -> value(key, entry));
+    return entries().get(encoding.key(key), Instant.now()).map(entry -> value(key, entry));
   }
 
   /// All keys and values, in a new map.
   public SortedMap<String, V> toMap() {
     SortedMap<String, V> map = new TreeMap<>();
     for (Entry entry : entries().all(Instant.now())) {
-      String key = layout.shortKey(entry.key());
+      String key = encoding.shortKey(entry.key());
       map.put(key, value(key, entry));
     }
     return map;
@@ -76,14 +75,13 @@ public final class Mirror<V> implements AutoCloseable {
   /// of one shard while the others send changes without a pause. `CLOSED` is final.
   public Optional<KvException> failure() {
     if (closed) {
-      return Optional.of(
-          KvException.of(KvException.Kind.UNAVAILABLE, "CLOSED", ENDED, Map.of(), null));
+      return Optional.of(new UnavailableException("CLOSED", ENDED));
     }
     return Optional.ofNullable(failure);
   }
 
   private V value(String key, Entry entry) {
-    return layout.decode(key, entry.value().clone()); // a codec may hand the array out
+    return encoding.decode(key, entry.value().clone()); // a codec may hand the array out
   }
 
   private MirroredEntries entries() {
@@ -96,11 +94,11 @@ public final class Mirror<V> implements AutoCloseable {
   /// The watch begins first, so that no write falls between the two.
   private Copy load() {
     KvClient source = client.inOneCluster();
-    Watch watch = source.watch(keyspace, layout.range(""), Watch.FROM_NOW, false);
-    try (Scan scan = source.scan(keyspace, layout.range(""), ReadLevel.LINEARIZABLE)) {
+    Watch watch = source.watch(keyspace, encoding.range(""), Watch.FROM_NOW, false);
+    try (Scan scan = source.scan(keyspace, encoding.range(""), ReadLevel.LINEARIZABLE)) {
       var entries = new MirroredEntries();
       scan.forEachRemaining(entries::put);
-      try (Watch later = source.watch(keyspace, layout.range(""), Watch.FROM_NOW, false)) {
+      try (Watch later = source.watch(keyspace, encoding.range(""), Watch.FROM_NOW, false)) {
         return new Copy(watch, entries, WatchPosition.parse(later.position()));
       }
     } catch (RuntimeException e) {

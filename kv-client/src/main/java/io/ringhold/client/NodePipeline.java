@@ -68,10 +68,10 @@ final class NodePipeline {
   private final TxnPacer<Waiting> pacer;
 
   /// Those that wait longer than usual share calls of their own, which would hold up the others.
-  private final RequestBatcher<Waiting> patient = new RequestBatcher<>(new BatchingBarrier());
+  private final RequestBatcher<Waiting> longTimeouts = new RequestBatcher<>(new BatchingBarrier());
 
   /// Older nodes do not know shared calls.
-  private volatile boolean isUnknown;
+  private volatile boolean isUnsupported;
 
   /// Whether the node has said in its last answer that it is busy.
   private volatile boolean isBusy;
@@ -116,7 +116,7 @@ final class NodePipeline {
           (request instanceof TxnRequest || method.equals(PACED_GET))
               && timeout.compareTo(this.timeout) <= 0
               && pacer.paces(timeout);
-      PipelineRequest.One small = (isAlone && !isPaced) || isUnknown ? null : small(request);
+      PipelineRequest.One small = (isAlone && !isPaced) || isUnsupported ? null : small(request);
       @SuppressWarnings("unchecked") // the node answers each request with its kind of answer
       R answer = small == null ? null : (R) together(small, timeout, isPaced);
       return answer == null ? alone(method, request, timeout) : answer;
@@ -127,9 +127,9 @@ final class NodePipeline {
 
   private <Q, R> R alone(MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws AttemptException {
-    var mark = new SendTracker();
+    var tracker = new SendTracker();
     // A blocking call would wake this thread for each event of the call, not only for its end.
-    var call = channel.newCall(method, mark.options(timeout).withExecutor(Runnable::run));
+    var call = channel.newCall(method, tracker.options(timeout).withExecutor(Runnable::run));
     boolean isInterrupted = false;
     try {
       Future<R> answer = ClientCalls.futureUnaryCall(call, request);
@@ -143,7 +143,8 @@ final class NodePipeline {
       }
     } catch (ExecutionException | StatusRuntimeException e) {
       throw failed(
-          Status.fromThrowable(e).asRuntimeException(Status.trailersFromThrowable(e)), mark.sent());
+          Status.fromThrowable(e).asRuntimeException(Status.trailersFromThrowable(e)),
+          tracker.sent());
     } finally {
       if (isInterrupted) {
         Thread.currentThread().interrupt();
@@ -218,7 +219,7 @@ final class NodePipeline {
 
   private RequestBatcher<Waiting> batcherOf(Waiting waiting) {
     if (waiting.timeout().compareTo(timeout) > 0) {
-      return patient;
+      return longTimeouts;
     }
     return waiting.request().hasGet() || waiting.request().hasGetSiblings() ? reads : writes;
   }
@@ -239,13 +240,13 @@ final class NodePipeline {
     var request = PipelineRequest.newBuilder();
     group.forEach(waiting -> request.addRequests(waiting.request()));
     Duration longest = Collections.max(group, Comparator.comparing(Waiting::timeout)).timeout();
-    var mark = new SendTracker();
-    var answers = new Answers(group, mark, onAnswer);
+    var tracker = new SendTracker();
+    var answers = new Answers(group, tracker, onAnswer);
     openCalls.incrementAndGet();
     try {
       ClientCalls.asyncServerStreamingCall(
           channel.newCall(
-              KvGrpc.getPipelineMethod(), mark.options(longest).withExecutor(Runnable::run)),
+              KvGrpc.getPipelineMethod(), tracker.options(longest).withExecutor(Runnable::run)),
           request.build(),
           answers);
     } catch (RuntimeException
@@ -261,13 +262,13 @@ final class NodePipeline {
   /// Comes on the event loop, where nothing may wait.
   private final class Answers implements StreamObserver<PipelineResponse> {
     private final List<Waiting> group;
-    private final SendTracker mark;
+    private final SendTracker tracker;
     private final Runnable onAnswer;
 
-    Answers(List<Waiting> group, SendTracker mark, Runnable onAnswer) {
+    Answers(List<Waiting> group, SendTracker tracker, Runnable onAnswer) {
       this.onAnswer = onAnswer;
       this.group = group;
-      this.mark = mark;
+      this.tracker = tracker;
     }
 
     @Override
@@ -306,14 +307,14 @@ final class NodePipeline {
       openCalls.decrementAndGet();
       var status = Status.fromThrowable(error);
       if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-        isUnknown = true;
+        isUnsupported = true;
         group.forEach(waiting -> waiting.answer().complete(null));
         return;
       }
       var failed =
           failed(
               error instanceof StatusRuntimeException known ? known : status.asRuntimeException(),
-              mark.sent());
+              tracker.sent());
       group.forEach(waiting -> waiting.answer().completeExceptionally(failed));
     }
 

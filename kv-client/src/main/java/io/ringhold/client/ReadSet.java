@@ -23,10 +23,10 @@ final class ReadSet {
           ProtoMapper.bytes(range.to()));
     }
 
-    boolean contains(QualifiedKey place) {
-      return place.keyspace().equals(from.keyspace())
-          && ORDER.compare(place.key(), from.key()) >= 0
-          && (to.isEmpty() || ORDER.compare(place.key(), to) < 0);
+    boolean contains(QualifiedKey qualified) {
+      return qualified.keyspace().equals(from.keyspace())
+          && ORDER.compare(qualified.key(), from.key()) >= 0
+          && (to.isEmpty() || ORDER.compare(qualified.key(), to) < 0);
     }
   }
 
@@ -35,22 +35,23 @@ final class ReadSet {
 
   private record Counted(Span span, int count, QualifiedKey queue) {}
 
-  private final TxnQueueClient turns;
+  private final TxnQueueClient queueClient;
   private final Map<QualifiedKey, Seen> keys = new LinkedHashMap<>();
   private final List<Counted> ranges = new ArrayList<>();
 
-  ReadSet(TxnQueueClient turns) {
-    this.turns = turns;
+  ReadSet(TxnQueueClient queueClient) {
+    this.queueClient = queueClient;
   }
 
-  Set<QualifiedKey> places() {
+  Set<QualifiedKey> keys() {
     return keys.keySet();
   }
 
   /// Only the first read of a key asks the cluster.
-  Optional<Entry> get(QualifiedKey place) {
+  Optional<Entry> get(QualifiedKey qualified) {
     return keys.computeIfAbsent(
-            place, unread -> new Seen(ProtoMapper.read(turns.read(unread)).entry(), unread))
+            qualified,
+            unread -> new Seen(ProtoMapper.read(queueClient.read(unread)).entry(), unread))
         .entry();
   }
 
@@ -60,18 +61,16 @@ final class ReadSet {
     if (!KeyHash.shareTag(range.from(), range.to())) {
       throw new RefusedException(
           "INVALID_RANGE",
-          "a transaction can scan only within one {tag}, because other keys are spread over all shards; give the keys a common tag, and scan with a prefix such as '{jobs}/'",
-          Map.of(),
-          null);
+          "a transaction can scan only within one {tag}, because other keys are spread over all shards; give the keys a common tag, and scan with a prefix such as '{jobs}/'");
     }
     try {
-      turns.read(queue);
+      queueClient.read(queue);
     } catch (RefusedException e) {
       // A start that is too long for a key has no queue. Any other refusal comes again from the
       // scan.
     }
     ScanRange known = range;
-    try (Scan scan = turns.rounds().client().scan(keyspace, range, ReadLevel.LINEARIZABLE)) {
+    try (Scan scan = queueClient.timer().client().scan(keyspace, range, ReadLevel.LINEARIZABLE)) {
       for (long found = 1; scan.hasNext(); found++) {
         Entry entry = scan.next();
         keys.putIfAbsent(
@@ -88,8 +87,7 @@ final class ReadSet {
     Span span = Span.of(keyspace, known);
     // A key counts as it was first read, because that is what the function sees and the commit
     // checks.
-    long count =
-        places().stream().filter(one -> span.contains(one) && get(one).isPresent()).count();
+    long count = keys().stream().filter(one -> span.contains(one) && get(one).isPresent()).count();
     ranges.add(new Counted(span, (int) count, queue));
     return span;
   }
@@ -106,12 +104,12 @@ final class ReadSet {
   /// Returns, for each check, the key at which its losers queue.
   List<QualifiedKey> addChecksTo(Txn txn) {
     List<QualifiedKey> queues = new ArrayList<>();
-    keys.forEach((place, seen) -> {
-      byte[] key = place.key().toByteArray();
+    keys.forEach((qualified, seen) -> {
+      byte[] key = qualified.key().toByteArray();
       seen.entry()
           .ifPresentOrElse(
-              entry -> txn.ifVersion(place.keyspace(), key, entry.version()),
-              () -> txn.ifAbsent(place.keyspace(), key));
+              entry -> txn.ifVersion(qualified.keyspace(), key, entry.version()),
+              () -> txn.ifAbsent(qualified.keyspace(), key));
       queues.add(seen.queue());
     });
     for (Counted range : ranges) {

@@ -3,12 +3,16 @@ package io.ringhold.client;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Nothing was changed, and the same call would be refused again.
+/// Signals that a call was rejected. Nothing was changed, and a retry would be rejected too.
 public class RefusedException extends KvException {
   private static final long serialVersionUID = 1;
 
   RefusedException(
       String reason, String message, Map<String, String> metadata, @Nullable Throwable cause) {
     super(Kind.REFUSED, reason, message, metadata, cause);
+  }
+
+  RefusedException(String reason, String message) {
+    this(reason, message, Map.of(), null);
   }
 }

@@ -103,9 +103,9 @@ final class ReplicaSelector {
     if (!leader.isKnown()) {
       return leader;
     }
-    var dice = random.get();
-    if (dice.nextInt(READS_PER_TRY) == 0) {
-      Replica tried = known.get(dice.nextInt(known.size()));
+    var generator = random.get();
+    if (generator.nextInt(READS_PER_TRY) == 0) {
+      Replica tried = known.get(generator.nextInt(known.size()));
       if (tried.isTriedAt(now)) {
         return tried;
       }
@@ -116,7 +116,7 @@ final class ReplicaSelector {
       double lead = leader.slowness - replica.slowness - FOLLOWER_HANDICAP;
       double share = replica.isKnown() ? Math.exp(SHARPNESS * lead) : 0;
       sum += share;
-      if (dice.nextDouble() * sum < share) {
+      if (generator.nextDouble() * sum < share) {
         chosen = replica;
       }
     }

@@ -8,7 +8,6 @@ import io.ringhold.client.KvException.Kind;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -105,9 +104,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   static KvException snapshotUnsupported() {
     return new RefusedException(
         "SNAPSHOT_UNSUPPORTED",
-        "a node is too old for snapshots, so its answer was dropped; nothing was changed. Upgrade all nodes, or read without a snapshot",
-        Map.of(),
-        null);
+        "a node is too old for snapshots, so its answer was dropped; nothing was changed. Upgrade all nodes, or read without a snapshot");
   }
 
   /// Ends the scan; the servers stop reading, and free its snapshot.
@@ -128,18 +125,18 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     binding.run(
         deadline,
         () -> RequestPortability.isPortable(rest),
-        session -> {
-          fetchFrom(session, rest, deadline);
-          return session;
+        connection -> {
+          fetchFrom(connection, rest, deadline);
+          return connection;
         });
   }
 
-  private void fetchFrom(ClusterConnection session, ScanRequest rest, Deadline deadline) {
+  private void fetchFrom(ClusterConnection connection, ScanRequest rest, Deadline deadline) {
     var backoff = new Backoff();
     try {
       // Of its own: a page waits for the slowest shard, which says little about other calls.
-      var patience = new AdaptiveTimeout(options.attemptTimeout(), System::nanoTime);
-      while (!attempt(session, rest, deadline, backoff, patience)) {}
+      var timeouts = new AdaptiveTimeout(options.attemptTimeout(), System::nanoTime);
+      while (!attempt(connection, rest, deadline, backoff, timeouts)) {}
     } catch (InterruptedException e) {
       close();
       throw ShardCaller.interrupted(e);
@@ -147,22 +144,24 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   }
 
   private boolean attempt(
-      ClusterConnection session,
+      ClusterConnection connection,
       ScanRequest rest,
       Deadline deadline,
       Backoff backoff,
-      AdaptiveTimeout patience)
+      AdaptiveTimeout timeouts)
       throws InterruptedException {
-    ClusterMapCache mapCache = session.mapCache();
+    ClusterMapCache mapCache = connection.mapCache();
     long beganAtNanos = System.nanoTime();
     try {
-      take(rest, stream(session, rest, deadline).next(patience.next(deadline.remaining(), false)));
+      take(
+          rest,
+          stream(connection, rest, deadline).next(timeouts.next(deadline.remaining(), false)));
       return true;
     } catch (AttemptException e) {
       drop();
       if (e.failure().reason().equals("TIMEOUT") && address != null) {
-        patience.timedOut();
-        mapCache.unanswered(address, beganAtNanos, patience.usual());
+        timeouts.timedOut();
+        mapCache.unanswered(address, beganAtNanos, timeouts.usual());
         pause(e.failure(), deadline, backoff);
       } else {
         recover(e.failure(), mapCache, address, deadline, backoff);
@@ -172,14 +171,14 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   }
 
   private ChannelPool.Answers<ScanPage> stream(
-      ClusterConnection session, ScanRequest rest, Deadline deadline)
+      ClusterConnection connection, ScanRequest rest, Deadline deadline)
       throws AttemptException, InterruptedException {
     if (stream == null) {
-      session.mapCache().clusterMap(deadline);
-      RpcTarget target = session.mapCache().anyone(address);
+      connection.mapCache().clusterMap(deadline);
+      RpcTarget target = connection.mapCache().anyone(address);
       address = target.address();
       opening = rest;
-      stream = session.channels().stream(target, KvGrpc.getScanMethod(), rest, deadline);
+      stream = connection.channels().stream(target, KvGrpc.getScanMethod(), rest, deadline);
     }
     return stream;
   }
@@ -239,8 +238,8 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       Backoff backoff)
       throws InterruptedException {
     switch (failure.verdict()) {
-      case REFUSED -> throw failure.as(Kind.REFUSED, failure.message());
-      case UNABLE -> throw failure.as(Kind.UNAVAILABLE, failure.message());
+      case REFUSED -> throw failure.as(Kind.REFUSED);
+      case UNABLE -> throw failure.as(Kind.UNAVAILABLE);
       case NOT_NOW, IN_DOUBT -> {} // some shard, not this node, is the trouble
       case UNREACHABLE, STRANGER, LOST -> {
         if (address != null) {
@@ -254,7 +253,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   private static void pause(AttemptFailure failure, Deadline deadline, Backoff backoff)
       throws InterruptedException {
     if (!deadline.sleep(backoff.next(failure.retryAfter()))) {
-      throw failure.as(Kind.UNAVAILABLE, failure.message());
+      throw failure.as(Kind.UNAVAILABLE);
     }
   }
 

@@ -18,19 +18,19 @@ import java.util.function.Supplier;
 final class ShardCaller {
   private final ClusterBinding binding;
   private final KvClientOptions options;
-  private final Semaphore places;
-  private final AdaptiveTimeout patience;
+  private final Semaphore permits;
+  private final AdaptiveTimeout timeouts;
   private final RetryBudget budget;
-  private final ReplicaSelector speeds;
+  private final ReplicaSelector selector;
   private final Map<Integer, RequestIds> requestIds;
 
   ShardCaller(ClusterBinding binding, KvClientOptions options) {
     this.binding = binding;
     this.options = options;
-    this.places = new Semaphore(options.maxOutstanding());
-    this.patience = new AdaptiveTimeout(options.attemptTimeout(), System::nanoTime);
+    this.permits = new Semaphore(options.maxOutstanding());
+    this.timeouts = new AdaptiveTimeout(options.attemptTimeout(), System::nanoTime);
     this.budget = new RetryBudget(System::nanoTime);
-    this.speeds = new ReplicaSelector(ThreadLocalRandom::current);
+    this.selector = new ReplicaSelector(ThreadLocalRandom::current);
     this.requestIds = new ConcurrentHashMap<>();
   }
 
@@ -38,10 +38,10 @@ final class ShardCaller {
   ShardCaller(ShardCaller shared, ClusterBinding binding, KvClientOptions options) {
     this.options = options;
     this.binding = binding;
-    places = shared.places;
-    patience = shared.patience;
+    permits = shared.permits;
+    timeouts = shared.timeouts;
     budget = shared.budget;
-    speeds = shared.speeds;
+    selector = shared.selector;
     requestIds = shared.requestIds;
   }
 
@@ -60,45 +60,45 @@ final class ShardCaller {
 
   /// A call that changes nothing, so that it does not matter how often it is carried out.
   <Q, R> R read(MethodDescriptor<Q, R> method, Routing routing, Q request) {
-    return inPlace(
+    return withPermit(
         () -> request,
-        (session, deadline) -> attempts(session, routing, false, deadline).run(method, request));
+        (connection, deadline) ->
+            retryLoop(connection, routing, false, deadline).run(method, request));
   }
 
   /// Like [#read], for a call that waits for others of this client, and so must not take their
-  /// places.
-  <Q, R> R readWithoutPlace(MethodDescriptor<Q, R> method, Routing routing, Q request) {
+  /// permits.
+  <Q, R> R readWithoutPermit(MethodDescriptor<Q, R> method, Routing routing, Q request) {
     var deadline = Deadline.in(options.deadline());
     return binding.run(
         deadline,
-        () -> true,
-        session -> attempts(session, routing, false, deadline).run(method, request));
+        connection -> retryLoop(connection, routing, false, deadline).run(method, request));
   }
 
   /// A linearizable read of one shard, which any replica can answer: it goes to one that is quick.
   <Q, R> R readQuickly(MethodDescriptor<Q, R> method, Routing routing, Q request) {
-    return inPlace(
+    return withPermit(
         () -> request,
-        (session, deadline) -> {
-          ClusterMapCache mapCache = session.mapCache();
+        (connection, deadline) -> {
+          ClusterMapCache mapCache = connection.mapCache();
           int shard = routing.shard(mapCache.clusterMap(deadline));
-          var attempts = attempts(session, routing, false, deadline);
+          var retryLoop = retryLoop(connection, routing, false, deadline);
           List<String> replicas = mapCache.replicas(shard);
           if (replicas.isEmpty()) {
-            return attempts.run(method, request);
+            return retryLoop.run(method, request);
           }
           long began = System.nanoTime();
-          var replica = speeds.choose(shard, replicas, began);
+          var replica = selector.choose(shard, replicas, began);
           int asked = 1;
           try {
             if (!replica.address().equals(replicas.get(0))) {
-              R answer = attempts.askFollower(replica.address(), method, request);
+              R answer = retryLoop.askFollower(replica.address(), method, request);
               if (answer != null) {
                 return answer;
               }
               asked = 2;
             }
-            return attempts.run(method, request);
+            return retryLoop.run(method, request);
           } finally {
             long now = System.nanoTime();
             // A detour was in vain and shall not look like a slightly slower answer.
@@ -114,17 +114,17 @@ final class ShardCaller {
   /// the call begins once more with a new identity, which is not dated before the shard's time.
   <Q, R> R write(
       MethodDescriptor<Q, R> method, Routing routing, Function<RequestIdentity, Q> request) {
-    return inPlace(
+    return withPermit(
         () -> request.apply(RequestIdentity.getDefaultInstance()),
-        (session, deadline) -> {
+        (connection, deadline) -> {
           try {
-            return writeWithOneIdentity(session, method, routing, request, 0, deadline);
+            return writeWithOneIdentity(connection, method, routing, request, 0, deadline);
           } catch (KvException e) {
             if (e.kind() != Kind.REFUSED || !e.reason().equals("SESSION_EXPIRED")) {
               throw e;
             }
             return writeWithOneIdentity(
-                session, method, routing, request, shardTimeMs(e), deadline);
+                connection, method, routing, request, shardTimeMs(e), deadline);
           }
         });
   }
@@ -136,14 +136,14 @@ final class ShardCaller {
   }
 
   private <Q, R> R writeWithOneIdentity(
-      ClusterConnection session,
+      ClusterConnection connection,
       MethodDescriptor<Q, R> method,
       Routing routing,
       Function<RequestIdentity, Q> request,
       long notBeforeMs,
       Deadline deadline)
       throws InterruptedException {
-    int shard = routing.shard(session.mapCache().clusterMap(deadline));
+    int shard = routing.shard(connection.mapCache().clusterMap(deadline));
     var ids = requestIds.computeIfAbsent(shard, number -> new RequestIds());
     var identity = ids.open(deadline);
     if (identity == null) {
@@ -153,35 +153,35 @@ final class ShardCaller {
       identity = identity.toBuilder().setIssuedAtMs(notBeforeMs).build();
     }
     try {
-      return attempts(session, routing, true, deadline).run(method, request.apply(identity));
+      return retryLoop(connection, routing, true, deadline).run(method, request.apply(identity));
     } finally {
       ids.close(identity);
     }
   }
 
-  private ShardRetryLoop attempts(
-      ClusterConnection session, Routing routing, boolean changes, Deadline deadline) {
+  private ShardRetryLoop retryLoop(
+      ClusterConnection connection, Routing routing, boolean changes, Deadline deadline) {
     return new ShardRetryLoop(
-        session.channels(), session.mapCache(), budget, routing, changes, deadline, patience);
+        connection.channels(), connection.mapCache(), budget, routing, changes, deadline, timeouts);
   }
 
   private interface Body<R> {
-    R run(ClusterConnection session, Deadline deadline) throws InterruptedException;
+    R run(ClusterConnection connection, Deadline deadline) throws InterruptedException;
   }
 
-  private <R> R inPlace(Supplier<Object> request, Body<R> body) {
+  private <R> R withPermit(Supplier<Object> request, Body<R> body) {
     var deadline = Deadline.in(options.deadline());
     try {
-      if (!places.tryAcquire(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!permits.tryAcquire(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
         throw busy(options.maxOutstanding() + " calls");
       }
       try {
         return binding.run(
             deadline,
             () -> RequestPortability.isPortable(request.get()),
-            session -> body.run(session, deadline));
+            connection -> body.run(connection, deadline));
       } finally {
-        places.release();
+        permits.release();
       }
     } catch (InterruptedException e) {
       throw interrupted(e);
@@ -191,16 +191,12 @@ final class ShardCaller {
   /// A wait for something that had not been sent was interrupted.
   static KvException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
-    return KvException.of(
-        Kind.UNAVAILABLE, "INTERRUPTED", "the caller was interrupted", Map.of(), e);
+    return new UnavailableException("INTERRUPTED", "the caller was interrupted", Map.of(), e);
   }
 
   private static KvException busy(String others) {
-    return KvException.of(
-        Kind.UNAVAILABLE,
+    return new UnavailableException(
         "CLIENT_BUSY",
-        "this client waits for the answers to " + others + " already, and none came in time",
-        Map.of(),
-        null);
+        "this client waits for the answers to " + others + " already, and none came in time");
   }
 }

@@ -39,7 +39,7 @@ final class ShardRetryLoop {
   private final ShardCaller.Routing routing;
   private final boolean changes;
   private final Deadline deadline;
-  private final AdaptiveTimeout patience;
+  private final AdaptiveTimeout timeouts;
   private final Backoff backoff = new Backoff();
 
   private @Nullable AttemptFailure doubt;
@@ -49,8 +49,6 @@ final class ShardRetryLoop {
   private boolean hasTimedOut;
   private long beganAtNanos;
 
-  /// The attempts of a call.
-  ///
   /// @param routing asked before each attempt, since the shard may have been split
   /// @param changes whether it matters that an attempt may have been applied
   ShardRetryLoop(
@@ -60,14 +58,14 @@ final class ShardRetryLoop {
       ShardCaller.Routing routing,
       boolean changes,
       Deadline deadline,
-      AdaptiveTimeout patience) {
+      AdaptiveTimeout timeouts) {
     this.channels = channels;
     this.mapCache = mapCache;
     this.budget = budget;
     this.routing = routing;
     this.changes = changes;
     this.deadline = deadline;
-    this.patience = patience;
+    this.timeouts = timeouts;
   }
 
   <Q, R> R run(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
@@ -79,7 +77,7 @@ final class ShardRetryLoop {
         R answer = channels.call(target, method, request, timeout(method));
         mapCache.answered(target);
         budget.answered();
-        patience.answeredAfter(System.nanoTime() - beganAtNanos);
+        timeouts.answeredAfter(System.nanoTime() - beganAtNanos);
         return answer;
       } catch (AttemptException e) {
         try {
@@ -96,8 +94,8 @@ final class ShardRetryLoop {
   /// A renewal that waited longer for a dead node would cost its holder the lock.
   private Duration timeout(MethodDescriptor<?, ?> method) {
     return method.equals(KvGrpc.getRenewLeaseMethod())
-        ? deadline.remaining(patience.usual())
-        : patience.next(deadline.remaining(), hasTimedOut);
+        ? deadline.remaining(timeouts.usual())
+        : timeouts.next(deadline.remaining(), hasTimedOut);
   }
 
   /// One attempt at a follower, for a read. Null when it has no answer: the leader will say why.
@@ -106,12 +104,12 @@ final class ShardRetryLoop {
     beganAtNanos = System.nanoTime();
     try {
       R answer = channels.call(target, method, request, deadline.remaining(FOLLOWER_TIMEOUT));
-      mapCache.heardFrom(target);
+      mapCache.heardFrom(address);
       return answer;
     } catch (AttemptException e) {
       switch (e.failure().verdict()) {
         case UNREACHABLE, STRANGER -> mapCache.silent(address);
-        case LOST -> mapCache.unanswered(address, beganAtNanos, patience.usual());
+        case LOST -> mapCache.unanswered(address, beganAtNanos, timeouts.usual());
         case REFUSED, NOT_NOW, UNABLE, IN_DOUBT -> {}
       }
       return null;
@@ -137,9 +135,9 @@ final class ShardRetryLoop {
         doubt = changes ? failure : null;
         if (failure.reason().equals("TIMEOUT")) {
           hasTimedOut = true;
-          patience.timedOut();
+          timeouts.timedOut();
         }
-        mapCache.unanswered(target.address(), beganAtNanos, patience.usual());
+        mapCache.unanswered(target.address(), beganAtNanos, timeouts.usual());
       }
       case IN_DOUBT -> {
         doubt = changes ? failure : null;
@@ -171,11 +169,11 @@ final class ShardRetryLoop {
   private KvException refused(AttemptFailure failure) {
     return doubt != null && !JUDGED.contains(failure.reason())
         ? indeterminate(failure)
-        : failure.as(Kind.REFUSED, failure.message());
+        : failure.as(Kind.REFUSED);
   }
 
   private KvException givenUp(AttemptFailure failure) {
-    return doubt == null ? failure.as(Kind.UNAVAILABLE, failure.message()) : indeterminate(doubt);
+    return doubt == null ? failure.as(Kind.UNAVAILABLE) : indeterminate(doubt);
   }
 
   private static KvException indeterminate(AttemptFailure failure) {

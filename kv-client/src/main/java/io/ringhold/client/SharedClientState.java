@@ -7,18 +7,18 @@ import java.util.function.Supplier;
 final class SharedClientState implements AutoCloseable {
   private final Supplier<ClusterConnection> opening;
   private final HeldResources resources;
-  private volatile ClusterConnection session;
+  private volatile ClusterConnection connection;
   private volatile boolean hasChangedCluster;
   private boolean closed;
 
   SharedClientState(Supplier<ClusterConnection> opening, HeldResources resources) {
     this.opening = opening;
     this.resources = resources;
-    session = opening.get();
+    connection = opening.get();
   }
 
-  ClusterConnection session() {
-    return session;
+  ClusterConnection connection() {
+    return connection;
   }
 
   HeldResources resources() {
@@ -29,13 +29,13 @@ final class SharedClientState implements AutoCloseable {
     return hasChangedCluster;
   }
 
-  /// All calls that find a session replaced get the same new one.
+  /// All calls that find a connection replaced get the same new one.
   synchronized ClusterConnection successorOf(ClusterConnection replaced) {
-    if (!closed && session.equals(replaced)) {
+    if (!closed && connection.equals(replaced)) {
       hasChangedCluster = true;
-      session = opening.get();
+      connection = opening.get();
     }
-    return session;
+    return connection;
   }
 
   @Override
@@ -43,7 +43,7 @@ final class SharedClientState implements AutoCloseable {
     resources.releaseAll();
     synchronized (this) {
       closed = true;
-      session.channels().close();
+      connection.channels().close();
     }
   }
 }

@@ -21,13 +21,13 @@ import java.util.function.UnaryOperator;
 public final class Store<V> {
   private final ObservedClient calls;
   private final String keyspace;
-  private final StoreEncoding<V> layout;
+  private final StoreEncoding<V> encoding;
   private final ReadLevel level;
 
-  Store(ObservedClient calls, String keyspace, StoreEncoding<V> layout, ReadLevel level) {
+  Store(ObservedClient calls, String keyspace, StoreEncoding<V> encoding, ReadLevel level) {
     this.calls = calls;
     this.keyspace = keyspace;
-    this.layout = layout;
+    this.encoding = encoding;
     this.level = level;
   }
 
@@ -42,25 +42,26 @@ public final class Store<V> {
   }
 
   private Optional<Stored<V>> read(String verb, String key) {
-    return call(verb, kv -> kv.get(keyspace, layout.key(key), level).entry().map(layout::stored));
+    return call(
+        verb, kv -> kv.get(keyspace, encoding.key(key), level).entry().map(encoding::stored));
   }
 
   /// Writes a value, and returns its version. Without an option it never expires.
   public long put(String key, V value, WriteOption... options) {
     var all = WriteOption.all(options);
-    byte[] bytes = layout.encode(key, value);
+    byte[] bytes = encoding.encode(key, value);
     return call(
         "put",
         kv ->
             all.keepsTtl
-                ? kv.putKeepingTtl(keyspace, layout.key(key), bytes, all.condition).version()
-                : kv.put(keyspace, layout.key(key), bytes, all.condition, all.ttl).version());
+                ? kv.putKeepingTtl(keyspace, encoding.key(key), bytes, all.condition).version()
+                : kv.put(keyspace, encoding.key(key), bytes, all.condition, all.ttl).version());
   }
 
   /// Deletes a key, and tells whether it existed.
   public boolean delete(String key, WriteOption... condition) {
     Condition only = WriteOption.onlyCondition(condition);
-    return call("delete", kv -> kv.delete(keyspace, layout.key(key), only).existed());
+    return call("delete", kv -> kv.delete(keyspace, encoding.key(key), only).existed());
   }
 
   /// Changes a value by compare-and-set, and returns the new one. The key keeps its time to live.
@@ -70,15 +71,15 @@ public final class Store<V> {
   /// @throws RefusedException with the reason `KEY_MISSING` if the key does not exist
   public V update(String key, UnaryOperator<V> change) {
     return call(
-        "update", kv -> new CompareAndSetLoop<>(kv, keyspace, layout, key).run(null, change));
+        "update", kv -> new CompareAndSetLoop<>(kv, keyspace, encoding, key).run(null, change));
   }
 
   /// Like [#update(String, UnaryOperator)], but a missing key counts as having the value `initial`.
   public V update(String key, V initial, UnaryOperator<V> change) {
     // Each round decodes a copy of its own, since the function may modify what it gets.
-    byte[] bytes = layout.encode(key, initial);
+    byte[] bytes = encoding.encode(key, initial);
     return call(
-        "update", kv -> new CompareAndSetLoop<>(kv, keyspace, layout, key).run(bytes, change));
+        "update", kv -> new CompareAndSetLoop<>(kv, keyspace, encoding, key).run(bytes, change));
   }
 
   /// Adds to a number in decimal text, and returns the sum. A missing key counts as 0.
@@ -88,12 +89,12 @@ public final class Store<V> {
     var all = WriteOption.all(options);
     return call(
         "increment",
-        kv -> kv.increment(keyspace, layout.key(key), by, all.condition, all.ttl).number());
+        kv -> kv.increment(keyspace, encoding.key(key), by, all.condition, all.ttl).number());
   }
 
   /// The time left; empty if the key does not exist or never expires.
   public Optional<Duration> ttl(String key) {
-    return call("ttl", kv -> kv.ttl(keyspace, layout.key(key)).filter(left -> !left.isZero()));
+    return call("ttl", kv -> kv.ttl(keyspace, encoding.key(key)).filter(left -> !left.isZero()));
   }
 
   /// Lets a key expire after this time from now. False if it does not exist.
@@ -107,7 +108,7 @@ public final class Store<V> {
   }
 
   private boolean setTtl(String verb, String key, Duration ttl, Condition condition) {
-    return call(verb, kv -> kv.setTtl(keyspace, layout.key(key), ttl, condition).isPresent());
+    return call(verb, kv -> kv.setTtl(keyspace, encoding.key(key), ttl, condition).isPresent());
   }
 
   /// The values of those keys that exist, in the given order. They are no snapshot.
@@ -116,8 +117,8 @@ public final class Store<V> {
         "getMany",
         kv -> {
           Map<String, V> found = new LinkedHashMap<>();
-          for (Read read : kv.getMany(keyspace, layout.keys(keys), level)) {
-            read.entry().map(layout::stored).ifPresent(one -> found.put(one.key(), one.value()));
+          for (Read read : kv.getMany(keyspace, encoding.keys(keys), level)) {
+            read.entry().map(encoding::stored).ifPresent(one -> found.put(one.key(), one.value()));
           }
           return found;
         });
@@ -125,7 +126,7 @@ public final class Store<V> {
 
   /// Deletes keys, and tells how many existed. It is not atomic.
   public long deleteMany(Collection<String> keys) {
-    List<byte[]> distinct = layout.keys(keys.stream().distinct().toList());
+    List<byte[]> distinct = encoding.keys(keys.stream().distinct().toList());
     return Collections.frequency(call("deleteMany", kv -> kv.deleteMany(keyspace, distinct)), true);
   }
 
@@ -135,7 +136,7 @@ public final class Store<V> {
   /// sessions.batch(writes -> writes.put("order", "3").delete("cart"));
   /// ```
   public List<Long> batch(Consumer<Batch<V>> writes) {
-    var batch = new Batch<>(layout);
+    var batch = new Batch<>(encoding);
     writes.accept(batch);
     return call("batch", kv -> kv.batch(keyspace, batch.mutations, Scope.ATOMIC).versions());
   }
@@ -148,10 +149,10 @@ public final class Store<V> {
   /// The entries whose keys begin with `prefix`.
   public Listing<Stored<V>> scan(String prefix) {
     return new Listing<>(
-        layout,
-        layout.range(prefix),
+        encoding,
+        encoding.range(prefix),
         () -> calls.steps("scan", keyspace, (kv, range) -> kv.scan(keyspace, range, level)),
-        layout::stored);
+        encoding::stored);
   }
 
   /// Like [#scan(String)], but each loop sees one state that the whole cluster had. It fails like
@@ -159,7 +160,10 @@ public final class Store<V> {
   /// garbage collected or the connection is closed, and after 5 minutes at the latest.
   public Listing<Stored<V>> snapshot(String prefix) {
     return new Listing<>(
-        layout, layout.range(prefix), () -> new SnapshotPager(calls, keyspace), layout::stored);
+        encoding,
+        encoding.range(prefix),
+        () -> new SnapshotPager(calls, keyspace),
+        encoding::stored);
   }
 
   /// All keys of this store. No values are fetched.
@@ -170,10 +174,10 @@ public final class Store<V> {
   /// The keys that begin with `prefix`.
   public Listing<String> keys(String prefix) {
     return new Listing<>(
-        layout,
-        layout.range(prefix),
+        encoding,
+        encoding.range(prefix),
         () -> calls.steps("keys", keyspace, (kv, range) -> kv.scanKeys(keyspace, range, level)),
-        entry -> layout.shortKey(entry.key()));
+        entry -> encoding.shortKey(entry.key()));
   }
 
   /// How many keys this store has. The nodes visit each of them.
@@ -183,21 +187,19 @@ public final class Store<V> {
 
   /// How many keys begin with `prefix`.
   public long count(String prefix) {
-    return call("count", kv -> kv.count(keyspace, layout.range(prefix)));
+    return call("count", kv -> kv.count(keyspace, encoding.range(prefix)));
   }
 
   /// Deletes the keys that begin with `prefix`, and tells how many. It is not atomic.
   ///
   /// @throws RefusedException with the reason `INVALID_RANGE` if that would be the whole keyspace
   public long deletePrefix(String prefix) {
-    if (layout.fullKey(prefix).isEmpty()) {
+    if (encoding.fullKey(prefix).isEmpty()) {
       throw new RefusedException(
           "INVALID_RANGE",
-          "an empty prefix covers the whole keyspace, so nothing was deleted; if you mean that, use KvClient.deleteRange",
-          Map.of(),
-          null);
+          "an empty prefix covers the whole keyspace, so nothing was deleted; if you mean that, use KvClient.deleteRange");
     }
-    return call("deletePrefix", kv -> kv.deleteRange(keyspace, layout.range(prefix)));
+    return call("deletePrefix", kv -> kv.deleteRange(keyspace, encoding.range(prefix)));
   }
 
   /// Sees each write to this store that begins after this method has returned. Close it.
@@ -214,12 +216,12 @@ public final class Store<V> {
   public Changes<V> watch(String prefix, String position) {
     return call(
         "watch",
-        kv -> new Changes<>(kv.watch(keyspace, layout.range(prefix), position, false), layout));
+        kv -> new Changes<>(kv.watch(keyspace, encoding.range(prefix), position, false), encoding));
   }
 
   /// Loads this store into memory, and keeps the copy current. Close it.
   public Mirror<V> mirror() {
-    return call("mirror", kv -> Mirror.start(kv, keyspace, layout, kv.options().deadline()));
+    return call("mirror", kv -> Mirror.start(kv, keyspace, encoding, kv.options().deadline()));
   }
 
   /// Waits until the key is free, however long that takes, and holds it until you close the lease.
@@ -229,43 +231,44 @@ public final class Store<V> {
   ///
   /// @param ttl from 1 s to 1 day: how long others wait if this process dies
   public Lease lock(String key, Duration ttl) {
-    return call("lock", kv -> kv.acquire(keyspace, layout.fullKey(key), new byte[0], ttl));
+    return call("lock", kv -> kv.acquire(keyspace, encoding.fullKey(key), new byte[0], ttl));
   }
 
   /// Like [#lock(String, Duration)]. Others can read `holder` as the value of the key.
   public Lease lock(String key, V holder, Duration ttl) {
     return call(
-        "lock", kv -> kv.acquire(keyspace, layout.fullKey(key), layout.encode(key, holder), ttl));
+        "lock",
+        kv -> kv.acquire(keyspace, encoding.fullKey(key), encoding.encode(key, holder), ttl));
   }
 
   /// Like [#lock(String, Duration)], but empty if the key is still taken after `wait`.
   public Optional<Lease> tryLock(String key, Duration ttl, Duration wait) {
     return call(
-        "tryLock", kv -> kv.tryAcquire(keyspace, layout.fullKey(key), new byte[0], ttl, wait));
+        "tryLock", kv -> kv.tryAcquire(keyspace, encoding.fullKey(key), new byte[0], ttl, wait));
   }
 
   /// This store, with writes that throw [FencedException] once the lock has ended. It may write any
   /// key of the lock's keyspace.
   public Store<V> fenced(Fence fence) {
-    return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, layout, level);
+    return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, encoding, level);
   }
 
   /// Like [#fenced]. In addition, the keys that it puts are deleted when the lock ends. They need
   /// its `{tag}`, and a [Transaction] cannot write them.
   public Store<V> attached(Fence fence) {
-    return new Store<>(calls.with(kv -> kv.fenced(fence, true)), keyspace, layout, level);
+    return new Store<>(calls.with(kv -> kv.fenced(fence, true)), keyspace, encoding, level);
   }
 
   /// This store with another limit for each call, retries included. A call on many keys gets that
   /// time for each request that it sends. The wait for a lock or for a change ends only after an
   /// outage of that length. For a lock, a limit below that of the connection has no effect.
   public Store<V> withDeadline(Duration deadline) {
-    return new Store<>(calls.with(kv -> kv.withDeadline(deadline)), keyspace, layout, level);
+    return new Store<>(calls.with(kv -> kv.withDeadline(deadline)), keyspace, encoding, level);
   }
 
   /// This store with another level for `get`, `entry`, `getMany`, `scan` and `keys`.
   public Store<V> withReadLevel(ReadLevel level) {
-    return new Store<>(calls, keyspace, layout, level);
+    return new Store<>(calls, keyspace, encoding, level);
   }
 
   /// The same calls with futures. They share up to 256 daemon threads in the whole program.
@@ -286,8 +289,8 @@ public final class Store<V> {
     return keyspace;
   }
 
-  StoreEncoding<V> layout() {
-    return layout;
+  StoreEncoding<V> encoding() {
+    return encoding;
   }
 
   private <R> R call(String verb, Function<KvClient, R> body) {

@@ -3,7 +3,7 @@ package io.ringhold.client;
 import java.time.Instant;
 import java.util.Optional;
 
-/// An entry of a [Store].
+/// An entry that was read from a [Store]: its key, decoded value, version and expiry.
 ///
 /// @param key without the prefix of the store
 /// @param version rises with each write of the key; see [WriteOption#ifVersion]

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction {
   private static final int SCAN_LIMIT_MAX = 999;
 
-  private final TxnQueueClient turns;
+  private final TxnQueueClient queueClient;
   private final KvClient connection;
   private final ReadSet reads;
   private final Map<QualifiedKey, Write.Builder> writes = new LinkedHashMap<>();
@@ -34,18 +34,18 @@ public final class Transaction {
 
   private record Held(QualifiedKey lease, long token) {}
 
-  private Transaction(KvClient connection, TxnQueueClient turns) {
+  private Transaction(KvClient connection, TxnQueueClient queueClient) {
     this.connection = connection;
-    this.turns = turns;
-    reads = new ReadSet(turns);
+    this.queueClient = queueClient;
+    reads = new ReadSet(queueClient);
   }
 
   static <R> R run(KvClient client, Function<Transaction, R> body) {
-    var turns = new TxnQueueClient(client);
+    var queueClient = new TxnQueueClient(client);
     Set<QualifiedKey> written = Set.of();
     try {
       while (true) {
-        var transaction = new Transaction(client, turns);
+        var transaction = new Transaction(client, queueClient);
         R result;
         try {
           result = body.apply(transaction);
@@ -66,7 +66,7 @@ public final class Transaction {
         }
       }
     } finally {
-      turns.leave(written);
+      queueClient.leave(written);
     }
   }
 
@@ -82,7 +82,8 @@ public final class Transaction {
   /// the first read of a key asks the cluster.
   public <V> Optional<V> get(Store<V> store, String key) {
     // The codec gets a copy, since the function may modify what it gets.
-    return value(place(store, key)).map(value -> store.layout().decode(key, value.toByteArray()));
+    return value(qualify(store, key))
+        .map(value -> store.encoding().decode(key, value.toByteArray()));
   }
 
   /// The first entries whose keys begin with `prefix`, after the writes of this transaction so far.
@@ -103,27 +104,27 @@ public final class Transaction {
           "the limit of a scan in a transaction is 1 to %d, not %d"
               .formatted(SCAN_LIMIT_MAX, limit));
     }
-    String keyspace = place(store, "").keyspace();
-    ScanRange range = keys.rangeIn(store.layout());
+    String keyspace = qualify(store, "").keyspace();
+    ScanRange range = keys.rangeIn(store.encoding());
     Span asked = Span.of(keyspace, range);
     Map<String, V> found = new LinkedHashMap<>();
     if (!asked.contains(asked.from())) {
       return found;
     }
     // The cluster may return keys that this transaction takes for missing.
-    long hidden = knownIn(asked).filter(place -> value(place).isEmpty()).count();
+    long hidden = knownIn(asked).filter(qualified -> value(qualified).isEmpty()).count();
     knownIn(reads.scan(keyspace, range.limit(limit + hidden)))
-        .filter(place -> value(place).isPresent())
+        .filter(qualified -> value(qualified).isPresent())
         .map(QualifiedKey::key)
         .sorted(range.reverse() ? Span.ORDER.reversed() : Span.ORDER)
         .limit(limit)
-        .map(key -> store.layout().shortKey(key.toByteArray()))
+        .map(key -> store.encoding().shortKey(key.toByteArray()))
         .forEachOrdered(key -> found.put(key, get(store, key).orElseThrow()));
     return found;
   }
 
   private Stream<QualifiedKey> knownIn(Span span) {
-    return Stream.concat(reads.places().stream(), writes.keySet().stream())
+    return Stream.concat(reads.keys().stream(), writes.keySet().stream())
         .filter(span::contains)
         .distinct();
   }
@@ -138,7 +139,7 @@ public final class Transaction {
       throw new IllegalArgumentException(
           "a transaction cannot keep a time to live; give it with ttl");
     }
-    var bytes = ByteString.copyFrom(store.layout().encode(key, value));
+    var bytes = ByteString.copyFrom(store.encoding().encode(key, value));
     write(
         store,
         key,
@@ -160,10 +161,10 @@ public final class Transaction {
   public void increment(Store<?> store, String key, long by, WriteOption... options) {
     var all = WriteOption.all(options);
     var first = Write.newBuilder().setIncrement(0).setTtlMs(ProtoMapper.ttlMs(all.ttl));
-    QualifiedKey place = place(store, key);
-    Write.Builder earlier = writes.getOrDefault(place, first);
+    QualifiedKey qualified = qualify(store, key);
+    Write.Builder earlier = writes.getOrDefault(qualified, first);
     if (!earlier.hasIncrement()) {
-      throw mixesIncrement(place);
+      throw mixesIncrement(qualified);
     }
     long sum;
     try {
@@ -172,17 +173,17 @@ public final class Transaction {
       throw new RefusedException(
           "OVERFLOW",
           "the increments of '%s' add up to more than 64 bits hold; nothing was changed. Count in larger units"
-              .formatted(place.key().toStringUtf8()),
+              .formatted(qualified.key().toStringUtf8()),
           Map.of(),
           e);
     }
     write(store, key, all.condition, earlier.clone().setIncrement(sum));
   }
 
-  private static IllegalStateException mixesIncrement(QualifiedKey place) {
+  private static IllegalStateException mixesIncrement(QualifiedKey qualified) {
     return new IllegalStateException(
         "a transaction cannot read '%s' after an increment, or increment it after another write; use get and put for that key"
-            .formatted(place.key().toStringUtf8()));
+            .formatted(qualified.key().toStringUtf8()));
   }
 
   /// Reads a key, and lets it expire this long after the commit. False if it does not exist.
@@ -196,42 +197,43 @@ public final class Transaction {
   }
 
   private boolean setTtl(Store<?> store, String key, Duration ttl) {
-    QualifiedKey place = place(store, key);
-    boolean exists = value(place).isPresent();
+    QualifiedKey qualified = qualify(store, key);
+    boolean exists = value(qualified).isPresent();
     if (exists) {
-      Write.Builder write = writes.getOrDefault(place, Write.newBuilder().setSetTtl(true));
+      Write.Builder write = writes.getOrDefault(qualified, Write.newBuilder().setSetTtl(true));
       write(store, key, Condition.NONE, write.clone().setTtlMs(ProtoMapper.ttlMs(ttl)));
     }
     return exists;
   }
 
   private void write(Store<?> store, String key, Condition condition, Write.Builder write) {
-    QualifiedKey place = place(store, key);
-    if (!holds(condition, place)) {
+    QualifiedKey qualified = qualify(store, key);
+    if (!holds(condition, qualified)) {
       throw new ConditionFailedException(
           AttemptFailure.CONDITION_FAILED,
           "the condition on '%s' does not hold, so the transaction does not write it; read the key, and decide again"
-              .formatted(place.key().toStringUtf8()),
+              .formatted(qualified.key().toStringUtf8()),
           Map.of(),
           null);
     }
     ProtoMapper.Guard guard = store.client().guard();
     if (guard.wire().hasFence()) {
       var fence = guard.inTransaction();
-      leases.add(new Held(new QualifiedKey(place.keyspace(), fence.getLease()), fence.getToken()));
+      leases.add(
+          new Held(new QualifiedKey(qualified.keyspace(), fence.getLease()), fence.getToken()));
     }
-    writes.put(place, write.setKeyspace(place.keyspace()).setKey(place.key()));
+    writes.put(qualified, write.setKeyspace(qualified.keyspace()).setKey(qualified.key()));
   }
 
   /// Judged here and not by the cluster, so that each failed check of a commit is a conflict.
-  private boolean holds(Condition condition, QualifiedKey place) {
+  private boolean holds(Condition condition, QualifiedKey qualified) {
     if (condition instanceof Condition.IfVersion is) {
-      return reads.get(place).filter(entry -> entry.version() == is.version()).isPresent();
+      return reads.get(qualified).filter(entry -> entry.version() == is.version()).isPresent();
     }
-    return !(condition instanceof Condition.IfAbsent) || value(place).isEmpty();
+    return !(condition instanceof Condition.IfAbsent) || value(qualified).isEmpty();
   }
 
-  private QualifiedKey place(Store<?> store, String key) {
+  private QualifiedKey qualify(Store<?> store, String key) {
     if (isOver) {
       throw new IllegalStateException(
           "this transaction is over; use it only inside the function that you give to transact");
@@ -241,16 +243,16 @@ public final class Transaction {
           "the store is of another connection; make it from the Ringhold on which you call transact");
     }
     clusterIds.addAll(store.client().binding().requiredIds());
-    return new QualifiedKey(store.keyspace(), ProtoMapper.bytes(store.layout().key(key)));
+    return new QualifiedKey(store.keyspace(), ProtoMapper.bytes(store.encoding().key(key)));
   }
 
-  private Optional<ByteString> value(QualifiedKey place) {
-    Write.Builder own = writes.get(place);
+  private Optional<ByteString> value(QualifiedKey qualified) {
+    Write.Builder own = writes.get(qualified);
     if (own == null || own.getSetTtl()) {
-      return reads.get(place).map(entry -> ProtoMapper.bytes(entry.value()));
+      return reads.get(qualified).map(entry -> ProtoMapper.bytes(entry.value()));
     }
     if (own.hasIncrement()) {
-      throw mixesIncrement(place);
+      throw mixesIncrement(qualified);
     }
     return own.hasPut() ? Optional.of(own.getPut()) : Optional.empty();
   }
@@ -279,10 +281,10 @@ public final class Transaction {
     }
     writes.values().forEach(txn::add);
     try {
-      turns.rounds().client().requiring(clusterIds).txn(txn);
+      queueClient.timer().client().requiring(clusterIds).txn(txn);
       return true;
     } catch (ConditionFailedException e) {
-      turns.lost(e, checked);
+      queueClient.lost(e, checked);
       return false;
     }
   }

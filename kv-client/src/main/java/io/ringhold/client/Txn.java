@@ -58,14 +58,12 @@ public final class Txn {
 
   /// @param ttl the value is seen for so long, in whole milliseconds, rounded up; zero = for ever
   public Txn put(String keyspace, byte[] key, byte[] value, Duration ttl) {
-    request.addWrites(
+    return add(
         write(keyspace, key).setPut(ByteString.copyFrom(value)).setTtlMs(ProtoMapper.ttlMs(ttl)));
-    return this;
   }
 
   public Txn delete(String keyspace, byte[] key) {
-    request.addWrites(write(keyspace, key).setDelete(true));
-    return this;
+    return add(write(keyspace, key).setDelete(true));
   }
 
   /// Adds to a number in decimal text. A missing key counts as 0.

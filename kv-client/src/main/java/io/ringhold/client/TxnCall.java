@@ -30,7 +30,7 @@ record TxnCall(ShardCaller calls, ProtoMapper.Guard guard) {
   private TxnRequest fenced(TxnRequest asked) {
     var fence = guard.inTransaction();
     List<String> keyspaces =
-        (asked.getWritesCount() == 0 ? places(asked).limit(1) : written(asked))
+        (asked.getWritesCount() == 0 ? keys(asked).limit(1) : written(asked))
             .map(QualifiedKey::keyspace)
             .distinct()
             .toList();
@@ -50,7 +50,7 @@ record TxnCall(ShardCaller calls, ProtoMapper.Guard guard) {
     return request.build();
   }
 
-  private static Stream<QualifiedKey> places(TxnRequest request) {
+  private static Stream<QualifiedKey> keys(TxnRequest request) {
     return Stream.concat(
         written(request),
         Stream.concat(

@@ -23,7 +23,7 @@ final class TxnQueueClient {
   private static final Duration ASK_WITHIN = Duration.ofSeconds(3);
 
   private final KvClient client;
-  private final ConflictRetryTimer rounds;
+  private final ConflictRetryTimer timer;
   private final Map<QualifiedKey, TurnRequest.Step> joined = new LinkedHashMap<>();
   private long ticket;
   private int reads;
@@ -34,11 +34,11 @@ final class TxnQueueClient {
 
   TxnQueueClient(KvClient client) {
     this.client = client.inOneCluster();
-    rounds = new ConflictRetryTimer(this.client, this::whyOutOfTime);
+    timer = new ConflictRetryTimer(this.client, this::whyOutOfTime);
   }
 
-  ConflictRetryTimer rounds() {
-    return rounds;
+  ConflictRetryTimer timer() {
+    return timer;
   }
 
   private String whyOutOfTime() {
@@ -51,30 +51,29 @@ final class TxnQueueClient {
 
   /// Reads a key when no older transaction is ahead, or when the time for waiting is over. The
   /// commit has to check the result.
-  GetResponse read(QualifiedKey place) {
-    TurnRequest.Step step = joined.get(place);
-    while (step != null && !hasFailed && rounds.hasTime() && isWaiting(place, step)) {
-      contested = place;
+  GetResponse read(QualifiedKey key) {
+    TurnRequest.Step step = joined.get(key);
+    while (step != null && !hasFailed && timer.hasTime() && isWaiting(key, step)) {
+      contested = key;
     }
-    var get = GetRequest.newBuilder().setKeyspace(place.keyspace()).setKey(place.key());
+    var get = GetRequest.newBuilder().setKeyspace(key.keyspace()).setKey(key.key());
     get.getLevelBuilder().setLeader(true);
     // A long function would run out of time in the rounds, and one in a queue would hold up others.
     boolean isPaced = ++reads <= TxnPacer.READ_ROUNDS_MAX && joined.isEmpty();
     var method = isPaced ? NodePipeline.PACED_GET : KvGrpc.getGetMethod();
-    GetResponse answer = rounds.client().calls().read(method, to(place), get.build());
+    GetResponse answer = timer.client().calls().read(method, to(key), get.build());
     if (step != null || hasFailed || answer.getTicket() == 0) {
       return answer;
     }
-    join(place, TurnRequest.Step.JOIN, answer.getTicket());
-    return read(place);
+    join(key, TurnRequest.Step.JOIN, answer.getTicket());
+    return read(key);
   }
 
   /// Ignoring an interrupt here is safe, because the next get reports it again.
-  private boolean isWaiting(QualifiedKey place, TurnRequest.Step step) {
-    Duration half = rounds.client().options().deadline().dividedBy(2);
+  private boolean isWaiting(QualifiedKey key, TurnRequest.Step step) {
+    Duration half = timer.client().options().deadline().dividedBy(2);
     try {
-      return turn(client.withDeadline(Deadline.shorter(ASK_WITHIN, half)), place, step)
-          .getWaiting();
+      return turn(client.withDeadline(Deadline.shorter(ASK_WITHIN, half)), key, step).getWaiting();
     } catch (KvException e) {
       hasFailed = true;
       return false;
@@ -91,41 +90,41 @@ final class TxnQueueClient {
     }
     String offered = conflict.metadata().get("ticket");
     if (contested == null || offered == null || hasFailed) {
-      rounds.pause();
+      timer.pause();
     } else {
       join(contested, TurnRequest.Step.JOIN_AFTER_CONFLICT, Long.parseLong(offered));
-      rounds.requireTime();
+      timer.requireTime();
     }
   }
 
-  private void join(QualifiedKey place, TurnRequest.Step step, long offered) {
+  private void join(QualifiedKey key, TurnRequest.Step step, long offered) {
     ticket = ticket == 0 ? offered : ticket;
-    joined.put(place, step);
+    joined.put(key, step);
   }
 
   void leave(Set<QualifiedKey> written) {
     try {
-      for (QualifiedKey place : joined.keySet()) {
+      for (QualifiedKey key : joined.keySet()) {
         var step =
-            written.contains(place) ? TurnRequest.Step.LEAVE_AFTER_WRITE : TurnRequest.Step.LEAVE;
-        turn(client.withDeadline(LEAVE_WITHIN), place, step);
+            written.contains(key) ? TurnRequest.Step.LEAVE_AFTER_WRITE : TurnRequest.Step.LEAVE;
+        turn(client.withDeadline(LEAVE_WITHIN), key, step);
       }
     } catch (KvException e) {
       // The places lapse, and the outcome of the transaction must not be hidden.
     }
   }
 
-  private TurnResponse turn(KvClient kv, QualifiedKey place, TurnRequest.Step step) {
+  private TurnResponse turn(KvClient kv, QualifiedKey key, TurnRequest.Step step) {
     var request =
         TurnRequest.newBuilder()
-            .setKeyspace(place.keyspace())
-            .setKey(place.key())
+            .setKeyspace(key.keyspace())
+            .setKey(key.key())
             .setTicket(ticket)
             .setStep(step);
-    return kv.calls().readWithoutPlace(KvGrpc.getTurnMethod(), to(place), request.build());
+    return kv.calls().readWithoutPermit(KvGrpc.getTurnMethod(), to(key), request.build());
   }
 
-  private static ShardCaller.Routing to(QualifiedKey place) {
-    return map -> map.shardOf(place.key().toByteArray());
+  private static ShardCaller.Routing to(QualifiedKey key) {
+    return map -> map.shardOf(key.key().toByteArray());
   }
 }

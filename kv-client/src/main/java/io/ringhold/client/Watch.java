@@ -85,15 +85,15 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     return binding.run(
         deadline,
         () -> RequestPortability.isPortable(request.build()),
-        session -> nextPageFrom(session, deadline));
+        connection -> nextPageFrom(connection, deadline));
   }
 
-  private List<Change> nextPageFrom(ClusterConnection session, Deadline deadline) {
+  private List<Change> nextPageFrom(ClusterConnection connection, Deadline deadline) {
     var backoff = new Backoff();
     try {
       while (!closed) {
         try {
-          WatchResponse response = receive(session, deadline);
+          WatchResponse response = receive(connection, deadline);
           if (response != null) {
             requireRightStart(response);
             request.setPosition(response.getPosition());
@@ -105,7 +105,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
           drop();
           if (!closed) {
             outage.failed(e.failure());
-            Scan.recover(e.failure(), session.mapCache(), address, deadline, backoff);
+            Scan.recover(e.failure(), connection.mapCache(), address, deadline, backoff);
           }
         }
       }
@@ -144,25 +144,23 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
         && request.getPosition().isEmpty()
         && !response.getBeganAfterVersion()) {
       close();
-      throw KvException.of(
-          KvException.Kind.REFUSED,
+      throw new RefusedException(
           "BUILD_TOO_OLD",
           "node %s is too old to begin a watch after a version; finish the upgrade first"
-              .formatted(address),
-          Map.of(),
-          null);
+              .formatted(address));
     }
   }
 
   /// Null when the node has ended the stream.
-  private @Nullable WatchResponse receive(ClusterConnection session, Deadline deadline)
+  private @Nullable WatchResponse receive(ClusterConnection connection, Deadline deadline)
       throws AttemptException, InterruptedException {
     var open = stream;
     if (open == null) {
-      session.mapCache().clusterMap(deadline);
-      RpcTarget target = session.mapCache().anyone(address);
+      connection.mapCache().clusterMap(deadline);
+      RpcTarget target = connection.mapCache().anyone(address);
       address = target.address();
-      open = session.channels().stream(target, KvGrpc.getWatchMethod(), request.build(), deadline);
+      open =
+          connection.channels().stream(target, KvGrpc.getWatchMethod(), request.build(), deadline);
       stream = open;
       if (!request.getPosition().isEmpty()) {
         open.next(SILENCE_MAX); // repeats our position, so it does not show that the shards answer

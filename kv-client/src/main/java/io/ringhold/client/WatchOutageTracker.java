@@ -37,6 +37,6 @@ final class WatchOutageTracker {
   @Nullable KvException lasting(Duration tolerated) {
     return last == null || lastAtNanos - firstAtNanos < tolerated.toNanos()
         ? null
-        : last.as(KvException.Kind.UNAVAILABLE, last.message());
+        : last.as(KvException.Kind.UNAVAILABLE);
   }
 }

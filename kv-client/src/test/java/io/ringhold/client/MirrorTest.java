@@ -90,9 +90,9 @@ class MirrorTest {
     store.put("a", "1");
     var page = WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9));
     page.addChangesBuilder().setKey(text("s/b")).setVersion(2).setValue(text("2"));
-    var layout = new StoreEncoding<>("s/", Codec.STRINGS);
+    var encoding = new StoreEncoding<>("s/", Codec.STRINGS);
     try (var client = cluster.client();
-        var mirror = Mirror.start(client, "default", layout, Duration.ZERO)) {
+        var mirror = Mirror.start(client, "default", encoding, Duration.ZERO)) {
       nextWatch().onError(Errors.retry("NO_LEADER", 1, Map.of()));
       var resumed = nextWatch();
       resumed.onNext(page.build());
