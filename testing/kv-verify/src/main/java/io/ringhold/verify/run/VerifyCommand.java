@@ -330,9 +330,10 @@ final class VerifyCommand implements Callable<Integer> {
     return requireNonNullElse(shards, nemesis.contains(FaultKind.SPLIT.word()) ? 3 : 6);
   }
 
-  private static boolean hadSplit(Path faults) throws IOException {
-    return Files.exists(faults)
-        && new String(Files.readAllBytes(faults), UTF_8).contains("\"kind\":\"split\"");
+  static boolean hadSplit(Path faults) throws IOException {
+    String log = Files.exists(faults) ? new String(Files.readAllBytes(faults), UTF_8) : "";
+    return FaultKind.SPLITTING.stream()
+        .anyMatch(kind -> log.contains("\"kind\":\"" + kind.word() + "\""));
   }
 
   private static int exitCode(Verdict verdict) {

@@ -69,6 +69,15 @@ class MainTest {
   }
 
   @Test
+  void aSavedRunHadSplitsIfItSplitAShardOrGrew(@TempDir Path run) throws Exception {
+    Path faults = run.resolve("faults.jsonl");
+    assertThat(VerifyCommand.hadSplit(faults)).isFalse();
+    assertThat(VerifyCommand.hadSplit(Files.writeString(faults, "{\"kind\":\"kill\"}"))).isFalse();
+    assertThat(VerifyCommand.hadSplit(Files.writeString(faults, "{\"kind\":\"split\"}"))).isTrue();
+    assertThat(VerifyCommand.hadSplit(Files.writeString(faults, "{\"kind\":\"grow\"}"))).isTrue();
+  }
+
+  @Test
   void transactionClientsNeedTransactions() {
     assertThat(run("--transaction-clients", "0")).isEqualTo(ExitCode.USAGE);
     assertThat(run("--transaction-clients", "8", "--no-transactions")).isEqualTo(ExitCode.USAGE);
