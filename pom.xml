@@ -17,22 +17,24 @@
   </licenses>
 
   <modules>
-    <module>kv-bytes</module>
-    <module>kv-storage</module>
-    <module>kv-ring</module>
-    <module>kv-available</module>
-    <module>kv-txn</module>
-    <module>kv-sql</module>
+    <module>lib/kv-bytes</module>
+    <module>lib/kv-storage</module>
+    <module>lib/kv-ring</module>
+    <module>lib/kv-available</module>
+    <module>lib/kv-txn</module>
+    <module>lib/kv-sql</module>
+    <module>lib/kv-backup</module>
+    <module>lib/kv-tooling</module>
     <module>kv-api</module>
     <module>kv-server</module>
     <module>kv-client</module>
     <module>kv-testing</module>
-    <module>kv-backup</module>
-    <module>kv-tooling</module>
     <module>kv-cli</module>
     <module>kv-operator</module>
-    <module>kv-verify</module>
-    <module>kv-bench</module>
+    <module>testing/kv-fixtures</module>
+    <module>testing/kv-verify</module>
+    <module>testing/kv-bench</module>
+    <module>testing/kv-system-tests</module>
   </modules>
 
   <properties>
@@ -174,6 +176,21 @@
       <dependency>
         <groupId>io.ringhold</groupId>
         <artifactId>kv-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-testing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-fixtures</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-verify</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>
@@ -366,6 +383,20 @@
         <test.module.seconds>0</test.module.seconds>
         <it.excludedTags />
       </properties>
+    </profile>
+    <!-- Runs no unit tests but those of kv-server, which overrides this. The modules that it depends on stay in the build. -->
+    <profile>
+      <id>only-server-tests</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Error Prone and NullAway take longer than the compiler itself, so only `make check` runs them. -->
     <profile>

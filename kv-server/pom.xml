@@ -119,8 +119,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -168,20 +168,6 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/src/fixtures/java</root>
-              </compileSourceRoots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
@@ -190,10 +176,28 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
+          <!-- Tags choose the tests of each execution. The paths only save time: Quarkus builds an application as soon as JUnit
+               loads one of its tests. TestTagsTest checks that paths and tags agree. -->
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>side-by-side</excludedGroups>
+              <excludedGroups>side-by-side,io.quarkus.test.junit.QuarkusTest</excludedGroups>
+              <excludes>
+                <exclude>**/protocols/**</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>quarkus</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>io.quarkus.test.junit.QuarkusTest</groups>
+              <includes>
+                <include>**/protocols/**/*Test.java</include>
+              </includes>
             </configuration>
           </execution>
           <!-- See SideBySide. -->
@@ -223,6 +227,26 @@
   </build>
 
   <profiles>
+    <!-- With these two, `make test` runs the tests of the server beside those of the other modules. -->
+    <profile>
+      <id>only-server-tests</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>no-server-tests</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
     <!-- For tools/native. -->
     <profile>
       <id>native-sources</id>

@@ -45,6 +45,11 @@
       <version>1.7.36</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -56,9 +61,6 @@
           <excludes>
             <exclude>RingholdContainerIT</exclude>
           </excludes>
-          <environmentVariables>
-            <KV>${project.basedir}/../kv</KV>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from checkout import Files, main_sources
 
 PAGE = "docs/reference/errors.md"
-MODULES = ("kv-server", "kv-sql", "kv-client", "kv-backup", "kv-tooling", "kv-cli")
+MODULES = ("kv-server", "lib/kv-sql", "kv-client", "lib/kv-backup", "lib/kv-tooling", "kv-cli")
 
 # Reasons are plain strings. One with an underscore counts wherever it stands, so that a new way to make errors cannot hide it.
 SEVERAL_WORDS = re.compile(r'"([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)"')

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from checkout import Files, main_sources
 
-MODULES = ("kv-server", "kv-client", "kv-backup", "kv-tooling", "kv-cli")
+MODULES = ("kv-server", "kv-client", "lib/kv-backup", "lib/kv-tooling", "kv-cli")
 LAUNCHER = "kv"
 
 VARIABLE = re.compile(r"\bRINGHOLD_[A-Z0-9_]*[A-Z0-9]")

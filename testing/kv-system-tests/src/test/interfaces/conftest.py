@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect, sync_playwright
 
-ROOT = Path(__file__).parents[4]
+ROOT = Path(__file__).parents[5]
 REWRITE = bool(os.environ.get("REWRITE"))
 SOAK = os.environ.get("RINGHOLD_SOAK") == "true"
 

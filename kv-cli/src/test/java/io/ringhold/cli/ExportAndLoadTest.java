@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class ExportAndLoadTest {
   private static final String PLAIN = "{\"key\":\"a\",\"value\":1}\n";
   private static final String EXPIRING = "{\"key\":\"b\",\"value\":1,\"expires_at_ms\":%d}\n";

@@ -15,11 +15,13 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tables out of a cluster and into it, and the files of `batch` and `put`.
+@Tag("slow")
 class FilesTest {
   private static final List<String> AWKWARD =
       List.of(

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the local verbs refuse, and what they do without a server.
+@Tag("slow")
 class LocalVerbsTest {
   private static final String THREE_NODES =
       "{\"base_port\":9000,\"founders\":3,\"nodes\":[{\"node\":\"node-0\"},{\"node\":\"node-1\"},{\"node\":\"node-3\"}]}";

@@ -7,9 +7,11 @@ import io.ringhold.api.v1.GetRequest;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Linearizable reads that now and then try a follower.
+@Tag("slow")
 class FollowerReadTest {
   private static final byte[] KEY = "key".getBytes(UTF_8);
   private static final int READS = 2_000;

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a client does when an address leads to another cluster than it has before, or than it
 /// should.
+@Tag("slow")
 class OtherClusterTest {
   private static final Duration AMPLE = Duration.ofMinutes(1);
   private static final Duration HOUR = Duration.ofHours(1);

@@ -31,12 +31,14 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What is seen of the network itself, over real sockets.
+@Tag("slow")
 class TransportTest {
   private static final byte[] KEY = "key".getBytes(UTF_8);
   private static final Logger GRPC = Logger.getLogger("io.grpc");

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -14,6 +15,7 @@ import java.util.Random;
 @AnalyzeClasses(
     packages = "io.ringhold.operator",
     importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("architecture")
 class ArchitectureTest {
   @ArchTest
   static final ArchRule plansArePure =

@@ -43,9 +43,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whole rounds, with the real informers. Each call must be one that the chart allows.
+@Tag("slow")
 final class KvClusterReconcilerTest {
   private final ApiServer kubernetes = new ApiServer();
   private final Converged orders = Converged.of("shop", "orders");

@@ -16,6 +16,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ringhold.server.available.AvailableNode;
@@ -35,6 +36,7 @@ import java.util.Set;
 @AnalyzeClasses(
     packages = "io.ringhold.server",
     importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("architecture")
 class ArchitectureTest {
   private static final String[] GRPC = {"io.grpc..", "io.ringhold.api..", "com.google.rpc.."};
 
@@ -223,5 +225,5 @@ class ArchitectureTest {
           .should()
           .accessTargetWhere(
               targetOwner(equivalentTo(Replica.class))
-                  .and(target(nameMatching("store|machine|stateMachine|seat"))));
+                  .and(target(nameMatching("store|machine|stateMachine|view"))));
 }

@@ -34,7 +34,7 @@ import io.ringhold.server.time.Timing;
 import io.ringhold.server.tokens.TokenIssuers;
 import io.ringhold.sql.Sql;
 import io.ringhold.sql.SqlException;
-import io.ringhold.sql.Store;
+import io.ringhold.sql.SqlStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -149,7 +149,7 @@ public class FuzzTest {
             new Sql.Call(lines[0], List.of(), lines.length > 1 ? lines[1] : ""), _ -> new OneRow());
   }
 
-  private record OneRow() implements Store {
+  private record OneRow() implements SqlStore {
     private static final Entry ROW =
         new Entry(Bytes.utf8("k"), Bytes.utf8("{\"n\":1,\"t\":\"x\",\"o\":{\"r\":0.5}}"), 1, 0);
 

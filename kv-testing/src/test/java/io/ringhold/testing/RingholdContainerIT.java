@@ -1,5 +1,6 @@
 package io.ringhold.testing;
 
+import io.ringhold.fixtures.NewNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 

@@ -15,8 +15,10 @@ import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class KvRoleReconcilerTest {
   @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   @AutoClose private final Node node = new Node(kubernetes);

@@ -26,8 +26,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class KvUserReconcilerTest {
   @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop", "web"));
   @AutoClose private final Node node = new Node(kubernetes);

@@ -12,12 +12,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Charts and samples say what the definition of KvCluster and the operator's pods say.
+@Tag("slow")
 final class ChartsTest {
   private static final JsonNode SPEC =
       Checkout.document("crds/kvclusters.ringhold.io-v1.yml")

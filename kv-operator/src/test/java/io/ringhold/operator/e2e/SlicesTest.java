@@ -21,12 +21,13 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /// CI runs the tests on Kubernetes and the soak in turns. One that no slice names would never run.
 class SlicesTest {
   private static final Path SLICES = Path.of("..", ".ci", "e2e-slices");
+  private static final String IN_EVERY_RUN = "ClusterE2E#itGrowsAndShrinks";
   private static final Pattern PROCESS_TEST = Pattern.compile("\\b\\w+IT\\b");
 
   @Test
   void eachTestOnKubernetesHasOneTurn() throws IOException {
     List<String> named =
-        Files.readAllLines(SLICES).stream()
+        Stream.concat(Stream.of(IN_EVERY_RUN), Files.readAllLines(SLICES).stream())
             .filter(line -> !line.startsWith("#"))
             .flatMap(line -> Arrays.stream(line.split(",", -1)))
             .flatMap(SlicesTest::expand)
@@ -34,12 +35,13 @@ class SlicesTest {
     // It needs Chaos Mesh, and half an hour.
     List<String> all = tests().filter(test -> !test.startsWith("ChaosE2E#")).toList();
     assertThat(named).isNotEmpty().containsExactlyInAnyOrderElementsOf(all);
+    assertThat(Path.of("../.ci/run")).content().contains("e2e=" + IN_EVERY_RUN + ",");
   }
 
   @Test
   void theSoakNamesEachProcessTestAndNoOther() throws IOException {
     String slices = Files.readString(Path.of("..", ".ci", "soak-slices"));
-    try (Stream<Path> files = Files.walk(Path.of("..", "kv-verify", "src", "test", "java"))) {
+    try (Stream<Path> files = Files.walk(Path.of("../testing/kv-system-tests/src/test/java"))) {
       assertThat(processTests(slices)).isEqualTo(processTests(files.toList().toString()));
     }
   }

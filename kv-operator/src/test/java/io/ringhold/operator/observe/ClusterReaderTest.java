@@ -24,9 +24,11 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Absence of evidence is never evidence.
+@Tag("slow")
 final class ClusterReaderTest {
   private static final ClusterResponse CLUSTER =
       ClusterResponse.newBuilder()

@@ -32,9 +32,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What belongs to a cluster, among all that has names and labels like its own.
+@Tag("slow")
 final class ObserverTest {
   private static final String OURS = "the uid of orders";
 

@@ -27,9 +27,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes get the present keys of service account tokens, and what cannot be read is told.
+@Tag("slow")
 final class TlsReaderTest {
   private static final Instant NOW = Instant.parse("2026-12-17T07:00:00Z");
   private static final String KEYS = "/openid/v1/jwks";

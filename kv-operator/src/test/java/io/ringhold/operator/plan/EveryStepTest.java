@@ -10,12 +10,14 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Every operation, disturbed behind each of its steps in every way. The patterns are those of
 /// Sieve (Sun et al., OSDI 2022): an operator that dies half-way, that does not see, and that sees
 /// what was.
+@Tag("slow")
 final class EveryStepTest {
   private static final Map<String, Consumer<World>> OPERATIONS = new LinkedHashMap<>();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.operator.observe.KvView.State;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A complete replica of each AVAILABLE shard remains, though new ones fill far more slowly than
 /// disks can be exchanged.
+@Tag("slow")
 final class LastReplicaTest {
   private final World world = new World(3);
   private final Run run = new Run(world);

@@ -7,9 +7,11 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.ringhold.operator.observe.KvView.State;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What people do by hand, to a cluster that runs.
+@Tag("slow")
 final class PeopleTest {
   /// `kubectl delete pvc --all`
   @Test

@@ -9,11 +9,13 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Random wishes and failures against a [World]; the operator is killed, kept blind, and made to
 /// act on what it saw earlier. Nothing may be lost, and in the end everything is as wished.
+@Tag("slow")
 final class PlannerSimulationTest {
   private static final int STEPS_MAX = 400;
 

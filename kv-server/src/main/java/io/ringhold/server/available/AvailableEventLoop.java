@@ -1,9 +1,9 @@
 package io.ringhold.server.available;
 
 import io.ringhold.available.Actor;
-import io.ringhold.available.Coordinator;
 import io.ringhold.available.Gossip;
-import io.ringhold.available.Peers;
+import io.ringhold.available.QuorumCoordinator;
+import io.ringhold.available.ReplicaTransport;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
 import io.ringhold.available.Siblings;
@@ -241,7 +241,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  Coordinator coordinator(ShardId id, AvailableLayout available) {
+  QuorumCoordinator coordinator(ShardId id, AvailableLayout available) {
     return coordinators.of(id, available);
   }
 
@@ -300,7 +300,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return wait;
   }
 
-  private final class ShardPeers implements Peers {
+  private final class ShardPeers implements ReplicaTransport {
     private final ShardId shard;
 
     ShardPeers(ShardId shard) {

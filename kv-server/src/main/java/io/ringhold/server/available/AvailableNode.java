@@ -2,9 +2,9 @@ package io.ringhold.server.available;
 
 import io.ringhold.available.Actor;
 import io.ringhold.available.Change;
-import io.ringhold.available.Coordinator;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.Outcome;
+import io.ringhold.available.QuorumCoordinator;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.Refusal;
 import io.ringhold.available.ReplicaSet;
@@ -115,7 +115,7 @@ public final class AvailableNode implements AutoCloseable {
       Call call,
       int needed,
       long bytes,
-      BiConsumer<Coordinator, Consumer<T>> operation,
+      BiConsumer<QuorumCoordinator, Consumer<T>> operation,
       Function<String, T> refused,
       T late)
       throws InterruptedException {

@@ -1,9 +1,9 @@
 package io.ringhold.server.available;
 
 import io.ringhold.available.Actor;
-import io.ringhold.available.Peers;
 import io.ringhold.available.Replica;
 import io.ringhold.available.ReplicaSet;
+import io.ringhold.available.ReplicaTransport;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Siblings;
 import io.ringhold.bytes.Bytes;
@@ -58,7 +58,7 @@ final class AvailableReplicas {
 
   private final String self;
   private final AvailableStorage storage;
-  private final Function<ShardId, Peers> peers;
+  private final Function<ShardId, ReplicaTransport> peers;
   private final CoordinatorMemoryBudget budget;
   private final DiskAdmission admission;
   private final Map<ShardId, Open> open = new LinkedHashMap<>();
@@ -77,7 +77,7 @@ final class AvailableReplicas {
   AvailableReplicas(
       String self,
       AvailableStorage storage,
-      Function<ShardId, Peers> peers,
+      Function<ShardId, ReplicaTransport> peers,
       CoordinatorMemoryBudget budget,
       DiskAdmission admission) {
     this.admission = admission;

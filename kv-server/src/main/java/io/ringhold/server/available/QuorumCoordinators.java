@@ -1,9 +1,9 @@
 package io.ringhold.server.available;
 
-import io.ringhold.available.Coordinator;
-import io.ringhold.available.Hints;
-import io.ringhold.available.Peers;
+import io.ringhold.available.HintedHandoff;
+import io.ringhold.available.QuorumCoordinator;
 import io.ringhold.available.ReplicaSet;
+import io.ringhold.available.ReplicaTransport;
 import io.ringhold.server.cluster.AvailableLayout;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
@@ -17,25 +17,25 @@ final class QuorumCoordinators {
   private static final long HINT_BYTES_PER_SHARD = 256 << 10;
   private static final long HINT_AGE_MS = Duration.ofMinutes(10).toMillis();
 
-  private record One(Coordinator coordinator, Hints hints) {}
+  private record One(QuorumCoordinator coordinator, HintedHandoff hints) {}
 
-  private final Function<ShardId, Peers> peers;
+  private final Function<ShardId, ReplicaTransport> peers;
   private final Map<ShardId, One> all = new HashMap<>();
 
-  QuorumCoordinators(Function<ShardId, Peers> peers) {
+  QuorumCoordinators(Function<ShardId, ReplicaTransport> peers) {
     this.peers = peers;
   }
 
   /// Makes it if it is new.
-  Coordinator of(ShardId id, AvailableLayout available) {
+  QuorumCoordinator of(ShardId id, AvailableLayout available) {
     ReplicaSet set = available.shards().get(id.shard());
     One one =
         all.computeIfAbsent(
             id,
             _ -> {
-              var hints = new Hints(HINT_BYTES_PER_SHARD, HINT_AGE_MS);
+              var hints = new HintedHandoff(HINT_BYTES_PER_SHARD, HINT_AGE_MS);
               return new One(
-                  new Coordinator(available.policy(), set, peers.apply(id), hints), hints);
+                  new QuorumCoordinator(available.policy(), set, peers.apply(id), hints), hints);
             });
     one.coordinator().adopt(set);
     return one.coordinator();

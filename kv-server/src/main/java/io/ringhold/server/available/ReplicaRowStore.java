@@ -3,10 +3,10 @@ package io.ringhold.server.available;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.ringhold.available.Actor;
-import io.ringhold.available.Codec;
 import io.ringhold.available.Range;
+import io.ringhold.available.ReplicaStore;
 import io.ringhold.available.Siblings;
-import io.ringhold.available.Store;
+import io.ringhold.available.SiblingsCodec;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param prefix begins all its keys
 /// @param sizes is told how large each row is that is written or scanned
 record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator sizes)
-    implements Store {
+    implements ReplicaStore {
   static final int PREFIX_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
   private static final byte COUNTER = 0;
@@ -61,7 +61,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   @Override
   public @Nullable Siblings get(Bytes key) {
     return storage.get(key(SIBLINGS, key)) instanceof Bytes row
-        ? Codec.decode(key, row.array())
+        ? SiblingsCodec.decode(key, row.array())
         : null;
   }
 
@@ -73,7 +73,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
 
   @Override
   public void overwrite(Bytes key, Siblings siblings) {
-    byte[] row = Codec.encode(key, siblings);
+    byte[] row = SiblingsCodec.encode(key, siblings);
     sizes.saw(key, row.length);
     storage.put(key(SIBLINGS, key), Bytes.wrap(row));
   }
@@ -102,7 +102,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
         (stored, row) -> {
           Bytes key = tail(stored, PREFIX_BYTES + 1);
           sizes.saw(key, row.length());
-          return visitor.test(key, Codec.decode(key, row.array()));
+          return visitor.test(key, SiblingsCodec.decode(key, row.array()));
         });
   }
 
@@ -121,12 +121,12 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   @Override
   public VersionVector seen() {
     return storage.get(key(SEEN, Bytes.EMPTY)) instanceof Bytes row
-        ? Codec.decodeVector(row.array())
+        ? SiblingsCodec.decodeVector(row.array())
         : VersionVector.EMPTY;
   }
 
   @Override
   public void saveSeen(VersionVector seen) {
-    storage.put(key(SEEN, Bytes.EMPTY), Bytes.wrap(Codec.encode(seen)));
+    storage.put(key(SEEN, Bytes.EMPTY), Bytes.wrap(SiblingsCodec.encode(seen)));
   }
 }

@@ -1,7 +1,7 @@
 package io.ringhold.server.cluster;
 
 import io.ringhold.available.Actor;
-import io.ringhold.available.Policy;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
 import io.ringhold.ring.Sharding;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /// @param secret signs the contexts of clients; hexadecimal
 /// @param shards by number; their arcs are [#SHARDING]
 public record AvailableLayout(
-    Policy policy, Quorums quorums, String secret, List<ReplicaSet> shards) {
+    ConflictPolicy policy, Quorums quorums, String secret, List<ReplicaSet> shards) {
   /// These shards are never split. With N = 3 they spread over up to 24 nodes.
   public static final Sharding SHARDING = Sharding.equal(8);
 

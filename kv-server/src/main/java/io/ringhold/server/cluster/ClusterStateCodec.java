@@ -1,7 +1,7 @@
 package io.ringhold.server.cluster;
 
 import io.ringhold.available.Actor;
-import io.ringhold.available.Policy;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
 import io.ringhold.bytes.Bytes;
@@ -272,7 +272,8 @@ public final class ClusterStateCodec {
                       Long.parseLong(set[2]), actors(members, set[3]), actors(members, set[4])))
               .toList();
       available.put(
-          fields[1], new AvailableLayout(Policy.valueOf(fields[2]), quorums, fields[6], sets));
+          fields[1],
+          new AvailableLayout(ConflictPolicy.valueOf(fields[2]), quorums, fields[6], sets));
     }
     return all(lines, "keyspace").stream()
         .map(fields -> keyspace(fields, available.get(fields[2])))

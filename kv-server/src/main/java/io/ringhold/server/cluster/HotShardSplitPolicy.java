@@ -3,7 +3,7 @@ package io.ringhold.server.cluster;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.Burden;
 import io.ringhold.ring.Node;
-import io.ringhold.ring.Weight;
+import io.ringhold.ring.ShardWeight;
 import io.ringhold.ring.Zones;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +32,7 @@ public final class HotShardSplitPolicy {
   private final ShardLoads loads;
   private final ClusterState state;
   private final long nowMs;
-  private final List<Weight> weights;
+  private final List<ShardWeight> weights;
   private final List<Disk> disks;
   private final @Nullable String obstacle;
 
@@ -138,7 +138,7 @@ public final class HotShardSplitPolicy {
   /// for ever.
   private long shardsMax() {
     return 2L * disks.size()
-        + weights.stream().mapToLong(Weight::bytes).sum() / (SizeSplitPolicy.MAX / 2);
+        + weights.stream().mapToLong(ShardWeight::bytes).sum() / (SizeSplitPolicy.MAX / 2);
   }
 
   /// As many replicas as idle nodes can take, the leader's first.

@@ -1,7 +1,7 @@
 package io.ringhold.server.cluster;
 
 import io.ringhold.available.Mode;
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.shard.StorageKeys;
@@ -60,7 +60,7 @@ public record Keyspace(
   }
 
   /// Why its mode refuses a verb, and what to do instead; empty if it takes it.
-  public Optional<String> refusal(Verb verb) {
+  public Optional<String> refusal(OperationContract verb) {
     return verb.refusal(mode())
         .map(refusal ->
             "keyspace %s is %s, so it has no %s: %s. Nothing was done; %s"

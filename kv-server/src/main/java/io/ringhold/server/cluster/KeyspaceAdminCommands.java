@@ -2,11 +2,11 @@ package io.ringhold.server.cluster;
 
 import static io.ringhold.server.cluster.ClusterDecision.refused;
 
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Mode;
-import io.ringhold.available.Policy;
+import io.ringhold.available.OperationContract;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
-import io.ringhold.available.Verb;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.shard.StorageKeys;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
   /// @param n 0 = the replication of the cluster
   /// @param r 0 = a majority of N; the same for `w`
   public ClusterDecision available(
-      ClusterDecision created, Policy policy, int n, int r, int w, String secret) {
+      ClusterDecision created, ConflictPolicy policy, int n, int r, int w, String secret) {
     if (!(created instanceof ClusterDecision.Accepted(var next))) {
       return created;
     }
@@ -134,7 +134,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     }
     if (!(old.available()
         instanceof AvailableLayout(var policy, var before, var secret, var shards))) {
-      return wrongMode(old, Verb.CHOSEN_QUORUM);
+      return wrongMode(old, OperationContract.CHOSEN_QUORUM);
     }
     if (n != 0 && n < before.n() && shards.stream().anyMatch(ReplicaSet::isChanging)) {
       return refused(
@@ -164,7 +164,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
         .orElseGet(() -> decide.apply(new Quorums(n, r, w)));
   }
 
-  private static ClusterDecision wrongMode(Keyspace keyspace, Verb verb) {
+  private static ClusterDecision wrongMode(Keyspace keyspace, OperationContract verb) {
     return refused("WRONG_MODE", "%s", keyspace.refusal(verb).orElseThrow());
   }
 
@@ -206,7 +206,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
         name,
         old ->
             old.mode() == Mode.AVAILABLE
-                ? wrongMode(old, Verb.QUOTA_OF_A_KEYSPACE)
+                ? wrongMode(old, OperationContract.QUOTA_OF_A_KEYSPACE)
                 : replaced(
                     state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))));
   }

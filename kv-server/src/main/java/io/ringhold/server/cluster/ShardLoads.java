@@ -1,6 +1,6 @@
 package io.ringhold.server.cluster;
 
-import io.ringhold.ring.Weight;
+import io.ringhold.ring.ShardWeight;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 public record ShardLoads(
     ClusterState state, List<Shard> shards, Map<String, Long> room, boolean whole) {
   /// @param bytes empty while it has keys that a split gave away
-  public record Shard(OptionalLong bytes, RequestRates demand, Weight weight) {
+  public record Shard(OptionalLong bytes, RequestRates demand, ShardWeight weight) {
     /// The replica with the most reads counts as the leader. A follower stores each write but talks
     /// to no client for it, which counts as half.
     public static Shard of(OptionalLong bytes, List<RequestRates> replicas) {
@@ -28,7 +28,7 @@ public record ShardLoads(
       return new Shard(
           bytes,
           all,
-          new Weight(
+          new ShardWeight(
               bytes.orElse(0),
               writes + Math.max(0, all.median(RequestRates.Minute::reads) - ofFollowers),
               writes / 2 + ofFollowers / Math.max(1, replicas.size() - 1)));
@@ -85,7 +85,7 @@ public record ShardLoads(
         : Optional.of("shard %d is still being compacted after a split".formatted(shard));
   }
 
-  List<Weight> weights() {
+  List<ShardWeight> weights() {
     return shards.stream().map(Shard::weight).toList();
   }
 }

@@ -175,7 +175,7 @@ public record ClusterBootstrap(
     Optional<String> clusterId = clusterInfo.clusterId();
     if (clusterId.isPresent()) {
       throw new StartRefused(
-          "cluster %s was founded before (cluster-id %s), but the disks of all its founders %s are empty: lost, wiped, or not those that it had. An empty cluster must not take its place unnoticed, so nothing was founded and nothing was written. If the disks still exist, attach them again (in Kubernetes: bind the claims to the old PersistentVolumes); the data is all there. If they are gone, the data is gone: remove the file cluster-id from the clusterInfo (in Kubernetes: delete the KvCluster and its claims and create it again), then the nodes found an empty cluster, to be loaded from a backup"
+          "cluster %s was founded before (cluster-id %s), but the disks of all its founders %s are empty: lost, wiped, or not those that it had. An empty cluster must not take its place unnoticed, so nothing was founded and nothing was written. If the disks still exist, attach them again (in Kubernetes: bind the claims to the old PersistentVolumes); the data is all there. If they are gone, the data is gone: remove the file cluster-id from the directory in ringhold.cluster-info-dir (in Kubernetes: delete the KvCluster and its claims and create it again), then the nodes found an empty cluster, to be loaded from a backup"
               .formatted(
                   plan.cluster(),
                   clusterId.get(),

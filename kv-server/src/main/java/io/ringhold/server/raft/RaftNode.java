@@ -284,7 +284,7 @@ public final class RaftNode implements AutoCloseable {
   /// Who votes in any shard of this node, according to the Raft logs.
   public List<ShardGroup.Member> voters() {
     return replicas().stream()
-        .flatMap(replica -> replica.seat().members().stream())
+        .flatMap(replica -> replica.view().members().stream())
         .distinct()
         .toList();
   }
@@ -292,7 +292,7 @@ public final class RaftNode implements AutoCloseable {
   /// Peer ids of the nodes that this one shares shards with.
   private Set<String> neighbours() {
     Set<String> neighbours = new HashSet<>();
-    replicas().forEach(replica -> neighbours.addAll(replica.seat().voters()));
+    replicas().forEach(replica -> neighbours.addAll(replica.view().voters()));
     neighbours.remove(options.self().peerId());
     return neighbours;
   }

@@ -66,11 +66,11 @@ public final class ReplicaFlusher {
 
   private void takeSnapshot(Replica replica) {
     try {
-      RaftServer.Division group = replica.seat().division();
+      RaftServer.Division group = replica.view().division();
       if (group.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
         replica.stateMachine().publishAside(group.getRaftLog());
       } else {
-        groups.takeSnapshot(replica.seat().groupId());
+        groups.takeSnapshot(replica.view().groupId());
       }
     } catch (IOException | RuntimeException e) {
       LOG.log(

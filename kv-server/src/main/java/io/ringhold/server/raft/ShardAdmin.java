@@ -99,10 +99,10 @@ public final class ShardAdmin {
 
   /// For the leader of a shard whose replicas have closed to install tables.
   public void leadAgain(Replica closed) throws InterruptedException {
-    if (closed.seat().divisionOrNull() instanceof RaftServer.Division group) {
+    if (closed.view().divisionOrNull() instanceof RaftServer.Division group) {
       List<String> voters = RaftVoters.peerIds(group.getRaftConf());
       new FirstElection(raft.server(), peers)
-          .begin(closed.shard(), closed.seat().groupId().getUuid(), voters);
+          .begin(closed.shard(), closed.view().groupId().getUuid(), voters);
     }
   }
 

@@ -2,9 +2,9 @@ package io.ringhold.server.request;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ringhold.available.Contexts;
+import io.ringhold.available.CausalContexts;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Outcome;
-import io.ringhold.available.Policy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.Range;
 import io.ringhold.available.Refusal.Kind;
@@ -72,7 +72,7 @@ public record AvailableBackend(
       boolean readsFirst =
           update.context().isEmpty()
               && update.takesAway()
-              && available.policy() != Policy.LAST_WRITE_WINS_MAY_LOSE_DATA;
+              && available.policy() != ConflictPolicy.LAST_WRITE_WINS_MAY_LOSE_DATA;
       VersionVector seen =
           readsFirst
               ? read(key, quorums(Math.min(update.w(), available.quorums().r()), 0)).vector()
@@ -114,8 +114,8 @@ public record AvailableBackend(
       return new SiblingValues(available.policy().values(siblings), encoded);
     }
 
-    private Contexts contexts() {
-      return new Contexts(HexFormat.of().parseHex(available.secret()));
+    private CausalContexts contexts() {
+      return new CausalContexts(HexFormat.of().parseHex(available.secret()));
     }
 
     private static int shardOf(Bytes key) {

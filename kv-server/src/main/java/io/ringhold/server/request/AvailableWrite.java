@@ -1,7 +1,7 @@
 package io.ringhold.server.request;
 
 import io.ringhold.available.Change;
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 
@@ -13,11 +13,12 @@ import io.ringhold.bytes.Bytes;
 /// @param w 0 for that of the keyspace
 public record AvailableWrite(
     String keyspace, Bytes key, Change change, String context, boolean replaces, int w) {
-  Verb verb() {
+  OperationContract verb() {
     return switch (change) {
-      case Change.Increment _ -> Verb.INCREMENT;
-      case Change.Add _, Change.Remove _ -> Verb.ADD_AND_REMOVE;
-      case Change.Put _, Change.Delete _ -> w == 0 ? Verb.CONTEXT : Verb.CHOSEN_QUORUM;
+      case Change.Increment _ -> OperationContract.INCREMENT;
+      case Change.Add _, Change.Remove _ -> OperationContract.ADD_AND_REMOVE;
+      case Change.Put _, Change.Delete _ ->
+          w == 0 ? OperationContract.CONTEXT : OperationContract.CHOSEN_QUORUM;
     };
   }
 

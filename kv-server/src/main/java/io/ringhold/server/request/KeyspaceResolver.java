@@ -1,6 +1,6 @@
 package io.ringhold.server.request;
 
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
@@ -22,11 +22,12 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
   }
 
   /// Fails if the mode of the keyspace refuses the verb.
-  public Keyspace named(Caller caller, String name, Verb verb) throws InterruptedException {
+  public Keyspace named(Caller caller, String name, OperationContract verb)
+      throws InterruptedException {
     return offering(named(caller, name), verb);
   }
 
-  static Keyspace offering(Keyspace keyspace, Verb verb) {
+  static Keyspace offering(Keyspace keyspace, OperationContract verb) {
     if (keyspace.refusal(verb).orElse(null) instanceof String refusal) {
       throw Errors.wrongMode(refusal);
     }

@@ -1,6 +1,6 @@
 package io.ringhold.server.request;
 
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.BlockingTask;
@@ -121,7 +121,7 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
   }
 
   private Keyspace keyspace() throws InterruptedException {
-    return requests.keyspaces().named(caller, name, Verb.CALL_FOR_MANY_KEYS);
+    return requests.keyspaces().named(caller, name, OperationContract.CALL_FOR_MANY_KEYS);
   }
 
   private PagedScan keysOf(

@@ -3,7 +3,7 @@ package io.ringhold.server.request;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.available.Mode;
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
@@ -83,8 +83,10 @@ public final class PagedScan {
     this.caller = caller;
     this.options = options;
     boolean isOrdered = options.level() != null && !(options.level() instanceof ReadLevel.Stale);
-    Verb verb =
-        options.snapshot() != null ? Verb.SNAPSHOT : isOrdered ? Verb.READ_LEVEL : Verb.SCAN;
+    OperationContract verb =
+        options.snapshot() != null
+            ? OperationContract.SNAPSHOT
+            : isOrdered ? OperationContract.READ_LEVEL : OperationContract.SCAN;
     keyspace = requests.keyspaces().named(caller, options.keyspace(), verb);
     KeyRange range = RequestLimits.range(keyspace, options.start(), options.end());
     access = KeyAccess.read("scan", range);

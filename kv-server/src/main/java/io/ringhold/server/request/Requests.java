@@ -2,8 +2,8 @@ package io.ringhold.server.request;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.ringhold.available.OperationContract;
 import io.ringhold.available.Quorums;
-import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.Permission;
@@ -56,8 +56,8 @@ public record Requests(
     });
   }
 
-  static Verb verbOfGet(@Nullable ReadLevel level) {
-    return level == null ? Verb.VERSION_AND_RECEIPT : Verb.READ_LEVEL;
+  static OperationContract verbOfGet(@Nullable ReadLevel level) {
+    return level == null ? OperationContract.VERSION_AND_RECEIPT : OperationContract.READ_LEVEL;
   }
 
   /// Like [#get], but does not block, as [#write] does not. A read of this node's own replica takes
@@ -72,7 +72,9 @@ public record Requests(
   /// @param r 0 for that of the keyspace
   public Result<SiblingValues> getValues(Caller caller, String name, Bytes key, int r) {
     return Result.of(() -> {
-      Keyspace keyspace = keyspaces.named(caller, name, r == 0 ? Verb.CONTEXT : Verb.CHOSEN_QUORUM);
+      Keyspace keyspace =
+          keyspaces.named(
+              caller, name, r == 0 ? OperationContract.CONTEXT : OperationContract.CHOSEN_QUORUM);
       AvailableBackend.In keys = available.in(keyspace, caller);
       Quorums quorums = keys.quorums(r, 0);
       return read(caller, keyspace, key, () -> keys.get(key, quorums), SiblingValues::bytes);
@@ -123,7 +125,7 @@ public record Requests(
   /// Returns whether the transaction may go on.
   public Result<Boolean> takeTurn(Caller caller, String name, ContentionRequest asked) {
     return Result.of(() -> {
-      Keyspace keyspace = keyspaces.named(caller, name, Verb.TRANSACTION);
+      Keyspace keyspace = keyspaces.named(caller, name, OperationContract.TRANSACTION);
       var turn =
           new ContentionRequest(
               RequestLimits.storageKey(keyspace, asked.key()), asked.ticket(), asked.step());
@@ -138,7 +140,7 @@ public record Requests(
   public Result<List<Result<StrongWrite.Done>>> writeEach(
       Caller caller, String name, List<Operation> operations) {
     return Result.of(() -> {
-      Keyspace keyspace = keyspaces.named(caller, name, Verb.SQL_WRITE);
+      Keyspace keyspace = keyspaces.named(caller, name, OperationContract.SQL_WRITE);
       List<Command.Write> commands =
           operations.stream()
               .map(one -> RequestLimits.command(keyspace, new StrongWrite(name, one, null)))
@@ -151,7 +153,7 @@ public record Requests(
   /// @param waitMs for the holder to release the lease
   public Result<StrongWrite.Done> acquireLease(Caller caller, StrongWrite write, long waitMs) {
     return Result.of(() -> {
-      Keyspace keyspace = keyspaces.named(caller, write.keyspace(), Verb.LEASE);
+      Keyspace keyspace = keyspaces.named(caller, write.keyspace(), OperationContract.LEASE);
       Command.Write command = RequestLimits.command(keyspace, write);
       var path = new WritePath(this, caller);
       path.admit(keyspace, List.of(command), /* mayBlock= */ true);
@@ -164,7 +166,7 @@ public record Requests(
   /// A full keyspace does not refuse it.
   public Result<StrongWrite.Done> renewLease(Caller caller, String name, Bytes key, long token) {
     return Result.of(() -> {
-      Keyspace keyspace = keyspaces.named(caller, name, Verb.LEASE);
+      Keyspace keyspace = keyspaces.named(caller, name, OperationContract.LEASE);
       var renew = new Command.Renew(RequestLimits.storageKey(keyspace, key), token);
       keyspaces.requireLeasesAndHistories();
       KeyAccess access = KeyAccess.write("put", renew.lease(), true);

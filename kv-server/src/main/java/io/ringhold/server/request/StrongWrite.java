@@ -1,6 +1,6 @@
 package io.ringhold.server.request;
 
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
@@ -53,16 +53,18 @@ public record StrongWrite(
   }
 
   /// The most demanding feature of this write. A keyspace that refuses the write names it.
-  Verb verb() {
+  OperationContract verb() {
     if (scope != Scope.SINGLE) {
-      return Verb.ATOMIC_BATCH;
+      return OperationContract.ATOMIC_BATCH;
     }
     return switch (operations.getFirst()) {
-      case Operation.Put put when put.ttlMs() != 0 -> Verb.TIME_TO_LIVE;
+      case Operation.Put put when put.ttlMs() != 0 -> OperationContract.TIME_TO_LIVE;
       case Operation.Edit edit when !(edit.rewrite() instanceof ReadModifyWrite.Increment) ->
-          Verb.TIME_TO_LIVE;
-      case Operation one when !(one.condition() instanceof Condition.None) -> Verb.CONDITION;
-      default -> identity == null ? Verb.VERSION_AND_RECEIPT : Verb.EXACTLY_ONCE;
+          OperationContract.TIME_TO_LIVE;
+      case Operation one when !(one.condition() instanceof Condition.None) ->
+          OperationContract.CONDITION;
+      default ->
+          identity == null ? OperationContract.VERSION_AND_RECEIPT : OperationContract.EXACTLY_ONCE;
     };
   }
 }

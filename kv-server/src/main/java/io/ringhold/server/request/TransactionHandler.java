@@ -3,7 +3,7 @@ package io.ringhold.server.request;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
@@ -162,7 +162,7 @@ final class TransactionHandler {
       keyspace = requests.keyspaces().named(caller, item.keyspace());
       keyspaces.put(item.keyspace(), keyspace);
     }
-    return KeyspaceResolver.offering(keyspace, Verb.TRANSACTION);
+    return KeyspaceResolver.offering(keyspace, OperationContract.TRANSACTION);
   }
 
   private static TxnCondition stored(Keyspace keyspace, TxnCondition check) {

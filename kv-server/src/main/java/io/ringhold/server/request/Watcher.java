@@ -2,7 +2,7 @@ package io.ringhold.server.request;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.KeyHash;
@@ -85,7 +85,7 @@ public final class Watcher {
     histories = requests.histories();
     time = requests.time();
     memory = caller.call().memory();
-    keyspace = requests.keyspaces().named(caller, options.keyspace(), Verb.WATCH);
+    keyspace = requests.keyspaces().named(caller, options.keyspace(), OperationContract.WATCH);
     range = RequestLimits.range(keyspace, options.start(), options.end());
     hash = StorageKeys.commonHash(range);
     access = KeyAccess.read("watch", range);

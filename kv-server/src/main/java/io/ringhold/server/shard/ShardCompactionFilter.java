@@ -1,14 +1,14 @@
 package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.storage.KeptKeys;
+import io.ringhold.storage.CompactionFilter;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.txn.TxnWatermarks;
 import java.util.function.Predicate;
 
 /// Tells compactions what to keep in a shard's store: the shard's own keys, and expired values
 /// whose TTL an open transaction may extend. Keys of other shards are left over from a split.
-public record ShardCompactionFilter(int shard) implements KeptKeys {
+public record ShardCompactionFilter(int shard) implements CompactionFilter {
   @Override
   public Predicate<Entry> of(Bytes attachment) {
     return ShardMetadata.kept(shard, attachment);

@@ -3,7 +3,7 @@ package io.ringhold.server.sql;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.available.Mode;
-import io.ringhold.available.Verb;
+import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Feature;
@@ -22,7 +22,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.sql.Store;
+import io.ringhold.sql.SqlStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Adapts a keyspace to the SQL engine's [Store] for one call of a statement. It makes the requests
-/// that a client could make, so the same roles, quotas and limits apply.
-final class StatementStore implements Store {
+/// Adapts a keyspace to the SQL engine's [SqlStore] for one call of a statement. It makes the
+/// requests that a client could make, so the same roles, quotas and limits apply.
+final class StatementStore implements SqlStore {
   private static final Duration RETRYING_MAX = Duration.ofSeconds(5);
   private static final Duration QUOTA_WAIT_MAX = Duration.ofSeconds(2);
 
@@ -155,7 +155,7 @@ final class StatementStore implements Store {
   }
 
   private void requireWritable() throws InterruptedException {
-    var _ = requests.keyspaces().named(caller, keyspace, Verb.SQL_WRITE);
+    var _ = requests.keyspaces().named(caller, keyspace, OperationContract.SQL_WRITE);
   }
 
   @Override

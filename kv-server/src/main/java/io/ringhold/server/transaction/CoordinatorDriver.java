@@ -8,8 +8,8 @@ import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.txn.Action;
 import io.ringhold.txn.Coordinator;
+import io.ringhold.txn.TxnAction;
 import io.ringhold.txn.TxnLogCommand;
 import io.ringhold.txn.TxnOutcome;
 import io.ringhold.txn.TxnReply;
@@ -254,13 +254,13 @@ final class CoordinatorDriver {
         || command instanceof TxnLogCommand.PrepareAndDecide;
   }
 
-  private void act(List<Action> actions) {
-    for (Action action : actions) {
+  private void act(List<TxnAction> actions) {
+    for (TxnAction action : actions) {
       switch (action) {
-        case Action.Send(var command) -> sender.send(counted(command));
-        case Action.SendLater(var command) -> sender.sendLater(counted(command));
-        case Action.Run(var resolver) -> resolvers.run(resolver);
-        case Action.Report(var reported) -> outcome = reported;
+        case TxnAction.Send(var command) -> sender.send(counted(command));
+        case TxnAction.SendLater(var command) -> sender.sendLater(counted(command));
+        case TxnAction.Run(var resolver) -> resolvers.run(resolver);
+        case TxnAction.Report(var reported) -> outcome = reported;
       }
     }
   }

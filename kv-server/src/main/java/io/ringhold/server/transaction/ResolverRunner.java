@@ -2,8 +2,8 @@ package io.ringhold.server.transaction;
 
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.txn.Action;
 import io.ringhold.txn.LockHolder;
+import io.ringhold.txn.TxnAction;
 import io.ringhold.txn.TxnResolver;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ final class ResolverRunner {
   /// Does not wait for it.
   void run(TxnResolver resolver) {
     // One that knows its attempt's fate must not be left out for one that asks a silent anchor.
-    if (resolver.knowsFate() || running.add(resolver.holder())) {
+    if (resolver.knowsResolution() || running.add(resolver.holder())) {
       new Run(resolver).start();
     }
   }
@@ -52,18 +52,18 @@ final class ResolverRunner {
           () -> time.until(end) > 0 ? resolver.on(response.sent(), response.reply()) : List.of());
     }
 
-    private void advance(Supplier<List<Action>> next) {
+    private void advance(Supplier<List<TxnAction>> next) {
       try {
-        for (Action action : next.get()) {
+        for (TxnAction action : next.get()) {
           switch (action) {
-            case Action.Send(var command) -> sender.send(command);
-            case Action.SendLater(var command) -> sender.sendLater(command);
-            case Action.Run _, Action.Report _ ->
+            case TxnAction.Send(var command) -> sender.send(command);
+            case TxnAction.SendLater(var command) -> sender.sendLater(command);
+            case TxnAction.Run _, TxnAction.Report _ ->
                 throw new IllegalStateException("a resolver only sends, but asks for " + action);
           }
         }
       } finally {
-        if (!sender.awaitsReplies() && !resolver.knowsFate()) {
+        if (!sender.awaitsReplies() && !resolver.knowsResolution()) {
           running.remove(resolver.holder());
         }
       }

@@ -12,13 +12,13 @@ import io.ringhold.api.peer.v1.ReplicaRequest;
 import io.ringhold.api.peer.v1.ShardEpoch;
 import io.ringhold.api.v1.UpdateRequest;
 import io.ringhold.available.Change;
-import io.ringhold.available.Codec;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.Range;
 import io.ringhold.available.Refusal;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
 import io.ringhold.available.Siblings;
+import io.ringhold.available.SiblingsCodec;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
@@ -224,18 +224,18 @@ public final class ReplicaMessages {
   }
 
   private static ByteString encoded(Siblings siblings) {
-    return UnsafeByteOperations.unsafeWrap(Codec.encode(Bytes.EMPTY, siblings));
+    return UnsafeByteOperations.unsafeWrap(SiblingsCodec.encode(Bytes.EMPTY, siblings));
   }
 
   private static ByteString encoded(VersionVector vector) {
-    return UnsafeByteOperations.unsafeWrap(Codec.encode(vector));
+    return UnsafeByteOperations.unsafeWrap(SiblingsCodec.encode(vector));
   }
 
   private static Siblings siblings(ByteString bytes) {
-    return Codec.decode(Bytes.EMPTY, bytes.toByteArray());
+    return SiblingsCodec.decode(Bytes.EMPTY, bytes.toByteArray());
   }
 
   private static VersionVector vector(ByteString bytes) {
-    return Codec.decodeVector(bytes.toByteArray());
+    return SiblingsCodec.decodeVector(bytes.toByteArray());
   }
 }

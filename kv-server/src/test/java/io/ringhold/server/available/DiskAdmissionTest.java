@@ -3,11 +3,11 @@ package io.ringhold.server.available;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.available.Actor;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Dot;
-import io.ringhold.available.Peers;
-import io.ringhold.available.Policy;
 import io.ringhold.available.Replica;
 import io.ringhold.available.ReplicaSet;
+import io.ringhold.available.ReplicaTransport;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
 import io.ringhold.available.Sibling;
@@ -40,7 +40,7 @@ class DiskAdmissionTest {
       var replica =
           new Replica(
               new Actor("a", 1),
-              Policy.SIBLINGS,
+              ConflictPolicy.SIBLINGS,
               ReplicaSet.first(1, List.of("a", "b")),
               new NoPeers(),
               rows,
@@ -68,7 +68,7 @@ class DiskAdmissionTest {
     return new Siblings(new VersionVector(0, List.of(sibling.dot())), List.of(sibling));
   }
 
-  private record NoPeers() implements Peers {
+  private record NoPeers() implements ReplicaTransport {
     @Override
     public void ask(Actor replica, long epoch, Request request, Consumer<Reply> then) {}
 

@@ -3,7 +3,7 @@ package io.ringhold.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.available.Actor;
-import io.ringhold.available.Policy;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
 import java.util.List;
@@ -28,7 +28,7 @@ class AvailablePlacementTest {
   }
 
   private ClusterDecision create(int n, int r, int w) {
-    return verbs().available(verbs().create("carts", 0, 0), Policy.SIBLINGS, n, r, w, "00");
+    return verbs().available(verbs().create("carts", 0, 0), ConflictPolicy.SIBLINGS, n, r, w, "00");
   }
 
   /// As the meta group does.

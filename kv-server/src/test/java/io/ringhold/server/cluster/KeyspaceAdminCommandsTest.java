@@ -2,7 +2,7 @@ package io.ringhold.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.available.Policy;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Quorums;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
@@ -126,7 +126,8 @@ class KeyspaceAdminCommandsTest {
 
   @Test
   void neitherAnExistingNorAnAvailableKeyspaceIsForgotten() {
-    var available = new AvailableLayout(Policy.SIBLINGS, new Quorums(1, 1, 1), "", List.of());
+    var available =
+        new AvailableLayout(ConflictPolicy.SIBLINGS, new Quorums(1, 1, 1), "", List.of());
     List<Keyspace> many = new ArrayList<>(STATE.keyspaces());
     for (int id = 2; id <= 1_000; id++) {
       var one = new Keyspace("k" + id, id, 1, 1, false);

@@ -15,10 +15,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random verbs, crashes, lost and late orders, movers that were deposed, disks that go, against
 /// what must hold after every step; then peace, in which everything must come to rest.
+@Tag("slow")
 class MovesSimulationTest {
   private static final int SEEDS =
       Integer.getInteger("ringhold.seeds", Boolean.getBoolean("ringhold.soak") ? 40 : 7);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Who may do what: every gRPC request that there is, by every kind of caller. Its negative control
-/// is in `AccessIT` of `kv-verify`, because it needs a server with a defect.
+/// is in `AccessIT` of `kv-system-tests`, because it needs a server with a defect.
 @QuarkusTest
 class AccessTest extends OnSecureNode {
   private static final List<String> WRITES =

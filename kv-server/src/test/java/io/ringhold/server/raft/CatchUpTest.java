@@ -154,7 +154,7 @@ public class CatchUpTest {
           };
       cluster.start(away);
       first.join();
-      cluster.replica(away).seat().division().close();
+      cluster.replica(away).view().division().close();
       awaitCaughtUp(cluster, away);
       assertThat(together).isFalse();
       assertEqualReplicas(cluster);
@@ -201,7 +201,7 @@ public class CatchUpTest {
       cluster.raft(follower).flusher().flush();
       fillAll(cluster, leader, "in the log", values);
       cluster.raft(leader).flusher().flush();
-      forget.accept(appender(cluster.replica(leader).seat().division(), replica.seat().peerId()));
+      forget.accept(appender(cluster.replica(leader).view().division(), replica.view().peerId()));
       fill(cluster, leader, "after", values);
       awaitCaughtUp(cluster, follower);
       assertThat(cluster.replica(follower)).isSameAs(replica);
@@ -245,7 +245,7 @@ public class CatchUpTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
             cluster.raft(node).flusher().flush();
-            return cluster.replica(node).seat().division().getRaftLog().getStartIndex()
+            return cluster.replica(node).view().division().getRaftLog().getStartIndex()
                 > reached + 1;
           });
     }
@@ -283,7 +283,7 @@ public class CatchUpTest {
             .pollInterval(Duration.ofMillis(2))
             .atMost(TestCluster.TIMEOUT)
             .until(() ->
-                cluster.replica(node).seat().division().getRaftLog().getFlushIndex() >= index);
+                cluster.replica(node).view().division().getRaftLog().getFlushIndex() >= index);
       }
     }
     NODES.forEach(node -> awaitCaughtUp(cluster, node));

@@ -207,7 +207,7 @@ class ChangingVotersTest {
   void ofAnOrderToExchangeVotersOnlyTheFirstStepIsTaken() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       Voters voters = threeAndACopy(cluster);
-      RaftMemberView seat = cluster.replica(voters.leader()).seat();
+      RaftMemberView seat = cluster.replica(voters.leader()).view();
       var goal =
           Stream.of(voters.leader(), voters.staying(), NEW)
               .map(node -> cluster.member("", node))
@@ -245,7 +245,7 @@ class ChangingVotersTest {
   private static void awaitStepDown(TestCluster cluster, String leader) {
     await()
         .atMost(TestCluster.TIMEOUT)
-        .until(() -> !cluster.replica(leader).seat().division().getInfo().isLeader());
+        .until(() -> !cluster.replica(leader).view().division().getInfo().isLeader());
   }
 
   private static void beginRemoval(TestCluster cluster, Voters voters, String node) {
@@ -272,7 +272,7 @@ class ChangingVotersTest {
   }
 
   private static boolean isChanging(TestCluster cluster, String node) throws IOException {
-    return RaftVoters.isJoint(cluster.replica(node).seat().division().getRaftConf());
+    return RaftVoters.isJoint(cluster.replica(node).view().division().getRaftConf());
   }
 
   private static void assertTheOthersGoOn(TestCluster cluster, Voters voters) {

@@ -51,7 +51,7 @@ class FlushTest {
           SnapshotManagementRequest.newCreate(
               client,
               server.getId(),
-              replica.seat().groupId(),
+              replica.view().groupId(),
               ++calls,
               TestCluster.TIMEOUT.toMillis(),
               1));

@@ -137,7 +137,7 @@ class JoinTest {
                 cluster.put(writer, "after", "x".repeat(256 * 1024), TestCluster.TIMEOUT);
             cluster.raft(writer).flusher().flush();
             return written instanceof Outcome.Written
-                && cluster.replica(writer).seat().division().getRaftLog().getStartIndex()
+                && cluster.replica(writer).view().division().getRaftLog().getStartIndex()
                     > copied + 1;
           });
       leader = cluster.awaitLeader();
@@ -185,7 +185,7 @@ class JoinTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = cluster.awaitLeader();
       for (String node : TestCluster.othersThan(leader)) {
-        RaftServer.Division division = cluster.replica(node).seat().division();
+        RaftServer.Division division = cluster.replica(node).view().division();
         Thread.ofPlatform().daemon().start(division::close);
         while (!division.getInfo().getLifeCycleState().isClosingOrClosed()) {
           Thread.onSpinWait();

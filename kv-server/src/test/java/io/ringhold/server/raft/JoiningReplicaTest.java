@@ -130,14 +130,14 @@ class JoiningReplicaTest {
         JoinTest.assertEqual(cluster, FOUR);
       }
       assertThat(cluster.replica(NEW).term()).isGreaterThan(term);
-      assertThat(cluster.replica(NEW).seat().division().getInfo().getLifeCycleState())
+      assertThat(cluster.replica(NEW).view().division().getInfo().getLifeCycleState())
           .isEqualTo(LifeCycle.State.RUNNING);
     }
   }
 
   private static Closeable beforeEachAppend(
       TestCluster cluster, Consumer<AppendEntriesRequestProto> action) {
-    var group = cluster.replica(NEW).seat().groupId().toByteString();
+    var group = cluster.replica(NEW).view().groupId().toByteString();
     CodeInjectionForTesting.put(
         GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
         (_, _, arguments) -> {
@@ -160,7 +160,7 @@ class JoiningReplicaTest {
               var _ = giveVote(cluster, Duration.ofSeconds(1));
               return cluster.awaitLeader();
             },
-            node -> cluster.replica(node).seat().followers().size() == 3);
+            node -> cluster.replica(node).view().followers().size() == 3);
   }
 
   private TestCluster withShortLogs() throws IOException {
@@ -184,7 +184,7 @@ class JoiningReplicaTest {
   /// Gives the new replica all that is committed, as a leader would that is deposed before the
   /// change of voters.
   private static void stageOnce(TestCluster cluster, String leader) throws Exception {
-    RaftServer.Division from = cluster.replica(leader).seat().division();
+    RaftServer.Division from = cluster.replica(leader).view().division();
     Replica to = cluster.replica(NEW);
     RaftLog log = from.getRaftLog();
     long committed = log.getLastCommittedIndex();
@@ -200,7 +200,7 @@ class JoiningReplicaTest {
           .getServerRequestBuilder()
           .setRequestorId(from.getId().toByteString())
           .setReplyId(cluster.server(NEW).getId().toByteString())
-          .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(to.seat().groupId()));
+          .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(to.view().groupId()));
       assertThat(cluster.server(NEW).appendEntries(request.build()).getResult())
           .isEqualTo(AppendResult.SUCCESS);
     }
@@ -215,7 +215,7 @@ class JoiningReplicaTest {
     // The log is held for a minute after a copy.
     cluster.clockAhead = Duration.ofMinutes(2);
     cluster.raft(leader).flusher().flush();
-    return cluster.replica(leader).seat().division().getRaftLog().getStartIndex() > index;
+    return cluster.replica(leader).view().division().getRaftLog().getStartIndex() > index;
   }
 
   /// @return what was in the way
@@ -232,7 +232,7 @@ class JoiningReplicaTest {
         .changeVoters(
             TestCluster.SHARD,
             1,
-            cluster.replica(leader).seat().voters(),
+            cluster.replica(leader).view().voters(),
             FOUR.stream().map(node -> cluster.member("", node)).toList(),
             Deadline.in(within));
   }

@@ -246,7 +246,7 @@ class LocksAndPinsTest {
   private TxnCoordinators coordinatorsBeside(Replica leader) throws Exception {
     var shards =
         new ShardDispatcher(
-            leader.seat().node(),
+            leader.view().node(),
             new OneShard(leader),
             new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty())),
             new DiskGuard(root, 0),

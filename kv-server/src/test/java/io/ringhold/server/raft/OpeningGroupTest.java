@@ -22,11 +22,13 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What happens to a replica while Ratis opens its group. The hooks that hold Ratis there are
 /// static, so these tests run alone.
+@Tag("slow")
 class OpeningGroupTest {
   @TempDir Path root;
 
@@ -86,7 +88,7 @@ class OpeningGroupTest {
             .succeedsWithin(TestCluster.TIMEOUT)
             .isEqualTo(-1L);
         // For this reason, and not for that of a closed one, the node asks again by itself.
-        assertThat(waiting.seat().leadership())
+        assertThat(waiting.view().leadership())
             .isInstanceOfSatisfying(
                 LeadershipStatus.NotLeading.class,
                 leadership ->

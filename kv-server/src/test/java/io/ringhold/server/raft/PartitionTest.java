@@ -150,7 +150,7 @@ class PartitionTest {
         await()
             .atMost(TestCluster.TIMEOUT)
             .until(() ->
-                cluster.replica(old).seat().leadership() instanceof LeadershipStatus.NotLeading);
+                cluster.replica(old).view().leadership() instanceof LeadershipStatus.NotLeading);
       }
     }
   }

@@ -67,7 +67,7 @@ class QueuedFetchTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() ->
               giving.replica(shard) instanceof Replica replica
-                  && replica.seat().leadership() instanceof LeadershipStatus.Claim);
+                  && replica.view().leadership() instanceof LeadershipStatus.Claim);
       var _ =
           Caller.of(() -> {
             taker.copyShard(new ShardGroup(shard, id, List.of()), () -> giver);

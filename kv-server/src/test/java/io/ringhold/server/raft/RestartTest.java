@@ -136,7 +136,7 @@ class RestartTest {
       Map<String, TermIndex> ends = new HashMap<>();
       for (String node : NODES) {
         ends.put(
-            node, cluster.replica(node).seat().division().getRaftLog().getLastEntryTermIndex());
+            node, cluster.replica(node).view().division().getRaftLog().getLastEntryTermIndex());
       }
       for (String node : NODES) {
         cluster.stop(node);

@@ -38,7 +38,7 @@ class SelfDefenceTest {
       String victim = TestCluster.othersThan(leader).getFirst();
       Replica closed = cluster.replica(victim);
       // By itself, without a word to anybody.
-      closed.seat().division().close();
+      closed.view().division().close();
       awaitOpenedAgain(cluster, victim, closed);
       CatchUpTest.fill(cluster, leader, "after", 3);
       CatchUpTest.awaitCaughtUp(cluster, victim);
@@ -67,7 +67,7 @@ class SelfDefenceTest {
       Path inTheWay =
           root.resolve(victim)
               .resolve(
-                  "raft/%s/current/rewritten/file".formatted(closed.seat().groupId().getUuid()));
+                  "raft/%s/current/rewritten/file".formatted(closed.view().groupId().getUuid()));
       Files.createDirectories(inTheWay);
       raft.storeFailed("shard-000", new IOException("on purpose"));
       await()
@@ -121,7 +121,7 @@ class SelfDefenceTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String full = TestCluster.othersThan(cluster.awaitLeader()).getFirst();
       Replica replica = fallBehind(cluster, full);
-      RaftServer.Division division = replica.seat().division();
+      RaftServer.Division division = replica.view().division();
       cluster.raft(full).local(cluster.group()).giveUp();
       Thread closing = Thread.ofPlatform().start(division::close);
       await()
@@ -216,7 +216,7 @@ class SelfDefenceTest {
       cluster.firewall().silence();
       await()
           .atMost(TestCluster.TIMEOUT)
-          .until(() -> !cluster.replica(leader).seat().division().getInfo().isLeader());
+          .until(() -> !cluster.replica(leader).view().division().getInfo().isLeader());
       cluster.firewall().heal();
       CatchUpTest.fill(cluster, cluster.awaitLeader(), "after", 2);
     }
@@ -232,7 +232,7 @@ class SelfDefenceTest {
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getFirst());
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getLast());
       cluster.firewall().loseAnswersTo("lost and found");
-      long end = cluster.replica(leader).seat().division().getRaftLog().getNextIndex();
+      long end = cluster.replica(leader).view().division().getRaftLog().getNextIndex();
       Future<Outcome> written =
           CompletableFuture.supplyAsync(
               () -> put(cluster, leader, "lost and found"), Thread.ofPlatform()::start);
@@ -240,7 +240,7 @@ class SelfDefenceTest {
         await()
             .atMost(TestCluster.TIMEOUT)
             .until(() ->
-                cluster.replica(follower).seat().division().getRaftLog().getNextIndex() > end);
+                cluster.replica(follower).view().division().getRaftLog().getNextIndex() > end);
       }
       assertThat(written).isNotDone();
       cluster.firewall().breakUnanswered();

@@ -321,7 +321,7 @@ public final class TestCluster implements AutoCloseable {
                     .filter(running::containsKey)
                     .filter(name ->
                         raft(name).replica(SHARD) instanceof Replica replica
-                            && replica.seat().leadership() instanceof LeadershipStatus.Claim)
+                            && replica.view().leadership() instanceof LeadershipStatus.Claim)
                     .findFirst()
                     .orElse(""),
             leader -> !leader.isEmpty());
@@ -348,7 +348,7 @@ public final class TestCluster implements AutoCloseable {
         .atMost(TIMEOUT)
         .until(() -> {
           for (String name : running.keySet()) {
-            if (replica(name).seat().division().getRaftLog().getLastEntryTermIndex() == null) {
+            if (replica(name).view().division().getRaftLog().getLastEntryTermIndex() == null) {
               return false;
             }
           }

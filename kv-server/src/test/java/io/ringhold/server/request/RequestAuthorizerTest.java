@@ -24,8 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RequestAuthorizerTest {
   private static final Identity ALICE = Identity.user("alice");
   private static final Bytes KEY = Bytes.utf8("order:1");

@@ -10,12 +10,14 @@ import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.HastyLine;
 import io.ringhold.server.request.LockedShards;
 import io.ringhold.server.request.PatientLine;
-import io.ringhold.sql.Store;
+import io.ringhold.sql.SqlStore;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class StatementStoreTest {
   @Test
   void conflictsThatGoOnEndInARefusalThatCanBeRetried(@TempDir Path root) throws Exception {
@@ -43,7 +45,8 @@ class StatementStoreTest {
   void theKeyOfALockedRowIsNotNamed(@TempDir Path root) throws Exception {
     var caller = new Caller(Identity.NODE, false, new PatientLine());
     var store = new StatementStore(new LockedShards(true).requests(root), caller, "");
-    var delete = List.of(new Store.Change(LockedShards.HELD, null, 0, Store.Change.ANY, false));
+    var delete =
+        List.of(new SqlStore.Change(LockedShards.HELD, null, 0, SqlStore.Change.ANY, false));
 
     assertThatThrownBy(() -> store.write(delete)).hasMessageContaining("holds a key in");
     assertThatThrownBy(() -> store.writeAtomically(delete)).hasMessageContaining("holds a key in");

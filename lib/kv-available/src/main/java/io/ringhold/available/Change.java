@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 
 /// A client's write to one key of an AVAILABLE keyspace, such as a put or an increment.
 public sealed interface Change {
-  /// What the client had read, from [Contexts#open].
+  /// What the client had read, from [CausalContexts#open].
   default VersionVector context() {
     return VersionVector.EMPTY;
   }

@@ -1,6 +1,6 @@
 package io.ringhold.available;
 
-/// The result of a quorum read or write, as the [Coordinator] reports it to the client.
+/// The result of a quorum read or write, as the [QuorumCoordinator] reports it to the client.
 public sealed interface Outcome {
   /// @param siblings after a write, too: its context covers concurrent values, so they are shown
   record Done(Siblings siblings) implements Outcome {}

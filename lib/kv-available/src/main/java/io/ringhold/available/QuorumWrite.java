@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 /// others first.
 final class QuorumWrite {
   private final ReplicaSetClient group;
-  private final Hints hints;
+  private final HintedHandoff hints;
   private final Bytes key;
   private final Change change;
   private final int w;
@@ -37,7 +37,7 @@ final class QuorumWrite {
 
   QuorumWrite(
       ReplicaSetClient group,
-      Hints hints,
+      HintedHandoff hints,
       Bytes key,
       Change change,
       int w,

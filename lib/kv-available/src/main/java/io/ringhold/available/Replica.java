@@ -7,8 +7,8 @@ import java.util.SequencedSet;
 /// One node's replica of an AVAILABLE shard. It answers [Request]s and runs anti-entropy.
 ///
 /// Whatever [#answer] and [#isSettled] return may leave the node only when all earlier writes to
-/// the [Store] are synced. That holds for reads, too: they could show a dot which a crash would
-/// free for another write.
+/// the [ReplicaStore] are synced. That holds for reads, too: they could show a dot which a crash
+/// would free for another write.
 public final class Replica {
   private static final int TICKETS_MAX = 4096;
   private static final int SIBLINGS_MAX = 1000;
@@ -39,10 +39,10 @@ public final class Replica {
   /// @param firstTicket random, so that no ticket from before a restart is valid
   public Replica(
       Actor self,
-      Policy policy,
+      ConflictPolicy policy,
       ReplicaSet set,
-      Peers peers,
-      Store store,
+      ReplicaTransport peers,
+      ReplicaStore store,
       int treeDepth,
       long firstTicket) {
     this.self = self;

@@ -35,8 +35,8 @@ final class ReplicaData {
   private static final long DOTS_PER_MS = 1_000;
 
   private final Actor self;
-  private final Policy policy;
-  private final Store store;
+  private final ConflictPolicy policy;
+  private final ReplicaStore store;
   private final MerkleTree tree;
   private final BitSet leavesToSweep = new BitSet();
   private int sweptLeaf = -1;
@@ -45,7 +45,7 @@ final class ReplicaData {
   private boolean hasIssued;
   private boolean isCatchingUp = true;
 
-  ReplicaData(Actor self, Policy policy, Store store, int treeDepth) {
+  ReplicaData(Actor self, ConflictPolicy policy, ReplicaStore store, int treeDepth) {
     this.self = self;
     this.policy = policy;
     this.store = store;

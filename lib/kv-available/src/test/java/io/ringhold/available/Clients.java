@@ -18,13 +18,13 @@ final class Clients {
   final Oracle oracle;
   private final Cluster cluster;
   private final World world;
-  private final Policy policy;
+  private final ConflictPolicy policy;
   private final int replicasMax;
   private final View[] views = {BLIND, BLIND, BLIND};
   private final List<BooleanSupplier> answeredOnce = new ArrayList<>();
   private int writes;
 
-  Clients(Cluster cluster, Policy policy, int replicasMax, Bytes key) {
+  Clients(Cluster cluster, ConflictPolicy policy, int replicasMax, Bytes key) {
     this.cluster = cluster;
     this.world = cluster.world;
     this.policy = policy;
@@ -99,11 +99,11 @@ final class Clients {
   }
 
   private Change begin(int write, View view) {
-    if (policy == Policy.COUNTER) {
+    if (policy == ConflictPolicy.COUNTER) {
       oracle.begin(write, 0);
       return new Change.Increment(1L << write);
     }
-    boolean set = policy == Policy.ADD_WINS_SET;
+    boolean set = policy == ConflictPolicy.ADD_WINS_SET;
     if (set && view.shown() != 0 && world.chance(35)) {
       int element = Long.numberOfTrailingZeros(view.shown());
       oracle.beginDelete(write, 1L << element);
@@ -121,13 +121,13 @@ final class Clients {
     long shown = shown(siblings);
     oracle.check(shown, required);
     views[client] = new View(siblings.vector(), shown);
-    if (policy == Policy.SIBLINGS && Long.bitCount(shown) > 1) {
+    if (policy == ConflictPolicy.SIBLINGS && Long.bitCount(shown) > 1) {
       cluster.tally.count(Tally.Event.SIBLINGS_SHOWN);
     }
   }
 
   private long shown(Siblings siblings) {
-    if (policy == Policy.COUNTER) {
+    if (policy == ConflictPolicy.COUNTER) {
       return siblings.count();
     }
     var values = siblings.values();

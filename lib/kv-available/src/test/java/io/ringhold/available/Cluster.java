@@ -12,7 +12,7 @@ final class Cluster {
   private static final int NODES = 5;
 
   final World world;
-  final Policy policy;
+  final ConflictPolicy policy;
   final Flaw flaw;
   final Tally tally;
   final int treeDepth;
@@ -24,9 +24,10 @@ final class Cluster {
   private final List<Runnable> lateRequests = new ArrayList<>();
   private int troublePercent;
 
-  Cluster(World world, Policy policy, int n, Flaw flaw, Tally tally) {
+  Cluster(World world, ConflictPolicy policy, int n, Flaw flaw, Tally tally) {
     this.world = world;
-    this.policy = flaw == Flaw.WALL_CLOCK_ORDER ? Policy.LAST_WRITE_WINS_MAY_LOSE_DATA : policy;
+    this.policy =
+        flaw == Flaw.WALL_CLOCK_ORDER ? ConflictPolicy.LAST_WRITE_WINS_MAY_LOSE_DATA : policy;
     this.flaw = flaw;
     this.tally = tally;
     treeDepth = world.chance(10) ? 2 : 1;

@@ -12,19 +12,27 @@ import org.junit.jupiter.api.Test;
 class ContractTest {
   @Test
   void eachModeRefusesWhatItCannotKeep() {
-    assertThat(Verb.values())
+    assertThat(OperationContract.values())
         .filteredOn(verb -> verb.refusal(Mode.STRONG).isPresent())
-        .containsExactly(Verb.CHOSEN_QUORUM, Verb.CONTEXT, Verb.INCREMENT, Verb.ADD_AND_REMOVE);
-    assertThat(Verb.values())
+        .containsExactly(
+            OperationContract.CHOSEN_QUORUM,
+            OperationContract.CONTEXT,
+            OperationContract.INCREMENT,
+            OperationContract.ADD_AND_REMOVE);
+    assertThat(OperationContract.values())
         .filteredOn(verb -> verb.refusal(Mode.AVAILABLE).isPresent())
-        .contains(Verb.CONDITION, Verb.ATOMIC_BATCH, Verb.EXACTLY_ONCE, Verb.READ_LEVEL)
-        .doesNotContain(Verb.GET, Verb.PUT, Verb.DELETE);
+        .contains(
+            OperationContract.CONDITION,
+            OperationContract.ATOMIC_BATCH,
+            OperationContract.EXACTLY_ONCE,
+            OperationContract.READ_LEVEL)
+        .doesNotContain(OperationContract.GET, OperationContract.PUT, OperationContract.DELETE);
   }
 
   @Test
   void theTableHasARowForEachVerbWithReasonAndRemedy() {
-    assertThat(Verb.markdown())
-        .hasLineCount(2 + Verb.values().length)
+    assertThat(OperationContract.markdown())
+        .hasLineCount(2 + OperationContract.values().length)
         .contains(
             "| atomic batch | of any keys | **refused**: each key is replicated on its own;"
                 + " use a STRONG keyspace |");
@@ -32,7 +40,8 @@ class ContractTest {
 
   @Test
   void theManualHasTheSameTable() throws IOException {
-    assertThat(Files.readString(Path.of("../docs/reference/modes.md"))).contains(Verb.markdown());
+    assertThat(Files.readString(Path.of("../../docs/reference/modes.md")))
+        .contains(OperationContract.markdown());
   }
 
   @Test

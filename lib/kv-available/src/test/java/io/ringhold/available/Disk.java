@@ -13,7 +13,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A store in memory, whose crash takes away some of the writes since the last sync.
-final class Disk implements Store {
+final class Disk implements ReplicaStore {
   private record Row(int leaf, Siblings siblings) {}
 
   private final Map<Bytes, Row> rows = new TreeMap<>();

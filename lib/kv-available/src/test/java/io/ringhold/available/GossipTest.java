@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// 64 members on a network that loses 30 % of all messages. `-Dringhold.minutes=N` makes a long
 /// run.
+@Tag("slow")
 class GossipTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
   private static final int TICKS_A_MINUTE = 60_000 / Gossip.TICK_MS;

@@ -25,8 +25,8 @@ final class History {
     world = new World(seed);
     var policy =
         flaw != Flaw.NONE || world.chance(40)
-            ? Policy.SIBLINGS
-            : world.any(List.of(Policy.values()));
+            ? ConflictPolicy.SIBLINGS
+            : world.any(List.of(ConflictPolicy.values()));
     n = world.chance(70) ? 3 : world.between(1, 4);
     replicasMax = world.chance(15) ? n + 1 : n;
     cluster = new Cluster(world, policy, n, flaw, tally);

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A shell around the core, as ADR 22 describes it, that can be killed, paused and flawed.
-final class Node implements Peers {
+final class Node implements ReplicaTransport {
   static final int TICK_MS = 40;
   static final int DEADLINE_MS_MAX = 300;
 
@@ -27,7 +27,7 @@ final class Node implements Peers {
   private ReplicaSet set;
   private Disk disk = new Disk();
   private Disk snapshot = new Disk();
-  private Coordinator coordinator;
+  private QuorumCoordinator coordinator;
   private @Nullable Replica replica;
   private boolean up;
   private boolean ticking = true;
@@ -44,7 +44,7 @@ final class Node implements Peers {
     this.index = index;
     this.store = store;
     this.set = cluster.set;
-    this.coordinator = new Coordinator(cluster.policy, set, this, new Hints(0, 0));
+    this.coordinator = new QuorumCoordinator(cluster.policy, set, this, new HintedHandoff(0, 0));
   }
 
   String store() {
@@ -75,8 +75,9 @@ final class Node implements Peers {
   void start() {
     if (!up) {
       up = true;
-      var hints = new Hints(world.any(List.of(300, 10_000)), world.between(50, 2000) * 1000L);
-      coordinator = new Coordinator(cluster.policy, set, this, hints);
+      var hints =
+          new HintedHandoff(world.any(List.of(300, 10_000)), world.between(50, 2000) * 1000L);
+      coordinator = new QuorumCoordinator(cluster.policy, set, this, hints);
       open();
       later(world.between(1, TICK_MS), this::tick);
     }
@@ -120,7 +121,7 @@ final class Node implements Peers {
     clockError += byMs;
   }
 
-  void coordinate(Consumer<Coordinator> request) {
+  void coordinate(Consumer<QuorumCoordinator> request) {
     run(life, () -> request.accept(coordinator));
   }
 

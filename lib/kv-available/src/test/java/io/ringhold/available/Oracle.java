@@ -41,8 +41,8 @@ final class Oracle {
   private long everShown;
   private boolean clocksAreRight = true;
 
-  Oracle(Policy policy) {
-    lastWriteWins = policy == Policy.LAST_WRITE_WINS_MAY_LOSE_DATA;
+  Oracle(ConflictPolicy policy) {
+    lastWriteWins = policy == ConflictPolicy.LAST_WRITE_WINS_MAY_LOSE_DATA;
   }
 
   void clockJumped() {

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ReplicaTest {
-  private final Trio trio = new Trio(Policy.SIBLINGS);
+  private final Trio trio = new Trio(ConflictPolicy.SIBLINGS);
 
   @Test
   void aFullReplicaPullsDeletesPastTheValuesThatItSkipsAndFetchesThoseWhenItHasRoom() {
@@ -156,7 +158,7 @@ class ReplicaTest {
 
   @Test
   void aRoundAsksForManyLeavesInEachRoundTrip() {
-    var deep = new Trio(Policy.SIBLINGS, 3);
+    var deep = new Trio(ConflictPolicy.SIBLINGS, 3);
     IntStream.range(0, 2000).forEach(i -> deep.issue(A, utf8("key" + i), put("v"), 0));
 
     deep.replica(B).heal();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Replica A starts on an earlier copy of its disk, so it has forgotten dots that it has given.
 class SetBackTest {
-  private final Trio trio = new Trio(Policy.SIBLINGS);
+  private final Trio trio = new Trio(ConflictPolicy.SIBLINGS);
   private final Disk snapshot = trio.snapshot(A);
 
   @Test
@@ -74,7 +74,7 @@ class SetBackTest {
 
   @Test
   void forgottenIncrementsStillCount() {
-    var counters = new Trio(Policy.COUNTER);
+    var counters = new Trio(ConflictPolicy.COUNTER);
     var early = counters.snapshot(A);
     counters.write(KEY, new Change.Increment(5), 3);
     counters.start(A, early);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Three replicas whose requests a test delivers by hand, for orders that chance seldom finds.
-final class Trio implements Peers {
+final class Trio implements ReplicaTransport {
   static final Bytes KEY = utf8("key");
   static final Actor A = new Actor("a", 1);
   static final Actor B = new Actor("b", 1);
@@ -29,10 +29,10 @@ final class Trio implements Peers {
   final Set<Actor> down = new HashSet<>();
   final Deque<Call> calls = new ArrayDeque<>();
   final List<Request> delivered = new ArrayList<>();
-  final Hints hints = new Hints(200, 1000);
-  final Coordinator coordinator;
+  final HintedHandoff hints = new HintedHandoff(200, 1000);
+  final QuorumCoordinator coordinator;
   private final Map<Actor, Replica> replicas = new TreeMap<>();
-  private final Policy policy;
+  private final ConflictPolicy policy;
   private final int treeDepth;
 
   /// The coordinator's time.
@@ -41,12 +41,12 @@ final class Trio implements Peers {
   /// Whether anti-entropy finds no room for values.
   boolean isFull;
 
-  Trio(Policy policy) {
+  Trio(ConflictPolicy policy) {
     this(policy, 1);
   }
 
-  Trio(Policy policy, int treeDepth) {
-    coordinator = new Coordinator(policy, set, this, hints);
+  Trio(ConflictPolicy policy, int treeDepth) {
+    coordinator = new QuorumCoordinator(policy, set, this, hints);
     this.policy = policy;
     this.treeDepth = treeDepth;
     set.members().forEach(actor -> start(actor, new Disk()));

@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The time of the shards stands an hour ahead, as it does after wrong clocks were corrected.
 @Timeout(60)
+@Tag("slow")
 class ClockErrorTest extends WithFakeCluster {
   @BeforeEach
   void jump() throws Exception {

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LogShipperTest extends WithFakeCluster {
   @Test
   void aFirstLogThatBeginsWhileTheFirstBackupUploadsHasNoGap() throws Exception {

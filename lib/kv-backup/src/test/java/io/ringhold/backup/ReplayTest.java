@@ -8,8 +8,10 @@ import io.ringhold.api.v1.Change;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ReplayTest extends WithFakeCluster {
   @Test
   void eachMomentHasTheWritesUpToItFromTheLastBackupBeforeIt() throws Exception {

@@ -9,8 +9,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RestoreTest extends WithFakeCluster {
   private static final Restore.Selection REPLACE = new Restore.Selection(null, null, "", true);
 

@@ -36,10 +36,12 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One server on a loopback port plays S3, STS and SSO.
+@Tag("slow")
 class S3BucketTest {
   private static final List<String> SERVICES = List.of("", "_S3", "_STS", "_SSO", "_SSO_OIDC");
 

@@ -12,7 +12,7 @@ public record Burden(long bytes, long load, int replicas, int leaders) {
   ///
   /// @param placement see [Placement#replicas]
   /// @param weights by shard
-  public static Burden on(String node, List<List<String>> placement, List<Weight> weights) {
+  public static Burden on(String node, List<List<String>> placement, List<ShardWeight> weights) {
     Burden all = NONE;
     for (int shard = 0; shard < placement.size(); shard++) {
       all = all.plus(ofShard(node, placement.get(shard), weights.get(shard)));
@@ -20,7 +20,7 @@ public record Burden(long bytes, long load, int replicas, int leaders) {
     return all;
   }
 
-  static Burden ofShard(String node, List<String> replicas, Weight weight) {
+  static Burden ofShard(String node, List<String> replicas, ShardWeight weight) {
     return switch (replicas.indexOf(node)) {
       case -1 -> NONE;
       case 0 -> new Burden(weight.bytes(), weight.leading(), 1, 1);

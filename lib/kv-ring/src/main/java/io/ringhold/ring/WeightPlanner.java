@@ -23,14 +23,17 @@ public final class WeightPlanner {
   private static final long LOAD_SLACK_MIN = 1_000;
 
   private final List<Node> nodes;
-  private final List<Weight> weights;
+  private final List<ShardWeight> weights;
   private final Map<String, Long> room;
   private final Map<Node, Burden> burdens = new HashMap<>();
   private final BitSet traded = new BitSet();
   private List<List<String>> replicas;
 
   private WeightPlanner(
-      List<List<String>> replicas, List<Node> nodes, List<Weight> weights, Map<String, Long> room) {
+      List<List<String>> replicas,
+      List<Node> nodes,
+      List<ShardWeight> weights,
+      Map<String, Long> room) {
     this.replicas = replicas;
     this.nodes = nodes.stream().sorted(Comparator.comparing(Node::name)).toList();
     this.weights = weights;
@@ -45,7 +48,10 @@ public final class WeightPlanner {
   /// @param weights by shard
   /// @param room the bytes that each node can take
   public static List<List<String>> even(
-      List<List<String>> replicas, List<Node> nodes, List<Weight> weights, Map<String, Long> room) {
+      List<List<String>> replicas,
+      List<Node> nodes,
+      List<ShardWeight> weights,
+      Map<String, Long> room) {
     var planner = new WeightPlanner(replicas, nodes, weights, room);
     Measure bytes = planner.measure(Burden::bytes, BYTES_SLACK_MIN);
     Measure load = planner.measure(Burden::load, LOAD_SLACK_MIN);

@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// 1,000 nodes in 3 zones, 10,000 shards. Prints how long each plan took.
+@Tag("slow")
 class PlacementAtScaleTest {
   private static final int SHARDS = 10_000;
   private static final int REPLICATION = 3;

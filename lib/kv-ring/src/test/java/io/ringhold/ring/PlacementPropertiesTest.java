@@ -11,9 +11,11 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Small random clusters; the seed is printed, and taken by `-Dringhold.seed=`.
+@Tag("slow")
 class PlacementPropertiesTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
 

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random lives of clusters: nodes join, leave, the replication changes; the way from each
 /// placement to the next is walked move by move. The seed is printed, and taken by
 /// `-Dringhold.seed=`.
+@Tag("slow")
 class PlacementSequencesTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
   private static final int LIVES = Boolean.getBoolean("ringhold.soak") ? 300 : 25;

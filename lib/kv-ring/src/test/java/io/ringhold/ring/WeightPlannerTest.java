@@ -14,8 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class WeightPlannerTest {
   private static final long GIB = 1L << 30;
   private static final int SEEDS = Boolean.getBoolean("ringhold.soak") ? 3_000 : 60;
@@ -57,8 +59,8 @@ class WeightPlannerTest {
 
   @Test
   void theLoadIsNotEvenedOutAtTheCostOfTheBytes() {
-    var busy = new Weight(8 * GIB, 5_000, 0);
-    var weights = List.of(busy, busy, new Weight(16 * GIB, 0, 0));
+    var busy = new ShardWeight(8 * GIB, 5_000, 0);
+    var weights = List.of(busy, busy, new ShardWeight(16 * GIB, 0, 0));
     assertThat(even("a a b", weights, 99)).isEqualTo("a a b");
     assertThat(even("a a b", reads(5_000, 5_000, 0), 99)).isEqualTo("b a b");
   }
@@ -78,9 +80,9 @@ class WeightPlannerTest {
               .mapToObj(node -> new Node("n" + node, "z" + random.nextInt(zones)))
               .toList();
       int shards = nodes.size() + random.nextInt(12);
-      List<Weight> weights =
+      List<ShardWeight> weights =
           Stream.generate(() ->
-                  new Weight(
+                  new ShardWeight(
                       skewed(random, 16 * GIB), skewed(random, 18_000), skewed(random, 4_000)))
               .limit(shards)
               .toList();
@@ -107,7 +109,7 @@ class WeightPlannerTest {
       List<List<String>> before,
       List<List<String>> after,
       List<Node> nodes,
-      List<Weight> weights) {
+      List<ShardWeight> weights) {
     var placed = new Placement(1, after);
     assertThat(PlacementPlanner.replan(placed, nodes, before.get(0).size()))
         .as(seed)
@@ -138,7 +140,7 @@ class WeightPlannerTest {
   }
 
   private static Stream<Burden> burdens(
-      List<List<String>> placement, List<Node> nodes, List<Weight> weights) {
+      List<List<String>> placement, List<Node> nodes, List<ShardWeight> weights) {
     return nodes.stream().map(node -> Burden.on(node.name(), placement, weights));
   }
 
@@ -162,15 +164,15 @@ class WeightPlannerTest {
     return (long) (most * Math.pow(random.nextDouble(), 3));
   }
 
-  private static Weight wavering(Weight weight, Random random) {
-    return new Weight(
+  private static ShardWeight wavering(ShardWeight weight, Random random) {
+    return new ShardWeight(
         weight.bytes() * random.nextInt(97, 104) / 100,
         weight.leading() * random.nextInt(97, 104) / 100,
         weight.following() * random.nextInt(97, 104) / 100);
   }
 
   /// @param placement a word for each shard, with a letter for each replica
-  private static String even(String placement, List<Weight> weights, long roomGib) {
+  private static String even(String placement, List<ShardWeight> weights, long roomGib) {
     List<Node> nodes = List.of(new Node("a", ""), new Node("b", ""));
     var replicas =
         Stream.of(placement.split(" ", -1))
@@ -185,11 +187,11 @@ class WeightPlannerTest {
     return nodes.stream().collect(Collectors.toMap(Node::name, node -> gib * GIB));
   }
 
-  private static List<Weight> sizes(long... gib) {
-    return LongStream.of(gib).mapToObj(size -> new Weight(size * GIB, 0, 0)).toList();
+  private static List<ShardWeight> sizes(long... gib) {
+    return LongStream.of(gib).mapToObj(size -> new ShardWeight(size * GIB, 0, 0)).toList();
   }
 
-  private static List<Weight> reads(long... perSecond) {
-    return LongStream.of(perSecond).mapToObj(reads -> new Weight(0, reads, 0)).toList();
+  private static List<ShardWeight> reads(long... perSecond) {
+    return LongStream.of(perSecond).mapToObj(reads -> new ShardWeight(0, reads, 0)).toList();
   }
 }

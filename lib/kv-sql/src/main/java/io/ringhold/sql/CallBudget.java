@@ -33,7 +33,7 @@ final class CallBudget {
     this.rowsMax = rowsMax;
   }
 
-  void count(Store.Entry entry) {
+  void count(SqlStore.Entry entry) {
     rows++;
     bytes += entry.key().length() + entry.value().length();
   }

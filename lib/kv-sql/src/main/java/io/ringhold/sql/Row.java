@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Evaluates SQL expressions against one stored entry, or one group of a GROUP BY.
 final class Row {
-  private final Store.@Nullable Entry entry;
+  private final SqlStore.@Nullable Entry entry;
   private final List<Value> group;
   private final CallBudget budget;
   private final Consumer<Expr.Binary> onMixedTypes;
   private @Nullable Map<String, JsonText> members;
 
   /// @param onMixedTypes is given each comparison of a text with a number
-  Row(Store.Entry entry, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
+  Row(SqlStore.Entry entry, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
     this.onMixedTypes = onMixedTypes;
     this.entry = entry;
     this.group = List.of();
@@ -33,7 +33,7 @@ final class Row {
     this.budget = budget;
   }
 
-  Store.Entry entry() {
+  SqlStore.Entry entry() {
     if (entry == null) {
       throw SqlException.invalid("VALUES cannot use columns. Put a text in single quotes: 'text'");
     }

@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Scans the rows that match a WHERE condition, until they end or the call's budget is spent.
 final class RowScanner {
-  private final Store store;
+  private final SqlStore store;
   private final Expr where;
   private final boolean reverse;
   private final CallBudget budget;
   private final RowNotices notices;
   private final Deque<KeyRange> ranges;
-  private final Deque<Store.Entry> page = new ArrayDeque<>();
-  private Store.@Nullable Pages pages;
+  private final Deque<SqlStore.Entry> page = new ArrayDeque<>();
+  private SqlStore.@Nullable Pages pages;
   private Bytes position;
   private Bytes lastKey = Bytes.EMPTY;
   private boolean hasAdvanced;
 
   /// @param position from an earlier reader; empty at the beginning
   RowScanner(
-      Store store,
+      SqlStore store,
       Expr where,
       boolean reverse,
       Bytes position,
@@ -49,7 +49,7 @@ final class RowScanner {
 
   @Nullable Row next() throws InterruptedException {
     while (!isAtEnd() && (isWithinKey() || !(hasAdvanced && budget.isSpent()))) {
-      Store.Entry entry = page.poll();
+      SqlStore.Entry entry = page.poll();
       if (entry == null) {
         fetch();
         continue;
@@ -67,7 +67,7 @@ final class RowScanner {
     return null;
   }
 
-  Row row(Store.Entry entry) {
+  Row row(SqlStore.Entry entry) {
     return new Row(entry, budget, notices::comparedMixedTypes);
   }
 
@@ -97,7 +97,7 @@ final class RowScanner {
 
   /// Whether the last key has another value. A cursor cannot point between the two.
   boolean isWithinKey() {
-    return page.peek() instanceof Store.Entry next && next.key().equals(lastKey);
+    return page.peek() instanceof SqlStore.Entry next && next.key().equals(lastKey);
   }
 
   boolean isAtEnd() {

@@ -6,7 +6,7 @@ import java.util.List;
 /// Runs one call of a SELECT: it streams, sorts or groups the matching rows.
 record SelectExecutor(
     Statement.Select select, Cursor cursor, CallBudget budget, RowNotices notices) {
-  CallResult run(Store store) throws InterruptedException {
+  CallResult run(SqlStore store) throws InterruptedException {
     var scanner =
         new RowScanner(
             store, select.where(), select.isReverse(), cursor.position(), budget, notices);

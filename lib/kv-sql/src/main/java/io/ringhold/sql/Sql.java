@@ -53,12 +53,12 @@ public final class Sql {
   }
 
   /// @throws SqlException also after some rows were changed; only the store knows how many
-  public static Result run(Call call, Function<String, Store> keyspaces)
+  public static Result run(Call call, Function<String, SqlStore> keyspaces)
       throws InterruptedException {
     return run(call, keyspaces, new CallBudget(CallBudget.ROWS_READ_MAX));
   }
 
-  static Result run(Call call, Function<String, Store> keyspaces, CallBudget budget)
+  static Result run(Call call, Function<String, SqlStore> keyspaces, CallBudget budget)
       throws InterruptedException {
     Statement statement =
         new Parser(System.currentTimeMillis(), call.parameters(), budget).parse(call.statement());
@@ -68,7 +68,7 @@ public final class Sql {
           "only a SELECT can read a snapshot; nothing was changed. Send this statement without asking for one");
     }
     Cursor cursor = Cursor.decode(call);
-    Store store = keyspaces.apply(statement.keyspace());
+    SqlStore store = keyspaces.apply(statement.keyspace());
     if (call.snapshot()) {
       store.readSnapshot(snapshotOf(cursor));
     }

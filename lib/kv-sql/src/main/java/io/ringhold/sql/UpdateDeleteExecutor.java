@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// is clear that they cannot be one write. A row is changed only if it still has the version that
 /// was read. Otherwise it is read again, so no update is lost.
 record UpdateDeleteExecutor(
-    Store store, RowScanner scanner, Expr where, Function<Row, Store.Change> change) {
+    SqlStore store, RowScanner scanner, Expr where, Function<Row, SqlStore.Change> change) {
 
   CallResult run(IsolationState isolation) throws InterruptedException {
     return switch (isolation) {
@@ -28,7 +28,7 @@ record UpdateDeleteExecutor(
     // This node may not have heard yet what the node of the last call knew.
     boolean hasTransactions = store.hasTransactions() || !earlier.keys().isEmpty();
     List<Bytes> keys = new ArrayList<>(earlier.keys());
-    List<Store.Change> found = new ArrayList<>();
+    List<SqlStore.Change> found = new ArrayList<>();
     long bytesRead = earlier.bytes();
     long bytes = 0;
     Optional<NonAtomicReason> why = Optional.empty();
@@ -47,11 +47,11 @@ record UpdateDeleteExecutor(
             List.of(), List.of(), 0, scanner.cursor(0, List.of()).withIsolation(matches));
       }
     }
-    List<Store.Change> before = reread(earlier.keys());
+    List<SqlStore.Change> before = reread(earlier.keys());
     if (isTooLarge(before)) {
       return resumeAt(keys.getFirst(), 0, NonAtomicReason.TOO_LARGE);
     }
-    List<Store.Change> all = Stream.concat(before.stream(), found.stream()).toList();
+    List<SqlStore.Change> all = Stream.concat(before.stream(), found.stream()).toList();
     if (why.isPresent() || isTooLarge(all)) {
       return rowByRow(all, why.orElse(NonAtomicReason.TOO_LARGE));
     }
@@ -75,9 +75,9 @@ record UpdateDeleteExecutor(
   }
 
   /// A conflict names one row, but others may have changed too. So all are read again.
-  private CallResult atomically(List<Store.Change> first, List<Bytes> keys)
+  private CallResult atomically(List<SqlStore.Change> first, List<Bytes> keys)
       throws InterruptedException {
-    List<Store.Change> changes = first;
+    List<SqlStore.Change> changes = first;
     while (!changes.isEmpty() && store.writeAtomically(changes).isPresent()) {
       store.awaitRetry();
       changes = reread(keys);
@@ -89,13 +89,13 @@ record UpdateDeleteExecutor(
   }
 
   /// The changes of the rows that still match. It stops early when they are too large.
-  private List<Store.Change> reread(List<Bytes> keys) throws InterruptedException {
-    List<Store.Change> changes = new ArrayList<>();
+  private List<SqlStore.Change> reread(List<Bytes> keys) throws InterruptedException {
+    List<SqlStore.Change> changes = new ArrayList<>();
     long bytes = 0;
     for (int next = 0; next < keys.size(); ) {
-      for (Optional<Store.Entry> entry : store.getAgain(keys.subList(next, keys.size()))) {
+      for (Optional<SqlStore.Entry> entry : store.getAgain(keys.subList(next, keys.size()))) {
         next++;
-        if (changeOf(entry).orElse(null) instanceof Store.Change one) {
+        if (changeOf(entry).orElse(null) instanceof SqlStore.Change one) {
           changes.add(one);
           bytes += one.bytes();
           if (NonAtomicReason.of(changes.size(), bytes, true).isPresent()) {
@@ -107,22 +107,22 @@ record UpdateDeleteExecutor(
     return changes;
   }
 
-  private static boolean isTooLarge(List<Store.Change> changes) {
-    long bytes = changes.stream().mapToLong(Store.Change::bytes).sum();
+  private static boolean isTooLarge(List<SqlStore.Change> changes) {
+    long bytes = changes.stream().mapToLong(SqlStore.Change::bytes).sum();
     return NonAtomicReason.of(changes.size(), bytes, true).isPresent();
   }
 
-  private Optional<Store.Change> changeOf(Optional<Store.Entry> entry) {
+  private Optional<SqlStore.Change> changeOf(Optional<SqlStore.Entry> entry) {
     return entry.map(scanner::row).filter(row -> row.compute(where).isTrue()).map(change);
   }
 
   /// @param collected in the order of their keys, which the reader has passed
-  private CallResult rowByRow(List<Store.Change> collected, NonAtomicReason why)
+  private CallResult rowByRow(List<SqlStore.Change> collected, NonAtomicReason why)
       throws InterruptedException {
     long changed = 0;
     // Finding them may have spent the budget, and under a low quota they take more than one call.
     var writing = new CallBudget(CallBudget.ROWS_READ_MAX);
-    for (List<Store.Change> some :
+    for (List<SqlStore.Change> some :
         collected.stream().gather(Gatherers.windowFixed(store.changesAtOnce())).toList()) {
       if (writing.isSpent()) {
         return resumeAt(some.getFirst().key(), changed, why);
@@ -143,8 +143,8 @@ record UpdateDeleteExecutor(
     return new CallResult(List.of(), List.of(), changed, next);
   }
 
-  private List<Store.Change> next() throws InterruptedException {
-    List<Store.Change> changes = new ArrayList<>();
+  private List<SqlStore.Change> next() throws InterruptedException {
+    List<SqlStore.Change> changes = new ArrayList<>();
     long bytes = 0;
     while (changes.size() < store.changesAtOnce()
         && bytes < CallBudget.PAGE_BYTES
@@ -156,9 +156,9 @@ record UpdateDeleteExecutor(
   }
 
   /// @return how many rows were changed
-  private int writeEach(List<Store.Change> changes) throws InterruptedException {
+  private int writeEach(List<SqlStore.Change> changes) throws InterruptedException {
     int changed = changes.size();
-    for (Store.Change conflict : store.write(changes)) {
+    for (SqlStore.Change conflict : store.write(changes)) {
       if (!retry(conflict.key())) {
         changed--;
       }
@@ -169,7 +169,7 @@ record UpdateDeleteExecutor(
   /// @return false if the row is gone or no longer matches
   private boolean retry(Bytes key) throws InterruptedException {
     while (true) {
-      Optional<Store.Change> reread = changeOf(store.get(key).stream().findFirst());
+      Optional<SqlStore.Change> reread = changeOf(store.get(key).stream().findFirst());
       if (reread.isEmpty() || store.write(List.of(reread.get())).isEmpty()) {
         return reread.isPresent();
       }

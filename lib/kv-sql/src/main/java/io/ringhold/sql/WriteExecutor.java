@@ -13,20 +13,23 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /// Runs INSERT, UPSERT, UPDATE and DELETE by computing the write for each row.
-record WriteExecutor(Store store, Cursor cursor, CallBudget budget, RowNotices notices) {
+record WriteExecutor(SqlStore store, Cursor cursor, CallBudget budget, RowNotices notices) {
 
   private static final Bytes EMPTY_OBJECT = Bytes.utf8("{}");
 
   CallResult insert(Statement.Insert insert) throws InterruptedException {
     var constants = new Row(List.of(), budget, notices::comparedMixedTypes);
-    Map<Bytes, Store.Change> changes = new LinkedHashMap<>();
+    Map<Bytes, SqlStore.Change> changes = new LinkedHashMap<>();
     long bytes = 0;
     for (Map<Expr, Expr> row : insert.rows()) {
       Bytes key = key(constants.compute(requireNonNull(row.get(Expr.Column.KEY))));
-      Store.Change change =
+      SqlStore.Change change =
           assigned(
-              new Store.Entry(
-                  key, EMPTY_OBJECT, insert.replaces() ? Store.Change.ANY : Store.Change.ABSENT, 0),
+              new SqlStore.Entry(
+                  key,
+                  EMPTY_OBJECT,
+                  insert.replaces() ? SqlStore.Change.ANY : SqlStore.Change.ABSENT,
+                  0),
               row,
               constants);
       if (changes.put(key, change) != null) {
@@ -38,22 +41,22 @@ record WriteExecutor(Store store, Cursor cursor, CallBudget budget, RowNotices n
     return put(List.copyOf(changes.values()));
   }
 
-  private CallResult put(List<Store.Change> changes) throws InterruptedException {
-    long bytes = changes.stream().mapToLong(Store.Change::bytes).sum();
+  private CallResult put(List<SqlStore.Change> changes) throws InterruptedException {
+    long bytes = changes.stream().mapToLong(SqlStore.Change::bytes).sum();
     Optional<NonAtomicReason> why =
         NonAtomicReason.of(changes.size(), bytes, store.hasTransactions());
     if (why.isEmpty()) {
       requireNew(store.writeAtomically(changes));
       return CallResult.atomic(changes.size());
     }
-    for (List<Store.Change> some :
+    for (List<SqlStore.Change> some :
         changes.stream().gather(Gatherers.windowFixed(store.changesAtOnce())).toList()) {
       requireNew(store.write(some).stream().findFirst());
     }
     return CallResult.lastOfRowByRow(changes.size(), why.get());
   }
 
-  private static void requireNew(Optional<Store.Change> refused) {
+  private static void requireNew(Optional<SqlStore.Change> refused) {
     if (refused.isPresent()) {
       throw new SqlException(
           SqlException.Reason.KEY_EXISTS,
@@ -76,16 +79,17 @@ record WriteExecutor(Store store, Cursor cursor, CallBudget budget, RowNotices n
   CallResult delete(Statement.Delete delete) throws InterruptedException {
     return change(
         delete.where(),
-        row -> new Store.Change(row.entry().key(), null, 0, row.entry().version(), false));
+        row -> new SqlStore.Change(row.entry().key(), null, 0, row.entry().version(), false));
   }
 
-  private CallResult change(Expr where, Function<Row, Store.Change> change)
+  private CallResult change(Expr where, Function<Row, SqlStore.Change> change)
       throws InterruptedException {
     var scanner = new RowScanner(store, where, false, cursor.position(), budget, notices);
     return new UpdateDeleteExecutor(store, scanner, where, change).run(cursor.isolation());
   }
 
-  private static Store.Change assigned(Store.Entry old, Map<Expr, Expr> assignments, Row row) {
+  private static SqlStore.Change assigned(
+      SqlStore.Entry old, Map<Expr, Expr> assignments, Row row) {
     Bytes value = old.value();
     long expiresAtMs = old.expiresAtMs();
     for (var assignment : assignments.entrySet()) {
@@ -111,7 +115,7 @@ record WriteExecutor(Store store, Cursor cursor, CallBudget budget, RowNotices n
       }
     }
     boolean keepsExpiry = expiresAtMs != 0 && expiresAtMs == old.expiresAtMs();
-    return new Store.Change(old.key(), value, expiresAtMs, old.version(), keepsExpiry);
+    return new SqlStore.Change(old.key(), value, expiresAtMs, old.version(), keepsExpiry);
   }
 
   private static long expiry(Value value) {

@@ -1,4 +1,4 @@
-/// SQL over keys and JSON values. [Sql] is the way in, and [Store] is all that it knows of a
+/// SQL over keys and JSON values. [Sql] is the way in, and [SqlStore] is all that it knows of a
 /// cluster.
 ///
 /// [Tokenizer] and [Parser] turn the text into a [Statement]. [KeyRanges] says which keys it has to

@@ -10,11 +10,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class AtomicStatementsTest {
   private static final String INCREMENT = "UPDATE t SET n = n + 1 WHERE n < 10";
   private static final Sql.Call CALL = new Sql.Call(INCREMENT, List.of(), "");

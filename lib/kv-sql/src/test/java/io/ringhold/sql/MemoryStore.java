@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /// A keyspace in memory, with small pages.
-class MemoryStore implements Store {
+class MemoryStore implements SqlStore {
   final NavigableMap<Bytes, Entry> entries = new TreeMap<>();
   private long version;
   long rowsRead;

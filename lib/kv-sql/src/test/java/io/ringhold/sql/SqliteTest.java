@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// SQLite runs the same random statements, and must give the same answers.
+@Tag("slow")
 class SqliteTest {
   private static final int ALL = 10_000;
 

@@ -89,16 +89,16 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Opens a shard that keeps all of its keys, see [#openShard(String, KeptKeys)].
+  /// Opens a shard that keeps all of its keys, see [#openShard(String, CompactionFilter)].
   public Shard openShard(String name) {
-    return openShard(name, KeptKeys.ALL);
+    return openShard(name, CompactionFilter.ALL);
   }
 
   /// Opens a shard as its manifest has it, or a new one. Several may be opened in parallel.
   ///
   /// @throws IllegalStateException when it is open already
   /// @throws StorageException.Corruption when its manifest is damaged or a table is missing
-  public Shard openShard(String name, KeptKeys kept) {
+  public Shard openShard(String name, CompactionFilter kept) {
     checkOpen();
     var directory = directory(name);
     if (names.putIfAbsent(name, true) != null) {

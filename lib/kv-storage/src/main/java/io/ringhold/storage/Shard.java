@@ -75,7 +75,7 @@ public final class Shard implements AutoCloseable {
   private volatile long visible;
   private volatile LogPosition applied;
 
-  Shard(String name, Engine engine, ShardFiles files, KeptKeys kept) {
+  Shard(String name, Engine engine, ShardFiles files, CompactionFilter kept) {
     this.name = name;
     this.engine = engine;
     this.files = files;

@@ -28,7 +28,7 @@ final class ShardUpkeep {
   private final Shard shard;
   private final Engine engine;
   private final ShardFiles files;
-  private final KeptKeys kept;
+  private final CompactionFilter kept;
   private final CompactionPicker picker;
   private final Compactor compactor;
   private final Reclaimer reclaimer;
@@ -61,7 +61,7 @@ final class ShardUpkeep {
     void run() throws IOException;
   }
 
-  ShardUpkeep(Shard shard, Engine engine, ShardFiles files, KeptKeys kept) {
+  ShardUpkeep(Shard shard, Engine engine, ShardFiles files, CompactionFilter kept) {
     this.shard = shard;
     this.engine = engine;
     this.files = files;

@@ -16,11 +16,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A damaged file gives an error or the right answer, never a wrong one.
+@Tag("slow")
 class DamageTest {
   private static final Path SHARD = Model.ROOT.resolve("s");
   private static final String DAMAGED = "damaged";

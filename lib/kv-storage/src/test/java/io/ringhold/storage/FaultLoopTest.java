@@ -7,11 +7,13 @@ import io.ringhold.storage.io.MemoryFileSystem.Fault;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Fails the I/O operations of one script in turn (see [Seeds#eachBelow]), then crashes and looks
 /// at what is left. `-Dringhold.seed=N` for operation N alone.
+@Tag("slow")
 class FaultLoopTest {
   private static final int WRITES = 500;
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and what is there is what it wrote, up to some batch.
 ///
 /// `-Dringhold.kills=500` for more.
+@Tag("slow")
 class KillTest {
   private static final int KILLS = Seeds.sample("ringhold.kills", 60);
 

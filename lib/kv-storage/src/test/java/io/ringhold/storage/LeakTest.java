@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Whatever is opened is closed again: files, locks, threads and memtables, also by what failed.
+@Tag("slow")
 class LeakTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final Bytes NOTE = Bytes.utf8("note");

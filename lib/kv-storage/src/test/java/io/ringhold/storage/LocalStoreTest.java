@@ -21,9 +21,11 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("slow")
 class LocalStoreTest {
   private static final Path ROOT = Path.of("/store");
   private static final LocalStoreOptions OPTIONS =

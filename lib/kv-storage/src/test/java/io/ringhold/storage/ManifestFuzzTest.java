@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Manifests with garbage in one edit, whose checksums are all right.
 ///
 /// `-Dringhold.mutations=1000000` for more.
+@Tag("slow")
 class ManifestFuzzTest {
   private static final int MUTATIONS = Seeds.sample("ringhold.mutations", 30_000);
   private static final Path SHARD = Model.ROOT.resolve("s");

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of an engine with several shards, under random options, against ledgers.
 ///
 /// `-Dringhold.histories=10000` for more.
+@Tag("slow")
 class MetamorphicTest {
   private static final int HISTORIES = Seeds.sample("ringhold.histories", 400);
   private static final int STEPS = 250;

@@ -3,10 +3,12 @@ package io.ringhold.storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Random histories against a sorted map. `-Dringhold.seed=N` repeats one.
+@Tag("slow")
 class ModelTest {
   private static final int HISTORIES = 60;
   private static final int STEPS = 400;

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A store with its own log loses power, or is killed, at any moment: what was promised is there,
 /// and what is there is a prefix of the history.
 ///
 /// `-Dringhold.cuts=2000` for more.
+@Tag("slow")
 class PowerCutTest {
   private static final int LIVES = 5;
   private static final int CUTS = Seeds.sample("ringhold.cuts", 1_000);

@@ -9,9 +9,11 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A disk that has room for a few tables, but not for a merge.
+@Tag("slow")
 class ReclaimTest {
   private static final int KEYS = 200;
   private static final int VALUE_BYTES = 300;

@@ -60,7 +60,7 @@ class ThreadsTest {
           }
         };
     // The picker asks too, but of deletes.
-    KeptKeys kept =
+    CompactionFilter kept =
         _ ->
             entry -> {
               if (!entry.tombstone()) {

@@ -84,7 +84,7 @@ public final class Coordinator implements TxnStateMachine {
   }
 
   @Override
-  public List<Action> start() {
+  public List<TxnAction> start() {
     if (plan == Plan.CHECK_FIRST && !isInOneShard(keys)) {
       List<TxnCondition> conditions = txn.part(keysAtTheAnchor()).conditions();
       if (!conditions.isEmpty()) {
@@ -95,7 +95,7 @@ public final class Coordinator implements TxnStateMachine {
     return beginAttempt();
   }
 
-  private List<Action> beginAttempt() {
+  private List<TxnAction> beginAttempt() {
     votes = NO_VOTES;
     lastKeys = keysAtTheAnchor();
     if (lastKeys.size() == keys.size()) {
@@ -112,7 +112,7 @@ public final class Coordinator implements TxnStateMachine {
     mayCommit = false;
     unprepared.clear();
     unprepared.addAll(heldKeys);
-    return prepares(heldKeys).<Action>map(Action.Send::new).toList();
+    return prepares(heldKeys).<TxnAction>map(TxnAction.Send::new).toList();
   }
 
   /// The ranges belong to them even if the routes change while they are asked.
@@ -126,7 +126,7 @@ public final class Coordinator implements TxnStateMachine {
   }
 
   @Override
-  public List<Action> on(TxnLogCommand sent, TxnReply reply) {
+  public List<TxnAction> on(TxnLogCommand sent, TxnReply reply) {
     if (phase == Phase.RESOLVING && sent instanceof TxnLogCommand.Resolve) {
       return hear(requireNonNull(finishing), sent, reply);
     }
@@ -153,12 +153,12 @@ public final class Coordinator implements TxnStateMachine {
   }
 
   /// The call's time is nearly over. The outcome follows after one more reply at most.
-  public List<Action> expire() {
+  public List<TxnAction> expire() {
     if (phase == Phase.RESOLVING) {
       phase = Phase.DONE;
       return List.of(
           run(requireNonNull(finishing).resolver().holder(), null),
-          new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
+          new TxnAction.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
     }
     return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(TxnFailureReason.DEADLINE);
   }
@@ -168,13 +168,13 @@ public final class Coordinator implements TxnStateMachine {
   /// nothing.
   ///
   /// @param reached the keys of all prepares that a shard may have applied, or may apply later
-  public List<Action> withdraw(List<Bytes> reached) {
+  public List<TxnAction> withdraw(List<Bytes> reached) {
     if (phase == Phase.DECIDING || phase == Phase.RESOLVING || phase == Phase.DONE) {
       throw new IllegalStateException("an attempt cannot be withdrawn while " + phase);
     }
     phase = Phase.DONE;
     var report =
-        new Action.Report(
+        new TxnAction.Report(
             new TxnOutcome.NotApplied(givenUp == null ? TxnFailureReason.DEADLINE : givenUp));
     return reached.isEmpty()
         ? List.of(report)
@@ -205,7 +205,7 @@ public final class Coordinator implements TxnStateMachine {
     };
   }
 
-  private List<Action> count(List<Bytes> prepared, TxnAnswer.Committed vote) {
+  private List<TxnAction> count(List<Bytes> prepared, TxnAnswer.Committed vote) {
     votes = votes.and(vote);
     if (votes.bytes() > limits.readBytes()) {
       return giveUp(TxnFailureReason.TOO_LARGE);
@@ -225,14 +225,14 @@ public final class Coordinator implements TxnStateMachine {
   }
 
   /// A failed condition is recorded, too: an earlier call may have committed, or a later one could.
-  private List<Action> decide(TxnAnswer answer) {
+  private List<TxnAction> decide(TxnAnswer answer) {
     phase = Phase.DECIDING;
     mayCommit = answer instanceof TxnAnswer.Committed;
     return send(new TxnLogCommand.Decide(attempt, answer, keys));
   }
 
   /// The decision may be that of another attempt, or of an earlier call.
-  private List<Action> finish(TxnRow.Decision decision) {
+  private List<TxnAction> finish(TxnRow.Decision decision) {
     var verdict = new TxnReply.Decided(decision);
     boolean isOwn = decision.attempt().equals(attempt);
     boolean commits = decision.answer() instanceof TxnAnswer.Committed;
@@ -263,8 +263,8 @@ public final class Coordinator implements TxnStateMachine {
     return both(isOwn ? List.of() : resolveOwn(verdict), resolver.start());
   }
 
-  private List<Action> hear(Finishing rest, TxnLogCommand sent, TxnReply reply) {
-    List<Action> next = rest.resolver().on(sent, reply);
+  private List<TxnAction> hear(Finishing rest, TxnLogCommand sent, TxnReply reply) {
+    List<TxnAction> next = rest.resolver().on(sent, reply);
     if (reply instanceof TxnReply.Done(var more)) {
       written.putAll(more);
       sent.target().forEach(rest.unheard()::remove);
@@ -273,7 +273,7 @@ public final class Coordinator implements TxnStateMachine {
       return next;
     }
     phase = Phase.DONE;
-    return both(next, List.of(new Action.Report(outcome(rest.answer()))));
+    return both(next, List.of(new TxnAction.Report(outcome(rest.answer()))));
   }
 
   private TxnOutcome outcome(TxnAnswer answer) {
@@ -284,29 +284,29 @@ public final class Coordinator implements TxnStateMachine {
         : new TxnOutcome.Answered(answer, Map.copyOf(written));
   }
 
-  private List<Action> repeat(TxnLogCommand sent) {
+  private List<TxnAction> repeat(TxnLogCommand sent) {
     if (sent instanceof TxnLogCommand.Prepare) {
-      return prepares(sent.target()).<Action>map(Action.SendLater::new).toList();
+      return prepares(sent.target()).<TxnAction>map(TxnAction.SendLater::new).toList();
     }
     // It may have committed before the split, and that decision knows of no intents to resolve.
     if (phase == Phase.COMMITTING && !isInOneShard(lastKeys)) {
       return abort();
     }
-    return List.of(new Action.SendLater(sent));
+    return List.of(new TxnAction.SendLater(sent));
   }
 
-  private List<Action> tryAgain(TxnReply.Aborted aborted) {
-    List<Action> release = resolveOwn(aborted);
+  private List<TxnAction> tryAgain(TxnReply.Aborted aborted) {
+    List<TxnAction> release = resolveOwn(aborted);
     attempt = attempt.next();
     return both(release, beginAttempt());
   }
 
-  private List<Action> giveUp(TxnFailureReason reason) {
+  private List<TxnAction> giveUp(TxnFailureReason reason) {
     givenUp = reason;
     return phase == Phase.ABORTING ? List.of() : abort();
   }
 
-  private List<Action> abort() {
+  private List<TxnAction> abort() {
     phase = Phase.ABORTING;
     // One that was to commit in one shard may have claims, which a split has divided.
     heldKeys = keys;
@@ -314,25 +314,25 @@ public final class Coordinator implements TxnStateMachine {
   }
 
   /// The anchor has not confirmed the abort.
-  private List<Action> endUnconfirmed(TxnFailureReason reason) {
+  private List<TxnAction> endUnconfirmed(TxnFailureReason reason) {
     return mayCommit
         ? end(new TxnOutcome.Unknown(reason), null)
         : end(new TxnOutcome.NotApplied(reason), new TxnReply.Aborted());
   }
 
-  private List<Action> end(TxnOutcome outcome, @Nullable TxnReply verdict) {
+  private List<TxnAction> end(TxnOutcome outcome, @Nullable TxnReply verdict) {
     phase = Phase.DONE;
-    return both(resolveOwn(verdict), List.of(new Action.Report(outcome)));
+    return both(resolveOwn(verdict), List.of(new TxnAction.Report(outcome)));
   }
 
-  private List<Action> resolveOwn(@Nullable TxnReply verdict) {
+  private List<TxnAction> resolveOwn(@Nullable TxnReply verdict) {
     return heldKeys.isEmpty()
         ? List.of()
         : List.of(run(new LockHolder(attempt, heldKeys), verdict));
   }
 
-  private Action run(LockHolder holder, @Nullable TxnReply verdict) {
-    return new Action.Run(new TxnResolver(routes, holder, verdict));
+  private TxnAction run(LockHolder holder, @Nullable TxnReply verdict) {
+    return new TxnAction.Run(new TxnResolver(routes, holder, verdict));
   }
 
   private boolean isInOneShard(List<Bytes> some) {
@@ -344,11 +344,11 @@ public final class Coordinator implements TxnStateMachine {
         .map(part -> new TxnLogCommand.Prepare(attempt, txn.part(part)));
   }
 
-  private static List<Action> send(TxnLogCommand command) {
-    return List.of(new Action.Send(command));
+  private static List<TxnAction> send(TxnLogCommand command) {
+    return List.of(new TxnAction.Send(command));
   }
 
-  private static List<Action> both(List<Action> first, List<Action> second) {
+  private static List<TxnAction> both(List<TxnAction> first, List<TxnAction> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

@@ -32,18 +32,18 @@ public final class TxnResolver implements TxnStateMachine {
   }
 
   /// If so, it does not need the anchor's shard.
-  public boolean knowsFate() {
+  public boolean knowsResolution() {
     return verdict != null;
   }
 
   @Override
-  public List<Action> start() {
+  public List<TxnAction> start() {
     var abort = new TxnLogCommand.Abort(holder.attempt());
-    return verdict == null ? List.of(new Action.Send(abort)) : on(abort, verdict);
+    return verdict == null ? List.of(new TxnAction.Send(abort)) : on(abort, verdict);
   }
 
   @Override
-  public List<Action> on(TxnLogCommand sent, TxnReply reply) {
+  public List<TxnAction> on(TxnLogCommand sent, TxnReply reply) {
     return switch (reply) {
       case TxnReply.Decided(var decision) ->
           switch (decision.resolutionOf(holder.attempt())) {
@@ -60,16 +60,16 @@ public final class TxnResolver implements TxnStateMachine {
           sent instanceof TxnLogCommand.Resolve resolve ? resolved(resolve) : List.of();
       case TxnReply.Elsewhere _, TxnReply.Silent _, TxnReply.Refused _ ->
           sent instanceof TxnLogCommand.Resolve(var _, var keys, var resolution)
-              ? commands(keys, resolution).<Action>map(Action.SendLater::new).toList()
-              : List.of(new Action.SendLater(sent));
+              ? commands(keys, resolution).<TxnAction>map(TxnAction.SendLater::new).toList()
+              : List.of(new TxnAction.SendLater(sent));
       case TxnReply.Voted _, TxnReply.Blocked _ ->
           throw new IllegalArgumentException(reply + " is no reply to " + sent);
     };
   }
 
-  private List<Action> resolve(List<Bytes> keys, IntentResolution resolution) {
+  private List<TxnAction> resolve(List<Bytes> keys, IntentResolution resolution) {
     unresolved.addAll(keys);
-    return commands(keys, resolution).<Action>map(Action.Send::new).toList();
+    return commands(keys, resolution).<TxnAction>map(TxnAction.Send::new).toList();
   }
 
   private Stream<TxnLogCommand> commands(List<Bytes> keys, IntentResolution resolution) {
@@ -77,10 +77,10 @@ public final class TxnResolver implements TxnStateMachine {
         .map(part -> new TxnLogCommand.Resolve(holder.attempt(), part, resolution));
   }
 
-  private List<Action> resolved(TxnLogCommand.Resolve resolve) {
+  private List<TxnAction> resolved(TxnLogCommand.Resolve resolve) {
     resolve.keys().forEach(unresolved::remove);
     return unresolved.isEmpty() && resolve.resolution() instanceof IntentResolution.Committed
-        ? List.of(new Action.Send(new TxnLogCommand.Settle(holder.attempt())))
+        ? List.of(new TxnAction.Send(new TxnLogCommand.Settle(holder.attempt())))
         : List.of();
   }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.txn.Oracle.Finding;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each protection is removed in turn, and the simulation must find what it protects against.
+@Tag("slow")
 class ControlsTest {
   @Test
   void aPrepareThatChecksNoConditionIsCaught() {

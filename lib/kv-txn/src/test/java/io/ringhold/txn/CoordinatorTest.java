@@ -36,8 +36,8 @@ class CoordinatorTest {
   private static final Map<Bytes, TxnWriteResult> AT_A = Map.of(A, version(1));
   private static final Map<Bytes, TxnWriteResult> AT_B = Map.of(B, version(2));
   private static final Map<Bytes, TxnWriteResult> AT_BOTH = Map.of(A, version(1), B, version(2));
-  private static final Action LOST =
-      new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.ANSWER_LOST));
+  private static final TxnAction LOST =
+      new TxnAction.Report(new TxnOutcome.Unknown(TxnFailureReason.ANSWER_LOST));
 
   private int shardOfB = 1;
   private final Coordinator coordinator = coordinator(TXN);
@@ -66,7 +66,7 @@ class CoordinatorTest {
     assertThat(coordinator.on(DECIDE, decided(FIRST, committedAt(9), AT_A, B)))
         .containsExactly(send(RESOLVE_B));
     assertThat(coordinator.on(RESOLVE_B, new TxnReply.Silent()))
-        .containsExactly(new Action.SendLater(RESOLVE_B));
+        .containsExactly(new TxnAction.SendLater(RESOLVE_B));
     assertThat(coordinator.on(RESOLVE_B, new TxnReply.Done(AT_B)))
         .containsExactly(send(new TxnLogCommand.Settle(FIRST)), answered(committedAt(9)));
   }
@@ -78,7 +78,7 @@ class CoordinatorTest {
 
     assertThat(withResolvers(coordinator.expire()))
         .containsExactly(
-            send(ABORT), new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
+            send(ABORT), new TxnAction.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
     assertThat(coordinator.on(RESOLVE_B, new TxnReply.Done(AT_B))).isEmpty();
   }
 
@@ -105,7 +105,7 @@ class CoordinatorTest {
     assertThat(reader.on(new TxnLogCommand.Prepare(FIRST, reading(B)), new TxnReply.Voted(large)))
         .containsExactly(send(decide));
     assertThat(reader.on(decide, decided(FIRST, recorded, B)))
-        .endsWith(new Action.Report(new TxnOutcome.Answered(large, Map.of())));
+        .endsWith(new TxnAction.Report(new TxnOutcome.Answered(large, Map.of())));
   }
 
   @Test
@@ -125,7 +125,7 @@ class CoordinatorTest {
 
     assertThat(coordinator.on(PREPARE_B, second)).containsExactly(send(ABORT));
     assertThat(coordinator.on(ABORT, new TxnReply.Aborted()))
-        .endsWith(new Action.Report(new TxnOutcome.NotApplied(TxnFailureReason.TOO_LARGE)));
+        .endsWith(new TxnAction.Report(new TxnOutcome.NotApplied(TxnFailureReason.TOO_LARGE)));
   }
 
   @Test
@@ -146,7 +146,7 @@ class CoordinatorTest {
 
     assertThat(withResolvers(coordinator.on(PREPARE_B, new TxnReply.Blocked(List.of(younger)))))
         .containsExactly(
-            send(new TxnLogCommand.Abort(younger.attempt())), new Action.SendLater(PREPARE_B));
+            send(new TxnLogCommand.Abort(younger.attempt())), new TxnAction.SendLater(PREPARE_B));
   }
 
   @Test
@@ -187,7 +187,7 @@ class CoordinatorTest {
 
     assertThat(coordinator.expire()).containsExactly(send(ABORT));
     assertThat(coordinator.on(ABORT, new TxnReply.Silent()))
-        .endsWith(new Action.Report(new TxnOutcome.NotApplied(TxnFailureReason.DEADLINE)));
+        .endsWith(new TxnAction.Report(new TxnOutcome.NotApplied(TxnFailureReason.DEADLINE)));
   }
 
   @Test
@@ -196,7 +196,7 @@ class CoordinatorTest {
 
     assertThat(withResolvers(coordinator.on(ABORT, new TxnReply.Silent())))
         .containsExactly(
-            send(ABORT), new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
+            send(ABORT), new TxnAction.Report(new TxnOutcome.Unknown(TxnFailureReason.DEADLINE)));
   }
 
   @Test
@@ -204,7 +204,7 @@ class CoordinatorTest {
     expireWhileDeciding();
 
     assertThat(coordinator.on(ABORT, new TxnReply.Refused(TxnFailureReason.FORGOTTEN)))
-        .endsWith(new Action.Report(new TxnOutcome.Unknown(TxnFailureReason.FORGOTTEN)));
+        .endsWith(new TxnAction.Report(new TxnOutcome.Unknown(TxnFailureReason.FORGOTTEN)));
   }
 
   @Test
@@ -212,7 +212,7 @@ class CoordinatorTest {
     expireWhileDeciding();
 
     assertThat(coordinator.on(ABORT, new TxnReply.Aborted()))
-        .endsWith(new Action.Report(new TxnOutcome.NotApplied(TxnFailureReason.DEADLINE)));
+        .endsWith(new TxnAction.Report(new TxnOutcome.NotApplied(TxnFailureReason.DEADLINE)));
   }
 
   @Test
@@ -237,7 +237,7 @@ class CoordinatorTest {
 
     assertThat(wary.start()).containsExactly(send(check));
     assertThat(wary.on(check, decided(FIRST, failed)))
-        .containsExactly(new Action.Report(new TxnOutcome.Answered(failed, Map.of())));
+        .containsExactly(new TxnAction.Report(new TxnOutcome.Answered(failed, Map.of())));
   }
 
   /// A released build may have decided such a transaction under its shortest key.
@@ -283,19 +283,21 @@ class CoordinatorTest {
   }
 
   /// With the first actions of each resolver in its place.
-  private static List<Action> withResolvers(List<Action> actions) {
+  private static List<TxnAction> withResolvers(List<TxnAction> actions) {
     return actions.stream()
         .flatMap(action ->
-            action instanceof Action.Run run ? run.resolver().start().stream() : Stream.of(action))
+            action instanceof TxnAction.Run run
+                ? run.resolver().start().stream()
+                : Stream.of(action))
         .toList();
   }
 
-  private static Action resolve(Bytes key, IntentResolution resolution) {
+  private static TxnAction resolve(Bytes key, IntentResolution resolution) {
     return send(new TxnLogCommand.Resolve(FIRST, List.of(key), resolution));
   }
 
-  private static Action answered(TxnAnswer answer) {
-    return new Action.Report(new TxnOutcome.Answered(answer, AT_BOTH));
+  private static TxnAction answered(TxnAnswer answer) {
+    return new TxnAction.Report(new TxnOutcome.Answered(answer, AT_BOTH));
   }
 
   /// Each row repeats it, so a long one would turn a small request into megabytes.
@@ -306,7 +308,7 @@ class CoordinatorTest {
     assertThat(
             new Coordinator(_ -> 0, limits, Examples.issuedAt(1), 1, txn, Plan.ANCHOR_LAST).start())
         .containsExactly(
-            new Action.Send(
+            new TxnAction.Send(
                 new TxnLogCommand.Commit(
                     new Attempt(Examples.issuedAt(1), Examples.B, 1, 0), txn)));
   }

@@ -58,8 +58,8 @@ final class Examples {
     return new TxnWriteResult(version, false, Value.NEVER);
   }
 
-  static Action send(TxnLogCommand command) {
-    return new Action.Send(command);
+  static TxnAction send(TxnLogCommand command) {
+    return new TxnAction.Send(command);
   }
 
   static boolean isIn(KeyRange range, Bytes key) {

@@ -92,13 +92,13 @@ enum Flaw {
   }
 
   /// What a machine does with a reply.
-  List<Action> react(TxnStateMachine machine, TxnLogCommand sent, TxnReply reply) {
-    List<Action> actions = machine.on(sent, distort(sent, reply));
+  List<TxnAction> react(TxnStateMachine machine, TxnLogCommand sent, TxnReply reply) {
+    List<TxnAction> actions = machine.on(sent, distort(sent, reply));
     boolean skipsTheAbort =
         this == SAME_ATTEMPT_AFTER_A_SPLIT
             && !(reply instanceof TxnReply.Refused)
             && sent instanceof TxnLogCommand.Commit
-            && actions.contains(new Action.Send(new TxnLogCommand.Abort(sent.attempt())));
+            && actions.contains(new TxnAction.Send(new TxnLogCommand.Abort(sent.attempt())));
     return skipsTheAbort ? machine.start() : actions;
   }
 

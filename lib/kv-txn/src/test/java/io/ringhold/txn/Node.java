@@ -90,22 +90,22 @@ final class Node implements TxnRoutes {
       this.client = client;
     }
 
-    void step(Supplier<List<Action>> actions) {
+    void step(Supplier<List<TxnAction>> actions) {
       if (born != life) {
         return;
       }
-      for (Action action : actions.get()) {
+      for (TxnAction action : actions.get()) {
         if (stage.strikes(stage.weather.kills())) {
           Sightings.killedBefore(action).ifPresent(stage.tally::count);
           life++;
           return;
         }
         switch (action) {
-          case Action.Send(var command) -> send(command);
-          case Action.SendLater(var command) ->
-              stage.afterAPause(() -> step(() -> List.of(new Action.Send(command))));
-          case Action.Run(var resolver) -> resolve(resolver);
-          case Action.Report(var outcome) -> client.accept(outcome);
+          case TxnAction.Send(var command) -> send(command);
+          case TxnAction.SendLater(var command) ->
+              stage.afterAPause(() -> step(() -> List.of(new TxnAction.Send(command))));
+          case TxnAction.Run(var resolver) -> resolve(resolver);
+          case TxnAction.Report(var outcome) -> client.accept(outcome);
         }
       }
     }
@@ -118,7 +118,7 @@ final class Node implements TxnRoutes {
           reply -> step(() -> hear(command, reply.orElseGet(TxnReply.Silent::new))));
     }
 
-    private List<Action> hear(TxnLogCommand sent, TxnReply reply) {
+    private List<TxnAction> hear(TxnLogCommand sent, TxnReply reply) {
       if (reply instanceof TxnReply.Elsewhere) {
         hearOfChanges();
         stage.tally.countIf(

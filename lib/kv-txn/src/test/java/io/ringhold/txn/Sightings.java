@@ -60,16 +60,17 @@ final class Sightings {
         : decision.isFinished() ? null : Event.COMMITTED_ACROSS_SHARDS;
   }
 
-  static Optional<Event> killedBefore(Action action) {
+  static Optional<Event> killedBefore(TxnAction action) {
     return Optional.ofNullable(
         switch (action) {
-          case Action.Send(TxnLogCommand.Prepare _) -> Event.KILLED_BEFORE_A_PREPARE;
-          case Action.Send(TxnLogCommand.Decide _), Action.Send(TxnLogCommand.PrepareAndDecide _) ->
+          case TxnAction.Send(TxnLogCommand.Prepare _) -> Event.KILLED_BEFORE_A_PREPARE;
+          case TxnAction.Send(TxnLogCommand.Decide _),
+              TxnAction.Send(TxnLogCommand.PrepareAndDecide _) ->
               Event.KILLED_BEFORE_THE_DECISION;
-          case Action.Send(TxnLogCommand.Resolve _) -> Event.KILLED_BEFORE_A_RESOLVE;
-          case Action.Send(TxnLogCommand.Settle _) -> Event.KILLED_BEFORE_SETTLING;
-          case Action.Report _ -> Event.KILLED_BEFORE_THE_REPORT;
-          case Action _ -> null;
+          case TxnAction.Send(TxnLogCommand.Resolve _) -> Event.KILLED_BEFORE_A_RESOLVE;
+          case TxnAction.Send(TxnLogCommand.Settle _) -> Event.KILLED_BEFORE_SETTLING;
+          case TxnAction.Report _ -> Event.KILLED_BEFORE_THE_REPORT;
+          case TxnAction _ -> null;
         });
   }
 }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories with faults. `-Dringhold.seed=N` is the seed of the first, and
 /// `-Dringhold.histories=N` their number.
+@Tag("slow")
 class SimulationTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
   private static final int HISTORIES =

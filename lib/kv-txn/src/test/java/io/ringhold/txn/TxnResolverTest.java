@@ -28,7 +28,7 @@ class TxnResolverTest {
   void itAsksTheAnchorUntilThatAnswers() {
     assertThat(resolver.start()).containsExactly(send(ABORT));
     assertThat(resolver.on(ABORT, new TxnReply.Silent()))
-        .containsExactly(new Action.SendLater(ABORT));
+        .containsExactly(new TxnAction.SendLater(ABORT));
     assertThat(resolver.on(ABORT, new TxnReply.Aborted()))
         .containsExactly(send(resolve(ABORTED, B)));
     assertThat(resolver.on(resolve(ABORTED, B), DONE)).isEmpty();
@@ -38,9 +38,9 @@ class TxnResolverTest {
   void noRefusalButForgottenProvesAnAbort() {
     var full = new TxnReply.Refused(TxnFailureReason.FULL);
 
-    assertThat(resolver.on(ABORT, full)).containsExactly(new Action.SendLater(ABORT));
+    assertThat(resolver.on(ABORT, full)).containsExactly(new TxnAction.SendLater(ABORT));
     assertThat(resolver.on(resolve(COMMITTED, B), full))
-        .containsExactly(new Action.SendLater(resolve(COMMITTED, B)));
+        .containsExactly(new TxnAction.SendLater(resolve(COMMITTED, B)));
     assertThat(resolver.on(ABORT, new TxnReply.Refused(TxnFailureReason.FORGOTTEN)))
         .containsExactly(send(resolve(ABORTED, B)));
   }
@@ -68,8 +68,8 @@ class TxnResolverTest {
 
     assertThat(resolver.on(resolve(COMMITTED, B, C), new TxnReply.Elsewhere()))
         .containsExactly(
-            new Action.SendLater(resolve(COMMITTED, B)),
-            new Action.SendLater(resolve(COMMITTED, C)));
+            new TxnAction.SendLater(resolve(COMMITTED, B)),
+            new TxnAction.SendLater(resolve(COMMITTED, C)));
   }
 
   private static TxnLogCommand resolve(IntentResolution resolution, Bytes... keys) {

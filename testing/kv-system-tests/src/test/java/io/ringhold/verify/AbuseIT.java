@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +21,7 @@ import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvClient;
 import io.ringhold.fixtures.AccessMatrix;
 import io.ringhold.fixtures.Http2;
+import io.ringhold.fixtures.Soak;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

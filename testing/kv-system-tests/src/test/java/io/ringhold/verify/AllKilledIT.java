@@ -1,16 +1,16 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
-import io.ringhold.fixtures.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.fixtures.Seeds;
+import io.ringhold.fixtures.Soak;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("main")
+@Tag("smoke")
 class AllKilledIT {
   private static final int WRITERS = Soak.or(24, 64);
   private static final int OPERATIONS_EACH = 40;

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static io.ringhold.verify.WatchIT.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +25,7 @@ import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Siblings;
 import io.ringhold.client.Watch;
+import io.ringhold.fixtures.Soak;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;

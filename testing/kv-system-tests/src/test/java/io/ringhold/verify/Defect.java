@@ -15,7 +15,7 @@ import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /// The negative controls that patch the source of kv-server. Each replaces one piece of text, so
-/// the server needs no switch for it. [DefectTest] compiles them all.
+/// the server needs no switch for it. [DefectIT] compiles them all.
 public enum Defect {
   CACHED_READS(
       "raft/replica/ReplicaReader.java",
@@ -90,13 +90,13 @@ public enum Defect {
       "request/TransactionHandler.java",
       "new Txn(checks, reads, writes)",
       "new Txn(writes.isEmpty() ? checks : List.of(), reads, writes)"),
-  UNPINNED_SNAPSHOT("request/PagedScan.java", "return cut == null", "return true"),
+  UNPINNED_SNAPSHOT("request/PagedScan.java", "return token == null", "return true"),
   NO_LIMIT_BEFORE_LOGIN(
       "edge/connections/PreLoginThrottle.java", "unpaidBytes > bytesAtOnce", "false"),
   UNAUTHORIZED_SCANS(
       "request/RequestAuthorizer.java",
-      "if (use.reads() ",
-      "if (use.reads() && use.range() == null "),
+      "if (access.reads() ",
+      "if (access.reads() && access.range() == null "),
   WRONG_BACKUP_DIGEST("edge/admin/BackupDigest.java", "digest.add(cursor);", ""),
   BLOCKED_LEADER_STAYS(
       "raft/leadership/LeaderFitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false"),

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -10,6 +9,7 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.fixtures.Soak;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

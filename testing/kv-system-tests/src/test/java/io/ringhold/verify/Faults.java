@@ -1,9 +1,9 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Seeds;
 import static java.util.Objects.requireNonNullElse;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.fixtures.Seeds;
 import io.ringhold.verify.nemesis.FaketimeClocks;
 import io.ringhold.verify.nemesis.FaultKind;
 import io.ringhold.verify.nemesis.FaultLog;

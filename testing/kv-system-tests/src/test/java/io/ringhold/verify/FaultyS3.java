@@ -1,9 +1,9 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Prerequisite;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.backup.Bucket;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class FaultyS3 implements AutoCloseable {
   private volatile String requests = "";
 
   FaultyS3(Path directory) throws IOException {
-    Prerequisite.require(
+    assumeTrue(
         Stream.of(System.getenv("PATH").split(":"))
             .anyMatch(bin -> Files.isExecutable(Path.of(bin, "versitygw"))),
         "versitygw is not installed");

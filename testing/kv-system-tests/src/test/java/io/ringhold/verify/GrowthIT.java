@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.fixtures.Soak;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static io.ringhold.verify.WithUsers.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +14,7 @@ import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Scope;
+import io.ringhold.fixtures.Soak;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;

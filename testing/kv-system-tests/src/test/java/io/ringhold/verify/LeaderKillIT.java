@@ -1,13 +1,13 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
-import io.ringhold.fixtures.Seeds;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.client.KvClient;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.fixtures.Seeds;
+import io.ringhold.fixtures.Soak;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("main")
+@Tag("smoke")
 class LeaderKillIT {
   private static final int WRITERS = Soak.or(24, 64);
   private static final int OPERATIONS_EACH = 80;

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +9,7 @@ import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
+import io.ringhold.fixtures.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
-import io.ringhold.fixtures.Seeds;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +8,8 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
+import io.ringhold.fixtures.Seeds;
+import io.ringhold.fixtures.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Random;

@@ -1,11 +1,11 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Prerequisite;
-import io.ringhold.fixtures.Soak;
-import io.ringhold.fixtures.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringhold.fixtures.Seeds;
+import io.ringhold.fixtures.Soak;
 import io.ringhold.verify.nemesis.PowerCutDisks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ class PowerCutIT {
 
   @BeforeAll
   static void onlyWherePowerCanBeCut() {
-    Prerequisite.require(PowerCutDisks.arePossible(), PowerCutDisks.howToGetThem());
+    assumeTrue(PowerCutDisks.arePossible(), PowerCutDisks.howToGetThem());
   }
 
   @Test
@@ -42,7 +42,7 @@ class PowerCutIT {
   void aServerWhoseSyncsDoNothingIsCaughtLosingIt() throws Exception {
     Path lie = clusters.directory().resolve("lie");
     Path library = libraryThatDoesNotSyncOnceThereIs(lie);
-    Prerequisite.require(Files.exists(library), "there is no C compiler (cc), so all is synced");
+    assumeTrue(Files.exists(library), "there is no C compiler (cc), so all is synced");
     NodeEnvironment lying =
         () -> {
           NodeEnvironment.Place place = disks.next();

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +24,7 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
+import io.ringhold.fixtures.Soak;
 import io.ringhold.ring.Sharding;
 import io.ringhold.tooling.connection.EpochRetry;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +17,7 @@ import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.NodeStatus;
+import io.ringhold.fixtures.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +7,7 @@ import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
+import io.ringhold.fixtures.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

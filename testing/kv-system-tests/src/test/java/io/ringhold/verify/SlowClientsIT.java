@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +11,7 @@ import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
+import io.ringhold.fixtures.Soak;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

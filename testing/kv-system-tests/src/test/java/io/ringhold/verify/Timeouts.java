@@ -1,6 +1,7 @@
 package io.ringhold.verify;
 
 import io.ringhold.fixtures.Soak;
+
 /// How much of its times for elections, reloads and stalls a node waits. In a soak it is all of it.
 enum Timeouts {
   FULL(1),

@@ -1,12 +1,12 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
+import io.ringhold.fixtures.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import io.ringhold.fixtures.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +13,7 @@ import io.ringhold.client.Operation;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
+import io.ringhold.fixtures.Soak;
 import io.ringhold.ring.Sharding;
 import java.io.IOException;
 import java.time.Duration;

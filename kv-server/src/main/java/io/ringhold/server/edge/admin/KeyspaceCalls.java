@@ -9,7 +9,7 @@ import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
 import io.ringhold.api.admin.v1.Quorums;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.SetQuorumsRequest;
-import io.ringhold.available.Policy;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.KeyspaceAdminCommands;
@@ -71,7 +71,7 @@ public final class KeyspaceCalls {
     }
     byte[] secret = new byte[SECRET_BYTES];
     RANDOM.nextBytes(secret);
-    Policy policy = Policy.valueOf(request.getAvailable().getPolicy().name());
+    ConflictPolicy policy = ConflictPolicy.valueOf(request.getAvailable().getPolicy().name());
     Quorums asked = request.getAvailable().getQuorums();
     return commands.available(
         created,

@@ -1,8 +1,8 @@
 package io.ringhold.server.edge.http;
 
 import io.ringhold.available.Change;
+import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Mode;
-import io.ringhold.available.Policy;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.AvailableLayout;
@@ -59,7 +59,7 @@ record AvailableKeyEndpoints(NodeHolder nodes) {
       throw KeyEndpoints.notFound(request.key());
     }
     if (keyspace(request).available() instanceof AvailableLayout available
-        && available.policy() == Policy.ADD_WINS_SET) {
+        && available.policy() == ConflictPolicy.ADD_WINS_SET) {
       return all(200, found);
     }
     return found.all().size() > 1

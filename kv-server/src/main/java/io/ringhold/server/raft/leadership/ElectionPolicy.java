@@ -47,10 +47,10 @@ public final class ElectionPolicy {
 
   /// @throws IOException when the replica is closed
   public ElectionCandidate candidate(Replica replica) throws IOException {
-    TermIndex last = RaftMemberView.lastEntry(replica.seat().division());
+    TermIndex last = RaftMemberView.lastEntry(replica.view().division());
     long index = last == null ? -1 : last.getIndex();
     return new ElectionCandidate(
-        replica.seat().peerId(),
+        replica.view().peerId(),
         last == null ? 0 : last.getTerm(),
         index,
         fitness.isFit(replica, index),
@@ -61,13 +61,13 @@ public final class ElectionPolicy {
   private boolean hasLostLeader(Replica replica) {
     return (lostAtNanos.get(replica.shard()) instanceof Long lostAt
             && System.nanoTime() - lostAt < timing.electionMin().toNanos())
-        || replica.seat().hearsNoLeader(timing.electionMin());
+        || replica.view().hearsNoLeader(timing.electionMin());
   }
 
   private List<ElectionCandidate> candidates(Replica replica, List<String> voters)
       throws IOException {
     List<String> others =
-        voters.stream().filter(id -> !id.equals(replica.seat().peerId())).toList();
+        voters.stream().filter(id -> !id.equals(replica.view().peerId())).toList();
     List<ElectionCandidate> all = new ArrayList<>(peers.candidates(others, replica.shard()));
     if (others.size() < voters.size()) {
       all.add(candidate(replica));
@@ -83,10 +83,10 @@ public final class ElectionPolicy {
       return false;
     }
     long since = yieldsSinceNanos.computeIfAbsent(replica.shard(), _ -> System.nanoTime());
-    List<String> voters = replica.seat().voters();
+    List<String> voters = replica.view().voters();
     return System.nanoTime() - since < timing.yielding().toNanos()
         && ElectionCandidate.best(candidates(replica, voters), voters.size())
-            .map(best -> best.isFit() && !best.peerId().equals(replica.seat().peerId()))
+            .map(best -> best.isFit() && !best.peerId().equals(replica.view().peerId()))
             .orElse(true);
   }
 
@@ -94,9 +94,9 @@ public final class ElectionPolicy {
   /// notice a silence.
   void poll(Iterable<Replica> replicas) {
     for (Replica replica : replicas) {
-      if (replica.seat().leaderId() instanceof String leader) {
+      if (replica.view().leaderId() instanceof String leader) {
         yieldsSinceNanos.remove(replica.shard());
-        if (replica.seat().hearsNoLeader(timing.electionMin())) {
+        if (replica.view().hearsNoLeader(timing.electionMin())) {
           succession.start(replica, () -> succeed(replica, leader));
         }
       }
@@ -105,7 +105,7 @@ public final class ElectionPolicy {
 
   /// The connection on which a peer sent entries or heartbeats to a replica has closed.
   public void closed(Replica replica, String peerId) {
-    if (peerId.equals(replica.seat().leaderId())) {
+    if (peerId.equals(replica.view().leaderId())) {
       lostAtNanos.put(replica.shard(), System.nanoTime());
       succession.start(replica, () -> succeed(replica, peerId));
     }
@@ -115,15 +115,15 @@ public final class ElectionPolicy {
   /// their last heartbeat. In its place a majority must say that it has lost the leader, too.
   private void succeed(Replica replica, String leader) {
     try {
-      for (int asks = 0; asks < ASKS_MAX && leader.equals(replica.seat().leaderId()); asks++) {
-        List<String> voters = replica.seat().voters();
+      for (int asks = 0; asks < ASKS_MAX && leader.equals(replica.view().leaderId()); asks++) {
+        List<String> voters = replica.view().voters();
         List<ElectionCandidate> all = candidates(replica, voters);
         if (all.stream().anyMatch(one -> one.peerId().equals(leader))) {
           return;
         }
         if (2 * all.stream().filter(ElectionCandidate::hasLostLeader).count() > voters.size()) {
           if (ElectionCandidate.best(all, voters.size())
-              .filter(best -> best.peerId().equals(replica.seat().peerId()))
+              .filter(best -> best.peerId().equals(replica.view().peerId()))
               .isPresent()) {
             stand(replica, leader);
           }
@@ -140,7 +140,7 @@ public final class ElectionPolicy {
 
   /// In the name of the leader, so that Ratis refuses once another term has begun.
   private static void stand(Replica replica, String leader) throws IOException {
-    RaftServer.Division division = replica.seat().division();
+    RaftServer.Division division = replica.view().division();
     TermIndex last = RaftMemberView.lastEntry(division);
     if (last != null && Transport.orderElection(division, division.getId(), leader, last)) {
       LOG.log(

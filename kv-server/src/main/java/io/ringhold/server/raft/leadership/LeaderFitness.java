@@ -41,8 +41,8 @@ public final class LeaderFitness {
   /// What is committed, or would be if this leader's own disk had synced it.
   private static long heldByOthers(Replica replica) {
     try {
-      RaftServer.Division division = replica.seat().division();
-      List<String> voters = replica.seat().voters();
+      RaftServer.Division division = replica.view().division();
+      List<String> voters = replica.view().voters();
       return ReplicaReport.PeerProgress.of(division.getInfo()).stream()
           .filter(follower -> voters.contains(follower.peerId()))
           .map(ReplicaReport.PeerProgress::matchIndex)

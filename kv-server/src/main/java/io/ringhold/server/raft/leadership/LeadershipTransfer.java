@@ -88,9 +88,9 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
   /// The followers with a vote, those that have most of the log first; none unless this node leads.
   private List<String> alive(Replica replica, long entriesBehindMax) {
     try {
-      List<String> voters = replica.seat().voters();
-      long committed = replica.seat().division().getRaftLog().getLastCommittedIndex();
-      List<PeerProgress> followers = PeerProgress.of(replica.seat().division().getInfo());
+      List<String> voters = replica.view().voters();
+      long committed = replica.view().division().getRaftLog().getLastCommittedIndex();
+      List<PeerProgress> followers = PeerProgress.of(replica.view().division().getInfo());
       return successors(followers, committed, entriesBehindMax, timing.prompt())
           .filter(voters::contains)
           .toList();
@@ -115,7 +115,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
   /// which can take hours. So those two order the election themselves.
   private boolean give(Replica replica, String peerId) {
     try {
-      RaftServer.Division division = replica.seat().division();
+      RaftServer.Division division = replica.view().division();
       RaftPeerId successor = RaftPeerId.valueOf(peerId);
       if (waitsForNewReplica(replica)) {
         stepDownFor(replica, peerId);
@@ -124,7 +124,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         return true;
       }
       return division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
-          && Transport.orderElection(division, successor, replica.seat().peerId(), last);
+          && Transport.orderElection(division, successor, replica.view().peerId(), last);
     } catch (IOException | RuntimeException e) {
       // This is normal when all nodes stop together.
       LOG.log(
@@ -143,7 +143,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
       replica.commitQueue().awaitRest();
       Deadline end = Deadline.in(timing.electionMin());
       replica.commitQueue().hold(this, timing.electionMin());
-      while (lacksEntries(replica.seat().division(), successor) && !end.isOver()) {
+      while (lacksEntries(replica.view().division(), successor) && !end.isOver()) {
         Thread.sleep(POLL);
       }
       stepDown(replica);
@@ -162,8 +162,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
   }
 
   private static boolean waitsForNewReplica(Replica replica) {
-    List<String> voters = replica.seat().voters();
-    return replica.seat().followers().stream()
+    List<String> voters = replica.view().voters();
+    return replica.view().followers().stream()
         .anyMatch(follower -> !voters.contains(follower.getId().getId().toStringUtf8()));
   }
 
@@ -178,7 +178,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         new TransferLeadershipRequest(
             CLIENT,
             server.getId(),
-            replica.seat().groupId(),
+            replica.view().groupId(),
             CALL_IDS.incrementAndGet(),
             successor,
             timing.handover().toMillis());

@@ -69,7 +69,7 @@ public final class LeadershipWatchdog {
 
   private void check(Replica replica) {
     try {
-      if (majorityIsSilent(replica.seat().division())) {
+      if (majorityIsSilent(replica.view().division())) {
         LOG.log(
             Level.WARNING,
             "shard={0} this node leads it but a majority has been silent for {1} ms: stepping down",
@@ -84,13 +84,13 @@ public final class LeadershipWatchdog {
             replica.shard(),
             refusingMax.toMillis());
         leaderTransfer.stepDown(replica);
-      } else if (replica.seat().stillLeads(replica.stateMachine().appenders().termOfFailure())) {
+      } else if (replica.view().stillLeads(replica.stateMachine().appenders().termOfFailure())) {
         LOG.log(
             Level.WARNING,
             "shard={0} this node leads it but sending the log to a follower has failed: stepping down",
             replica.shard());
         leaderTransfer.stepDown(replica);
-      } else if (replica.seat().division().getInfo().isLeader()) {
+      } else if (replica.view().division().getInfo().isLeader()) {
         fitness
             .whyStuck(replica)
             .ifPresent(why -> handovers.start(replica, () -> handOver(replica, why)));

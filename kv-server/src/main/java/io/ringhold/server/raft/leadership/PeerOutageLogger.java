@@ -42,7 +42,7 @@ final class PeerOutageLogger {
   private Map<String, Long> silences(Collection<Replica> replicas) {
     Map<String, Long> silences = new TreeMap<>();
     for (Replica replica : replicas) {
-      for (ServerRpcProto follower : replica.seat().followers()) {
+      for (ServerRpcProto follower : replica.view().followers()) {
         String peerId = follower.getId().getId().toStringUtf8();
         long silentMs = follower.getLastRpcElapsedTimeMs();
         silences.merge(ShardGroup.nodeOf(peerId), silentMs, Math::min);

@@ -45,7 +45,7 @@ public final class StuckFollowerWatchdog {
 
   void poll(Collection<Replica> replicas) {
     for (Replica replica : replicas) {
-      for (ServerRpcProto follower : replica.seat().followers()) {
+      for (ServerRpcProto follower : replica.view().followers()) {
         String peerId = follower.getId().getId().toStringUtf8();
         Follower key = new Follower(replica.shard(), peerId);
         if (follower.getLastRpcElapsedTimeMs() <= silenceMax.toMillis()) {

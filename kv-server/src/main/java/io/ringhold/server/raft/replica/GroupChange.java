@@ -51,7 +51,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
             switch (fence(epoch, deadline)) {
               case Outcome.Fenced(var _, var newest) when newest > epoch -> tooOld(epoch, newest);
               case Outcome.Fenced(var receipt, var _)
-                  when fences && !replica.seat().stillLeads(receipt.term()) ->
+                  when fences && !replica.view().stillLeads(receipt.term()) ->
                   "another node led the shard meanwhile";
               case Outcome.Fenced _ -> change(before, after, deadline);
               case Outcome other -> notConfirmed(other);
@@ -118,7 +118,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
 
   private boolean votersAre(List<String> named) {
     try {
-      return RaftVoters.halves(replica.seat().division().getRaftConf())
+      return RaftVoters.halves(replica.view().division().getRaftConf())
           .equals(List.of(new HashSet<>(named)));
     } catch (IOException _) {
       return false;
@@ -129,7 +129,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
       List<String> before, List<ShardGroup.Member> after, Deadline deadline)
       throws InterruptedException {
     try {
-      Collection<RaftPeer> current = replica.seat().division().getRaftConf().getCurrentPeers();
+      Collection<RaftPeer> current = replica.view().division().getRaftConf().getCurrentPeers();
       if (!votersAre(before)) {
         return "the voters are not those that the order names: " + before;
       }
@@ -139,7 +139,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
           new SetConfigurationRequest(
               CLIENT,
               server.getId(),
-              replica.seat().groupId(),
+              replica.view().groupId(),
               CALL_IDS.incrementAndGet(),
               SetConfigurationRequest.Arguments.newBuilder()
                   .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)

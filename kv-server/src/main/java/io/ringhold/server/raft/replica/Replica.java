@@ -276,7 +276,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return stats;
   }
 
-  public RaftMemberView seat() {
+  public RaftMemberView view() {
     return view;
   }
 

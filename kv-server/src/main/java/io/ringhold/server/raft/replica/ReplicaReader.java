@@ -66,7 +66,7 @@ public final class ReplicaReader {
 
   Optional<QueryResult> tryReadAsLeader(Query.Get get) {
     try {
-      if (replica.seat().leadership() instanceof LeadershipStatus.Claim claim
+      if (replica.view().leadership() instanceof LeadershipStatus.Claim claim
           && replica.appliedIndex() >= claim.readIndex()
           && replica.machine().answerUnlessLocked(get, null) instanceof QueryResult.Value found
           && found.expiresAtMs() == Versioned.NEVER) {
@@ -95,7 +95,7 @@ public final class ReplicaReader {
   /// A read index of this shard that a majority confirms after this call; for the followers.
   public CompletableFuture<ReadIndexResult> confirmation() {
     return confirmation
-        .ask(replica.seat())
+        .ask(replica.view())
         .thenApply(answer -> {
           if (answer instanceof ReadIndexResult.Confirmed(var readIndex)) {
             replica.stateMachine().appenders().tell(readIndex);
@@ -106,10 +106,10 @@ public final class ReplicaReader {
 
   /// The group as its leader knows it, confirmed by a majority after this call began.
   public GroupReport confirmedGroup(Deadline deadline) throws InterruptedException {
-    return confirmation.confirm(replica.seat(), deadline)
+    return confirmation.confirm(replica.view(), deadline)
             instanceof ReadIndexResult.Denied(var refusal)
         ? new GroupReport.Unconfirmed(refusal.message())
-        : replica.seat().report(replica.bytes());
+        : replica.view().report(replica.bytes());
   }
 
   private QueryResult markIfContested(Query query, QueryResult answer) {
@@ -152,7 +152,7 @@ public final class ReplicaReader {
     return switch (replica.write(Command.Write.NOTHING, deadline)) {
       case Outcome.Written _ -> answerInTurn(query, deadline);
       case Outcome.Refused(var refusal) -> new QueryResult.Refused(refusal);
-      default -> new QueryResult.Refused(replica.seat().noLeader());
+      default -> new QueryResult.Refused(replica.view().noLeader());
     };
   }
 
@@ -167,6 +167,6 @@ public final class ReplicaReader {
   /// Reports that the store could not be read, which closes the replica.
   Refusal unreadable(StorageException cause) {
     replica.stateMachine().unreadable(cause);
-    return replica.seat().unavailable();
+    return replica.view().unavailable();
   }
 }

@@ -27,7 +27,7 @@ public final class ReplicaStats {
   /// How the replica stands; asks nobody.
   public ReplicaReport report() {
     String problem = replica.problem();
-    RaftServer.Division division = problem == null ? replica.seat().divisionOrNull() : null;
+    RaftServer.Division division = problem == null ? replica.view().divisionOrNull() : null;
     return new ReplicaReport(
         replica.shard(),
         division == null
@@ -52,7 +52,7 @@ public final class ReplicaStats {
   public long lag() {
     try {
       long committed =
-          replica.seat().division().getCommitInfos().stream()
+          replica.view().division().getCommitInfos().stream()
               .mapToLong(CommitInfoProto::getCommitIndex)
               .max()
               .orElse(0);

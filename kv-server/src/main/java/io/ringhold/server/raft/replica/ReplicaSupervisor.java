@@ -33,7 +33,7 @@ public final class ReplicaSupervisor {
   /// when the leader dies under it.
   public void poll(Replica replica) {
     try {
-      RaftServer.Division division = replica.seat().division();
+      RaftServer.Division division = replica.view().division();
       LifeCycle.State state = division.getInfo().getLifeCycleState();
       if (replica.problem() == null
           && (state.isClosingOrClosed()

@@ -139,7 +139,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// For the reader of a checkpoint that is open already: so they are no older than it.
   public String voters(int shard) throws IOException {
     if (replicas.apply(shard) instanceof Replica replica) {
-      return RaftVoters.text(replica.seat().division().getRaftConf());
+      return RaftVoters.text(replica.view().division().getRaftConf());
     }
     throw notServed(shard);
   }
@@ -251,7 +251,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     try {
       checkpoints.setUrgent(
           checkpoint.id(),
-          urgency.isUrgent(replica.seat(), checkpoint.readers(), checkpoint.index()));
+          urgency.isUrgent(replica.view(), checkpoint.readers(), checkpoint.index()));
     } catch (IOException _) {
       // The replica or the checkpoint has been closed meanwhile.
     }
@@ -313,8 +313,8 @@ public final class ReplicaTransfers implements AutoCloseable {
     List<String> others =
         Stream.concat(
                 Stream.ofNullable(replica.leader()),
-                replica.seat().voters().stream().map(ShardGroup::nodeOf))
-            .filter(node -> !node.equals(replica.seat().node()))
+                replica.view().voters().stream().map(ShardGroup::nodeOf))
+            .filter(node -> !node.equals(replica.view().node()))
             .toList();
     if (others.isEmpty()) {
       throw new IOException("it knows no other replica to fetch them from");
@@ -359,7 +359,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     if (noticeTerm != NO_NOTICE && replica.term() != noticeTerm) {
       return FetchQueue.Priority.OBSOLETE;
     }
-    return urgency.isUrgent(replica.seat(), Set.of(replica.seat().node()), firstIndex - 1)
+    return urgency.isUrgent(replica.view(), Set.of(replica.view().node()), firstIndex - 1)
         ? FetchQueue.Priority.URGENT
         : FetchQueue.Priority.NORMAL;
   }
@@ -370,7 +370,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// try finds the files that have arrived.
   private static void requireVoters(Replica replica, CheckpointDescriptor state, long noticeTerm)
       throws IOException {
-    RaftServer.Division division = replica.seat().division();
+    RaftServer.Division division = replica.view().division();
     LogPosition position = state.position();
     boolean isLogged = position.index() <= division.getRaftLog().getLastCommittedIndex();
     boolean isTold =
@@ -393,7 +393,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// before is looked for again when the log is closed.
   private void install(Replica replica, CheckpointStaging staging, LogPosition position)
       throws IOException {
-    RaftServer.Division division = replica.seat().division();
+    RaftServer.Division division = replica.view().division();
     RaftLog log = division.getRaftLog();
     // A copy that never had a vote has an empty log, which begins behind its tables.
     TermIndex last = log.getLastEntryTermIndex();

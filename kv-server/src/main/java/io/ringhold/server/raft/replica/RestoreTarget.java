@@ -26,7 +26,7 @@ public record RestoreTarget(Replica replica) {
   }
 
   public boolean isMajority(List<String> nodes) {
-    List<String> voters = replica.seat().voters();
+    List<String> voters = replica.view().voters();
     return 2 * voters.stream().map(ShardGroup::nodeOf).filter(nodes::contains).count()
         > voters.size();
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.StatusResponse;
-import io.ringhold.ring.Weight;
+import io.ringhold.ring.ShardWeight;
 import io.ringhold.server.cluster.RaftHealth;
 import io.ringhold.server.cluster.RequestRates;
 import io.ringhold.server.cluster.RequestRates.Minute;
@@ -27,7 +27,7 @@ class LoadReportsTest {
     var both =
         new RequestRates(List.of(new Minute(150, 4_000), new Minute(0, 3_000)), LEADER.border());
     assertThat(loads.shards().getFirst().demand()).isEqualTo(both);
-    assertThat(loads.shards().getFirst().weight()).isEqualTo(new Weight(8, 3_000, 1_500));
+    assertThat(loads.shards().getFirst().weight()).isEqualTo(new ShardWeight(8, 3_000, 1_500));
     assertThat(loads.room()).containsEntry("disk-a", 30L);
   }
 

@@ -38,9 +38,11 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A server with little memory for calls, and clients that do not read.
+@Tag("slow")
 class CallLimitsTest {
   private static final long LIMIT = 64 << 20;
   private static final int VALUE_BYTES = 1 << 20;

@@ -65,7 +65,7 @@ class MessageBatcherTest {
     becomeBusy();
     send(2, 1);
     timers.getLast().task().run();
-    assertThat(begun).hasSize(2).extracting(Batch::cohort).doesNotHaveDuplicates();
+    assertThat(begun).hasSize(2).extracting(Batch::readBatch).doesNotHaveDuplicates();
   }
 
   @Test

@@ -50,10 +50,12 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node's state through a real connection.
+@Tag("slow")
 class CheckpointCallsTest {
   private static final UUID GROUP = new UUID(7, 7);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -115,7 +117,7 @@ class CheckpointCallsTest {
     long applied = raft.replicas().iterator().next().appliedIndex();
     CheckpointDescriptor list = remote.open("a", 0, GROUP, applied);
     assertThat(list.position().index()).isGreaterThanOrEqualTo(applied);
-    assertThat(list.voters()).contains(raft.replicas().iterator().next().seat().peerId());
+    assertThat(list.voters()).contains(raft.replicas().iterator().next().view().peerId());
     for (CheckpointFile file : list.files()) {
       CRC32C crc = new CRC32C();
       long[] bytes = {0};

@@ -18,8 +18,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PeerClocksTest {
   private static final long NOW_MS = Duration.ofDays(20_000).toMillis();
   private static final Instant NOW = Instant.ofEpochMilli(NOW_MS);

@@ -81,7 +81,7 @@ class ElectionPolicyTest {
       Replica follower = cluster.replica(TestCluster.othersThan(settled(cluster)).getFirst());
       var elections =
           new ElectionPolicy(
-              cluster.peersOf(follower.seat().node()),
+              cluster.peersOf(follower.view().node()),
               new LeaderFitness(() -> true),
               TestCluster.TIMING);
       await()
@@ -103,7 +103,7 @@ class ElectionPolicyTest {
     try (TestCluster cluster = new TestCluster(root, weakness)) {
       String leader = settled(cluster);
       List<String> others = TestCluster.othersThan(leader);
-      String wanted = cluster.replica(others.getFirst()).seat().peerId();
+      String wanted = cluster.replica(others.getFirst()).view().peerId();
       cluster.stuck.addAll(others);
       assertThatThrownBy(
               () -> cluster.raft(leader).admin().passLeadership(TestCluster.SHARD, wanted, true))
@@ -192,9 +192,9 @@ class ElectionPolicyTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = settled(cluster);
       Replica follower = cluster.replica(TestCluster.othersThan(leader).getFirst());
-      RaftServer.Division division = follower.seat().division();
+      RaftServer.Division division = follower.view().division();
       TermIndex last = requireNonNull(RaftMemberView.lastEntry(division));
-      String leaderId = cluster.replica(leader).seat().peerId();
+      String leaderId = cluster.replica(leader).view().peerId();
       cluster.firewall().silence();
       assertThat(Transport.orderElection(division, division.getId(), leaderId, last)).isTrue();
 
@@ -212,7 +212,7 @@ class ElectionPolicyTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = settled(cluster);
       List<String> others = TestCluster.othersThan(leader);
-      RaftServer.Division asked = cluster.replica(others.getFirst()).seat().division();
+      RaftServer.Division asked = cluster.replica(others.getFirst()).view().division();
       var vote =
           RequestVoteRequestProto.newBuilder()
               .setPreVote(true)

@@ -76,12 +76,12 @@ class HandoverTest {
     var request =
         new TransferLeadershipRequest(
             ClientId.randomId(),
-            RaftPeerId.valueOf(leader.seat().peerId()),
-            leader.seat().groupId(),
+            RaftPeerId.valueOf(leader.view().peerId()),
+            leader.view().groupId(),
             1,
             RaftPeerId.valueOf("gone"),
             SHORT.toMillis());
-    var division = leader.seat().division();
+    var division = leader.view().division();
     var transfers = open(division.getClass().getDeclaredField("transferLeadership")).get(division);
     Class<?> context = Class.forName(transfers.getClass().getName() + "$Context");
     Supplier<?> noFollower = () -> null;

@@ -21,7 +21,7 @@ class LeaderBalancerTest {
       String leader = cluster.awaitLeader();
       List<String> others = TestCluster.othersThan(leader);
       List<String> peerIds =
-          others.stream().map(name -> cluster.replica(name).seat().peerId()).toList();
+          others.stream().map(name -> cluster.replica(name).view().peerId()).toList();
       cluster.stop(others.getFirst());
 
       cluster.raft(leader).preferLeaders(Map.of(TestCluster.SHARD, peerIds));

@@ -30,7 +30,7 @@ class SlowNodeTest {
       cluster.start(SLOW);
       cluster
           .raft(leader)
-          .preferLeaders(Map.of(TestCluster.SHARD, List.of(cluster.replica(SLOW).seat().peerId())));
+          .preferLeaders(Map.of(TestCluster.SHARD, List.of(cluster.replica(SLOW).view().peerId())));
       cluster.awaitFirstEntries();
       awaitQuestions(cluster, leader, 3, true);
       List<Socket> sockets =

@@ -15,11 +15,13 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class AppendEntriesSequencerTest {
   private final List<String> written = new ArrayList<>();
   private final List<CompletableFuture<AppendEntriesReplyProto>> disk = new ArrayList<>();
@@ -106,7 +108,7 @@ class AppendEntriesSequencerTest {
       assertThat(leader.confirmed()).isEqualTo(0);
       assertThat(leader.confirmed()).isEqualTo(1);
       assertThat(leader.confirmed()).isEqualTo(2);
-      assertThat(cluster.replica("node-0").seat().division().getRaftLog().getNextIndex())
+      assertThat(cluster.replica("node-0").view().division().getRaftLog().getNextIndex())
           .isEqualTo(3);
     } finally {
       CodeInjectionForTesting.remove("SegmentedRaftLogWorker.runWorker");

@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The replica has entries 0 to 9. Entry 6 has changed the voters, and only 0 is committed.
+@Tag("slow")
 class DuplicateAppendFilterTest {
   private TestCluster cluster;
   private FakeLog beforeTheChange;
@@ -60,7 +62,7 @@ class DuplicateAppendFilterTest {
     try (var leader = new FakeLeader(cluster, "node-0", TERM + 1)) {
       leader.replicate(log, 1, 3, 9);
     }
-    assertThat(cluster.replica("node-0").seat().division().getRaftLog().getLastCommittedIndex())
+    assertThat(cluster.replica("node-0").view().division().getRaftLog().getLastCommittedIndex())
         .isEqualTo(3);
   }
 
@@ -68,6 +70,6 @@ class DuplicateAppendFilterTest {
     try (var leader = new FakeLeader(cluster, "node-0", term)) {
       leader.replicate(sent, 1, last, 0);
     }
-    assertThat(cluster.replica("node-0").seat().voters()).contains(FakeLog.peerId(voter));
+    assertThat(cluster.replica("node-0").view().voters()).contains(FakeLog.peerId(voter));
   }
 }

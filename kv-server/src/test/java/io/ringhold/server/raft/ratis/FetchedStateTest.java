@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `node-0` fetches the state of `node-2`. Each hears only the leaders that the test plays.
+@Tag("slow")
 class FetchedStateTest {
   private static final String NEW = FakeLog.peerId("new");
 
@@ -79,7 +81,7 @@ class FetchedStateTest {
       next.replicate(later, 21, 25, 25);
     }
 
-    assertThat(seat().voters()).contains(NEW);
+    assertThat(view().voters()).contains(NEW);
   }
 
   @Test
@@ -93,7 +95,7 @@ class FetchedStateTest {
     endFetch();
 
     awaitState(20);
-    assertThat(seat().voters()).contains(NEW);
+    assertThat(view().voters()).contains(NEW);
   }
 
   @Test
@@ -111,7 +113,7 @@ class FetchedStateTest {
       next.sendNotice(later, 15);
     }
     awaitState(20);
-    assertThat(seat().voters()).contains(NEW);
+    assertThat(view().voters()).contains(NEW);
   }
 
   @Test
@@ -133,7 +135,7 @@ class FetchedStateTest {
           return cluster.replica("node-0").appliedIndex() == 20;
         });
     awaitState(20);
-    assertThat(seat().voters()).contains(NEW);
+    assertThat(view().voters()).contains(NEW);
   }
 
   @Test
@@ -147,7 +149,7 @@ class FetchedStateTest {
 
     leader.replicate(log, 3, 20, 20);
     awaitState(20);
-    assertThat(seat().voters()).contains(NEW);
+    assertThat(view().voters()).contains(NEW);
   }
 
   /// The new leader's entries replace more of the old one's, so the log does not grow.
@@ -167,7 +169,7 @@ class FetchedStateTest {
     }
 
     awaitState(5);
-    assertThat(RaftMemberView.lastEntry(seat().division()))
+    assertThat(RaftMemberView.lastEntry(view().division()))
         .isEqualTo(TermIndex.valueOf(TERM + 1, 8));
   }
 
@@ -224,11 +226,11 @@ class FetchedStateTest {
   /// With such a state it could win an election among the old voters.
   private void assertNoNewStateWithOldVoters() {
     if (cluster.replica("node-0").appliedIndex() > 2) {
-      assertThat(seat().voters()).contains(NEW);
+      assertThat(view().voters()).contains(NEW);
     }
   }
 
-  private RaftMemberView seat() {
-    return cluster.replica("node-0").seat();
+  private RaftMemberView view() {
+    return cluster.replica("node-0").view();
   }
 }

@@ -108,6 +108,6 @@ class JoinPointTest {
     cluster.raft(COPY).local(cluster.group()).drop();
     cluster.raft(COPY).copyShard(cluster.group(), () -> leader);
     return Objects.requireNonNull(
-        RaftMemberView.lastEntry(cluster.replica(COPY).seat().division()));
+        RaftMemberView.lastEntry(cluster.replica(COPY).view().division()));
   }
 }

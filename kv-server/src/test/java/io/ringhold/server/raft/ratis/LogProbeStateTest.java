@@ -10,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LogProbeStateTest {
   private static final long NOTHING = -1;
 
@@ -39,7 +41,7 @@ class LogProbeStateTest {
   void laterEntriesWaitForTheAnswerToAProbe(@TempDir Path root) throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = cluster.awaitLeader();
-      var division = cluster.replica(leader).seat().division();
+      var division = cluster.replica(leader).view().division();
       Appender appender = Appenders.of(division).all().findFirst().orElseThrow();
       await()
           .atMost(TestCluster.TIMEOUT)

@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LogWriterWakerTest {
   @Test
   void wakingItLeavesTheLogAsItIs(@TempDir Path root) throws Exception {
@@ -29,6 +31,6 @@ class LogWriterWakerTest {
   }
 
   private static RaftLog log(TestCluster cluster) throws Exception {
-    return cluster.replica("node-0").seat().division().getRaftLog();
+    return cluster.replica("node-0").view().division().getRaftLog();
   }
 }

@@ -26,7 +26,7 @@ class MonotonicVoteFileTest {
       assertThat(votesFor(cluster, "node-1")).isTrue();
       cluster
           .replica(VOTER)
-          .seat()
+          .view()
           .division()
           .getRaftLog()
           .persistMetadata(

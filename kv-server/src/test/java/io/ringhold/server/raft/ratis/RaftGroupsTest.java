@@ -11,14 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RaftGroupsTest {
   @Test
   void aGroupThatAFailedRemovalHasUnregisteredIsClosed(@TempDir Path root) throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      RaftServer.Division group = cluster.replica(cluster.awaitLeader()).seat().division();
+      RaftServer.Division group = cluster.replica(cluster.awaitLeader()).view().division();
 
       assertThatThrownBy(failedRemoval(group, List.of(group.getMemberId().getGroupId()))::get)
           .as("while it is still registered")

@@ -8,16 +8,18 @@ import io.ringhold.server.raft.group.RaftMemberView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SnapshotNoticeFilterTest {
   @Test
   void aLateNoticeDoesNotBringOldVotersBack(@TempDir Path root) throws Exception {
     try (TestCluster cluster =
             new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"));
         var leader = new FakeLeader(cluster, "node-0")) {
-      RaftMemberView seat = cluster.replica("node-0").seat();
+      RaftMemberView seat = cluster.replica("node-0").view();
       leader.append(0, 5);
       assertThat(leader.confirmed()).isEqualTo(5);
       leader.send(leader.notice(0, 5, "new"));
@@ -46,7 +48,7 @@ class SnapshotNoticeFilterTest {
       cluster.stop("node-0");
       cluster.start("node-0");
 
-      assertThat(cluster.replica("node-0").seat().voters()).contains(FakeLog.peerId("new"));
+      assertThat(cluster.replica("node-0").view().voters()).contains(FakeLog.peerId("new"));
     }
   }
 
@@ -58,7 +60,7 @@ class SnapshotNoticeFilterTest {
       leader.sendNotice(changed, 0);
       leader.sendNotice(changed, 0);
       Path file =
-          VotersFile.of(cluster.replica("node-0").seat().division())
+          VotersFile.of(cluster.replica("node-0").view().division())
               .directory()
               .resolve(VotersFile.NAME);
 
@@ -68,7 +70,7 @@ class SnapshotNoticeFilterTest {
       Files.createFile(file);
       cluster.start("node-0");
 
-      assertThat(cluster.replica("node-0").seat().voters()).contains(FakeLog.peerId("new"));
+      assertThat(cluster.replica("node-0").view().voters()).contains(FakeLog.peerId("new"));
     }
   }
 

@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class StoredVotersTest {
   @Test
   void theLogIsNotCutBeforeTheVotersAreStored(@TempDir Path root) throws Exception {
@@ -31,13 +33,13 @@ class StoredVotersTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
             cluster.raft("node-0").flusher().flush();
-            return cluster.replica("node-0").seat().division().getRaftLog().getStartIndex() > 1;
+            return cluster.replica("node-0").view().division().getRaftLog().getStartIndex() > 1;
           });
 
       cluster.stop("node-0");
       cluster.start("node-0");
 
-      assertThat(cluster.replica("node-0").seat().voters()).contains(FakeLog.peerId("new"));
+      assertThat(cluster.replica("node-0").view().voters()).contains(FakeLog.peerId("new"));
     }
   }
 

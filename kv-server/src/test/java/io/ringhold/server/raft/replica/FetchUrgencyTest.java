@@ -20,7 +20,7 @@ class FetchUrgencyTest {
       String leader = cluster.awaitLeader();
       List<String> followers = TestCluster.othersThan(leader);
       Set<String> fetching = Set.of(followers.getFirst());
-      RaftMemberView view = cluster.replica(leader).seat();
+      RaftMemberView view = cluster.replica(leader).view();
       var urgency = new FetchUrgency(cluster.peersOf(leader));
 
       await().atMost(TestCluster.TIMEOUT).until(() -> !urgency.isUrgent(view, fetching, 0));

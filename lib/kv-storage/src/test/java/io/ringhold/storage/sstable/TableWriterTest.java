@@ -9,9 +9,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each value fills a block, and is either noise or zeros.
+@Tag("slow")
 class TableWriterTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final int BLOCKS = 200;

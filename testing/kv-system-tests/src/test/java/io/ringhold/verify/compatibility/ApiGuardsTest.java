@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// The negative controls of [ReleasedApisTest]: each guard sees what breaks, and lets additions
 /// pass.
+@Tag("slow")
 final class ApiGuardsTest {
   private static final String SCHEMA = "/spec/versions/0/schema/openAPIV3Schema/properties";
 

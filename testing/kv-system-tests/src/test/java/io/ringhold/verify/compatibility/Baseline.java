@@ -8,7 +8,7 @@ import java.util.List;
 
 /// What is stored of the APIs of one released commit, in `testing/compatibility/COMMIT/api`.
 record Baseline(Path directory) {
-  static final Path CHECKOUT = Path.of("..");
+  static final Path CHECKOUT = Path.of("../..");
   static final String OPENAPI = "kv-server/src/main/resources/META-INF/resources/openapi.yaml";
 
   static List<Baseline> all() throws IOException {

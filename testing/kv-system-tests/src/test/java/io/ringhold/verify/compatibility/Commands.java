@@ -142,8 +142,9 @@ final class Commands {
   private static SortedSet<String> names(String kind, Pattern name, Path checkout, String path)
       throws IOException {
     SortedSet<String> lines = new TreeSet<>();
-    try (var modules = Files.newDirectoryStream(checkout, "kv-*")) {
-      for (Path module : modules) {
+    try (var modules =
+        Files.find(checkout, 2, (file, _) -> file.toFile().getName().startsWith("kv-"))) {
+      for (Path module : modules.toList()) {
         Path sources = module.resolve("src/main/java/io/ringhold").resolve(path);
         if (Files.exists(sources)) {
           try (var files = Files.walk(sources)) {

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Programs that were written against a released commit keep working:
 /// docs/reference/compatibility.md.
+@Tag("slow")
 final class ReleasedApisTest {
   private static final String RELEASES = "io.ringhold.verify.compatibility.Baseline#all";
 
@@ -68,9 +70,12 @@ final class ReleasedApisTest {
     assertThat(Baseline.all())
         .extracting(Baseline::toString)
         .contains("70cc97b6", "282af6ef", "e540eb60");
-    assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/70cc97b6/api"))).hasSize(5);
-    assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/282af6ef/api"))).hasSize(10);
-    assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/e540eb60/api"))).hasSize(10);
+    assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/70cc97b6/api")))
+        .hasSize(5);
+    assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/282af6ef/api")))
+        .hasSize(10);
+    assertThat(Baseline.documents(CHECKOUT.resolve("testing/compatibility/e540eb60/api")))
+        .hasSize(10);
   }
 
   private static void requireNone(Baseline release, String api, List<String> breaks)

@@ -2,11 +2,11 @@ package io.ringhold.verify.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.fixtures.Seeds;
+import io.ringhold.fixtures.Soak;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
-import io.ringhold.fixtures.Seeds;
-import io.ringhold.fixtures.Soak;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A checker that passes everything is worth nothing, and neither is one that cries wolf.
+@Tag("slow")
 class CheckOfTheCheckerTest {
   private static final int HISTORIES = Soak.or(8, 50);
   private static final int CLIENTS = 10;

@@ -14,8 +14,10 @@ import io.ringhold.verify.nemesis.FaultKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CoverageGapsTest {
   private static final Outcome.Ok OK =
       new Outcome.Ok(new Receipt(2, 1, 1_000_000), List.of(1_000_000L), List.of());

@@ -15,8 +15,10 @@ import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RunSummaryTest {
   private static final Outcome NO_LEADER =
       new Outcome.Failed("NO_LEADER", Outcome.Failed.SAYS_NOTHING);

@@ -14,9 +14,11 @@ import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs in which nobody contradicts anybody, because there is nothing to contradict.
+@Tag("slow")
 class VoidReasonsTest {
   private PlantedRun run = new PlantedRun(20_000, 0, 0);
 

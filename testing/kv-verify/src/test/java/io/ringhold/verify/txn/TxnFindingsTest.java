@@ -14,8 +14,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TxnFindingsTest {
   /// Such as `ok x=1,2 y= y+3`: it read two lists, and appended to one. All are concurrent, but
   /// `later` and `final` begin after the others have ended.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /// How an AVAILABLE keyspace resolves concurrent writes to a key. It is chosen once.
-public enum Policy {
+public enum ConflictPolicy {
   /// All are kept, until a write supersedes those that its context covers.
   SIBLINGS("put or delete"),
   /// The one with the latest time is kept, even if a wrong clock made it so. Contexts are ignored.
@@ -25,7 +25,7 @@ public enum Policy {
 
   private final String operations;
 
-  Policy(String operations) {
+  ConflictPolicy(String operations) {
     this.operations = operations;
   }
 

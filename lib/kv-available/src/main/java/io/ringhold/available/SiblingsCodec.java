@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 /// sibling   dot, time u64, then one of: 0 u8, value bytes | 1 u8, vector | 2 u8, element bytes, vector
 /// bytes     length u32, so many bytes
 /// ```
-public final class Codec {
+public final class SiblingsCodec {
   private static final byte FORMAT = 1;
   private static final byte VALUE = 0;
   private static final byte DELETE = 1;
@@ -27,7 +27,7 @@ public final class Codec {
   /// Joining vectors takes quadratic time.
   private static final int ACTORS_MAX = 1024;
 
-  private Codec() {}
+  private SiblingsCodec() {}
 
   public static byte[] encode(Bytes key, Siblings siblings) {
     int length = 1 + length(siblings.vector()) + 2 * Integer.BYTES;

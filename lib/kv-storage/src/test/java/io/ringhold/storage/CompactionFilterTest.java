@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class KeptKeysTest {
+class CompactionFilterTest {
   private static final EngineOptions OPTIONS =
       new EngineOptions(1 << 20, 8 << 20, 1 << 20, 100, 700, 4, 1 << 20, Duration.ofMillis(1));
 
@@ -17,7 +17,7 @@ class KeptKeysTest {
   private static final Bytes EVEN = Bytes.utf8("even");
 
   /// Keeps the keys that end with an even digit as soon as a flush with [#EVEN] is durable.
-  private static final KeptKeys KEPT =
+  private static final CompactionFilter KEPT =
       attachment ->
           entry -> {
             byte[] key = entry.copyOfKey();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-class CodecTest {
+class SiblingsCodecTest {
   private static final VersionVector VECTOR = new VersionVector(1, List.of(new Dot(B, 3)));
   private static final Siblings SIBLINGS =
       new Siblings(
@@ -24,7 +24,7 @@ class CodecTest {
               new Sibling.Tombstone(new Dot(B, 2), 5, null, VersionVector.EMPTY),
               new Sibling.Tombstone(new Dot(B, 3), 6, utf8("e"), VersionVector.EMPTY)));
 
-  /// Written by hand from the drawing in [Codec], without the checksum.
+  /// Written by hand from the drawing in [SiblingsCodec], without the checksum.
   private static final String GOLDEN =
       """
       01 0000000000000001 00000001 0000000162 0000000000000001 0000000000000003 00000003
@@ -38,19 +38,20 @@ class CodecTest {
 
   @Test
   void theFormatStays() {
-    assertThat(Codec.encode(KEY, SIBLINGS)).isEqualTo(withChecksum(body));
-    assertThat(Codec.decode(KEY, withChecksum(body))).isEqualTo(SIBLINGS);
+    assertThat(SiblingsCodec.encode(KEY, SIBLINGS)).isEqualTo(withChecksum(body));
+    assertThat(SiblingsCodec.decode(KEY, withChecksum(body))).isEqualTo(SIBLINGS);
   }
 
   @Test
   void damageAndOtherKeysAreRefused() {
     byte[] good = withChecksum(body);
-    assertThatIllegalArgumentException().isThrownBy(() -> Codec.decode(utf8("other"), good));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> SiblingsCodec.decode(utf8("other"), good));
     for (int at = 0; at < good.length; at++) {
       byte[] flipped = changed(good, at, good[at] ^ 1);
       byte[] cut = Arrays.copyOf(good, at);
-      assertThatIllegalArgumentException().isThrownBy(() -> Codec.decode(KEY, flipped));
-      assertThatIllegalArgumentException().isThrownBy(() -> Codec.decode(KEY, cut));
+      assertThatIllegalArgumentException().isThrownBy(() -> SiblingsCodec.decode(KEY, flipped));
+      assertThatIllegalArgumentException().isThrownBy(() -> SiblingsCodec.decode(KEY, cut));
     }
   }
 
@@ -59,10 +60,10 @@ class CodecTest {
     int refused = 0;
     for (int at = 0; at < body.length; at++) {
       byte[] cut = withChecksum(Arrays.copyOf(body, at));
-      assertThatIllegalArgumentException().isThrownBy(() -> Codec.decode(KEY, cut));
+      assertThatIllegalArgumentException().isThrownBy(() -> SiblingsCodec.decode(KEY, cut));
       for (int value : new int[] {0, 2, 0x7f, 0xff}) {
         try {
-          var _ = Codec.decode(KEY, withChecksum(changed(body, at, value)));
+          var _ = SiblingsCodec.decode(KEY, withChecksum(changed(body, at, value)));
         } catch (IllegalArgumentException _) {
           refused++;
         }
@@ -73,11 +74,11 @@ class CodecTest {
 
   @Test
   void aContextOpensOnlyUnchangedAndForItsKeyAndKeyspace() {
-    var contexts = new Contexts(new byte[] {1});
+    var contexts = new CausalContexts(new byte[] {1});
     byte[] context = contexts.seal(KEY, VECTOR);
     assertThat(contexts.open(KEY, context)).contains(VECTOR);
     assertThat(contexts.open(utf8("other"), context)).isEmpty();
-    assertThat(new Contexts(new byte[] {2}).open(KEY, context)).isEmpty();
+    assertThat(new CausalContexts(new byte[] {2}).open(KEY, context)).isEmpty();
     for (int at = 0; at < context.length; at++) {
       assertThat(contexts.open(KEY, changed(context, at, context[at] ^ 1))).isEmpty();
       assertThat(contexts.open(KEY, Arrays.copyOf(context, at))).isEmpty();

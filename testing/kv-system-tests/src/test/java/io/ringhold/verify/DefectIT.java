@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Most negative controls run only in a soak. This test shows at once when a change breaks one.
-class DefectTest {
+class DefectIT {
   @Test
   void everyDefectStillHasItsPlaceInTheServerAndCompiles(@TempDir Path directory) throws Exception {
     try (var jars = Defect.serverJars()) {

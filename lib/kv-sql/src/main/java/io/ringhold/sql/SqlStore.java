@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The storage interface through which an SQL statement reads and writes one keyspace.
-public interface Store {
+public interface SqlStore {
   /// @param expiresAtMs 0 = never
   record Entry(Bytes key, Bytes value, long version, long expiresAtMs) {}
 

@@ -8,11 +8,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Hinted handoff: a [Coordinator] queues the writes that replicas missed, and delivers them later.
+/// Hinted handoff: a [QuorumCoordinator] queues the writes that replicas missed, and delivers them
+/// later.
 ///
 /// A hint only saves time: it never counts for W, and anti-entropy does without it. So hints stay
 /// in memory, and may be dropped.
-public final class Hints {
+public final class HintedHandoff {
   private record Hint(long epoch, Request.Merge write, long writtenMs) {
     long bytes() {
       return write.key().length() + write.siblings().bytes();
@@ -26,7 +27,7 @@ public final class Hints {
   private long bytes;
   private long dropped;
 
-  public Hints(long bytesMax, long ageMaxMs) {
+  public HintedHandoff(long bytesMax, long ageMaxMs) {
     this.bytesMax = bytesMax;
     this.ageMaxMs = ageMaxMs;
   }
@@ -68,7 +69,7 @@ public final class Hints {
   }
 
   /// One at a time, so that a replica is not flooded when it comes back.
-  private void deliver(Peers peers, Actor replica, Deque<Hint> queue) {
+  private void deliver(ReplicaTransport peers, Actor replica, Deque<Hint> queue) {
     if (queue.peek() instanceof Hint hint && beingAsked.add(replica)) {
       peers.ask(
           replica,

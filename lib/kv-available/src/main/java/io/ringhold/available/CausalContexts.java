@@ -14,19 +14,19 @@ import javax.crypto.spec.SecretKeySpec;
 ///
 /// A made-up vector, or that of another key, would cover writes that nobody has read, even future
 /// ones, and they would be lost without a trace. So a context is signed.
-public final class Contexts {
+public final class CausalContexts {
   private static final String HMAC = "HmacSHA256";
   private static final int SIGNATURE_BYTES = 16;
 
   private final SecretKeySpec secret;
 
   /// @param secret random, made with the keyspace, and the same on all nodes
-  public Contexts(byte[] secret) {
+  public CausalContexts(byte[] secret) {
     this.secret = new SecretKeySpec(secret, HMAC);
   }
 
   public byte[] seal(Bytes key, VersionVector vector) {
-    byte[] body = Codec.encode(key, new Siblings(vector, List.of()));
+    byte[] body = SiblingsCodec.encode(key, new Siblings(vector, List.of()));
     return ByteBuffer.allocate(SIGNATURE_BYTES + body.length)
         .put(sign(key, body))
         .put(body)
@@ -40,7 +40,7 @@ public final class Contexts {
     }
     byte[] body = Arrays.copyOfRange(context, SIGNATURE_BYTES, context.length);
     return MessageDigest.isEqual(sign(key, body), Arrays.copyOf(context, SIGNATURE_BYTES))
-        ? Optional.of(Codec.decode(key, body).vector())
+        ? Optional.of(SiblingsCodec.decode(key, body).vector())
         : Optional.empty();
   }
 

@@ -5,8 +5,8 @@ import io.ringhold.storage.entry.Entry;
 import java.util.function.Predicate;
 
 /// A compaction filter: it says which keys a shard must keep. Nobody reads the others any more.
-public interface KeptKeys {
-  KeptKeys ALL = _ -> _ -> true;
+public interface CompactionFilter {
+  CompactionFilter ALL = _ -> _ -> true;
 
   /// @param attachment of the shard's last durable flush: after a crash the shard is read as it was
   ///   then, so nothing newer may decide

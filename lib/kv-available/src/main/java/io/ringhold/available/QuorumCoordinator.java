@@ -6,12 +6,13 @@ import java.util.function.Consumer;
 
 /// Coordinates the quorum reads and writes of one AVAILABLE shard, on any node. It keeps nothing on
 /// disk. Each request is answered once.
-public final class Coordinator {
-  private final Hints hints;
+public final class QuorumCoordinator {
+  private final HintedHandoff hints;
   private ReplicaSetClient group;
   private long repairs;
 
-  public Coordinator(Policy policy, ReplicaSet set, Peers peers, Hints hints) {
+  public QuorumCoordinator(
+      ConflictPolicy policy, ReplicaSet set, ReplicaTransport peers, HintedHandoff hints) {
     this.group = new ReplicaSetClient(policy, set, peers);
     this.hints = hints;
   }

@@ -11,17 +11,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PolicyTest {
+@Tag("slow")
+class ConflictPolicyTest {
   private static final Bytes X = utf8("x");
 
   @Test
   void aRepeatedPutShowsOnce() {
-    var trio = new Trio(Policy.SIBLINGS);
+    var trio = new Trio(ConflictPolicy.SIBLINGS);
     trio.issue(A, put("x"));
     trio.issue(B, put("x"));
     assertThat(siblings(trio.read(3)).values()).containsExactly(X);
@@ -29,7 +31,7 @@ class PolicyTest {
 
   @Test
   void lastWriteWinsLosesTheWriteWhoseClockIsBehind() {
-    var trio = new Trio(Policy.LAST_WRITE_WINS_MAY_LOSE_DATA);
+    var trio = new Trio(ConflictPolicy.LAST_WRITE_WINS_MAY_LOSE_DATA);
     trio.issue(A, KEY, put("first"), 100);
     trio.issue(B, KEY, put("second"), 50);
     assertThat(siblings(trio.read(3)).values()).containsExactly(utf8("first"));
@@ -40,7 +42,7 @@ class PolicyTest {
 
   @Test
   void lastWriteWinsKeepsAWinnerInWhateverOrderReplicasMerge() {
-    var trio = new Trio(Policy.LAST_WRITE_WINS_MAY_LOSE_DATA);
+    var trio = new Trio(ConflictPolicy.LAST_WRITE_WINS_MAY_LOSE_DATA);
     var first = (Reply.State) trio.issue(A, KEY, put("first"), 100);
     trio.replica(B).answer(1, new Request.Merge(KEY, first.siblings()));
     trio.issue(B, KEY, put("second"), 50);
@@ -52,7 +54,7 @@ class PolicyTest {
 
   @Test
   void incrementsAddUpInOneSiblingForEachActor() {
-    var trio = new Trio(Policy.COUNTER);
+    var trio = new Trio(ConflictPolicy.COUNTER);
     trio.issue(A, new Change.Increment(5));
     trio.issue(A, new Change.Increment(-7));
     trio.issue(B, new Change.Increment(10));
@@ -64,7 +66,7 @@ class PolicyTest {
   @Test
   void anIncrementBeyondTheRangeOfACounterIsRefused() {
     for (long end : new long[] {Long.MAX_VALUE, Long.MIN_VALUE}) {
-      var trio = new Trio(Policy.COUNTER);
+      var trio = new Trio(ConflictPolicy.COUNTER);
       trio.write(new Change.Increment(end), 3);
       assertThat(trio.write(new Change.Increment(Long.signum(end)), 3))
           .isInstanceOfSatisfying(
@@ -76,7 +78,7 @@ class PolicyTest {
 
   @Test
   void anAddWinsOverAConcurrentRemove() {
-    var trio = new Trio(Policy.ADD_WINS_SET);
+    var trio = new Trio(ConflictPolicy.ADD_WINS_SET);
     var seen = siblings(trio.write(new Change.Add(X), 3));
     trio.issue(A, new Change.Remove(X, seen.vector()));
     assertThat(trio.issue(B, new Change.Add(X)).all()).hasSize(1);
@@ -86,7 +88,7 @@ class PolicyTest {
 
   @Test
   void aRemoveThatOvertakesItsAddRemovesItAndNothingElse() {
-    var trio = new Trio(Policy.ADD_WINS_SET);
+    var trio = new Trio(ConflictPolicy.ADD_WINS_SET);
     trio.issue(A, new Change.Add(X));
     var seen = trio.issue(A, new Change.Add(utf8("y")));
     trio.issue(B, new Change.Remove(X, seen.vector()));
@@ -96,7 +98,7 @@ class PolicyTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2000})
   void removesDoNotFillASetWhileAReplicaIsDown(int elements) {
-    var trio = new Trio(Policy.ADD_WINS_SET);
+    var trio = new Trio(ConflictPolicy.ADD_WINS_SET);
     // B has seen more of C than A ever will, so the contexts cover writes that A does not know.
     trio.issue(C, utf8("other"), new Change.Add(X), 0);
     for (int step = 0; step < 2; step++) {
@@ -117,7 +119,7 @@ class PolicyTest {
 
   @Test
   void anElementCanBeRemovedFromAFullSetAndAddedAgain() {
-    var trio = new Trio(Policy.ADD_WINS_SET);
+    var trio = new Trio(ConflictPolicy.ADD_WINS_SET);
     IntStream.range(0, 1000).forEach(i -> trio.issue(A, new Change.Add(utf8("x" + i))));
     trio.issue(A, new Change.Remove(utf8("x0"), trio.at(A).vector()));
     assertThat(trio.write(new Change.Add(X), 1)).isInstanceOf(Outcome.Done.class);
@@ -126,10 +128,10 @@ class PolicyTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COUNTER")
-  void repeatedDeletesDoNotFillAKey(Policy policy) {
+  void repeatedDeletesDoNotFillAKey(ConflictPolicy policy) {
     var trio = new Trio(policy);
     trio.down.add(C);
-    var write = policy == Policy.ADD_WINS_SET ? new Change.Add(X) : put("x");
+    var write = policy == ConflictPolicy.ADD_WINS_SET ? new Change.Add(X) : put("x");
     var delete = new Change.Delete(siblings(trio.write(write, 2)).vector());
     IntStream.range(0, 1001).forEach(_ -> trio.write(delete, 2));
     assertThat(trio.write(write, 2)).isInstanceOf(Outcome.Done.class);
@@ -137,7 +139,7 @@ class PolicyTest {
 
   @Test
   void aChangeOfAnotherPolicyIsRefusedBeforeAnyReplicaIsAsked() {
-    var trio = new Trio(Policy.COUNTER);
+    var trio = new Trio(ConflictPolicy.COUNTER);
     assertThat(trio.write(new Change.Delete(VersionVector.EMPTY), 1))
         .isInstanceOfSatisfying(
             Outcome.NotApplied.class, it -> assertThat(it.refusal().remedy()).contains("subtract"));

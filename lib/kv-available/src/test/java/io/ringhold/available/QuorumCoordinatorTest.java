@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CoordinatorTest {
-  private final Trio trio = new Trio(Policy.SIBLINGS);
+class QuorumCoordinatorTest {
+  private final Trio trio = new Trio(ConflictPolicy.SIBLINGS);
 
   @Test
   void withOneReplicaDownQuorumsOfTwoGoOn() {

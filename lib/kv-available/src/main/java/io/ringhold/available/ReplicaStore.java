@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The storage interface of one AVAILABLE [Replica]. Reads see all earlier writes. A crash may take
 /// away the newest writes, but none without all later ones.
-public interface Store {
+public interface ReplicaStore {
   @Nullable Siblings get(Bytes key);
 
   /// @param leaf of the Merkle tree; always the same for a key

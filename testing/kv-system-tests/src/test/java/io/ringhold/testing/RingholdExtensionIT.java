@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ScanRange;
+import io.ringhold.fixtures.NewNode;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;

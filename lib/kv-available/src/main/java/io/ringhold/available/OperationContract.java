@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// The table of client operations, with what each [Mode] guarantees for them or why it refuses.
-public enum Verb {
+public enum OperationContract {
   GET(yes("linearizable, or weaker on request"), yes("the siblings that R replicas know")),
   PUT(
       yes("on the disks of a majority"),
@@ -60,7 +60,7 @@ public enum Verb {
   @SuppressWarnings("ImmutableEnumChecker")
   private final Term available;
 
-  Verb(Term strong, Term available) {
+  OperationContract(Term strong, Term available) {
     this.strong = strong;
     this.available = available;
   }

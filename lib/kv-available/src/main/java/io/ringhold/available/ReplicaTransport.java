@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// The transport that sends requests to the replicas of one shard, including that on this node.
-public interface Peers {
+public interface ReplicaTransport {
   /// Calls back exactly once, and not before it has returned. A deadline that passes, and every
   /// error, is a [Reply.Unknown].
   void ask(Actor replica, long epoch, Request request, Consumer<Reply> then);

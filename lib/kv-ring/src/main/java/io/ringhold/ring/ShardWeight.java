@@ -5,4 +5,4 @@ package io.ringhold.ring;
 /// @param bytes of each replica
 /// @param leading the load on its leader, in requests a second
 /// @param following the load on each other replica
-public record Weight(long bytes, long leading, long following) {}
+public record ShardWeight(long bytes, long leading, long following) {}
