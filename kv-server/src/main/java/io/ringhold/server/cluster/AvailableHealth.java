@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The health of the shards of AVAILABLE keyspaces, computed from the replicas that are open.
+/// Rates each shard of the AVAILABLE keyspaces by its open replicas, and advises how to repair it.
 ///
 /// @param advice most urgent first
 public record AvailableHealth(List<Shard> shards, List<String> advice) {

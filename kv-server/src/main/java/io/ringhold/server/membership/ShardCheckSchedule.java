@@ -7,8 +7,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Chooses the shards whose files a node looks for in one round of its reconciler. Looking for all
-/// of them would cost thousands of file operations a second in a large cluster.
+/// Chooses the shards that a node checks for stray or missing replica files in one round of its
+/// reconciler. Checking all of them would cost thousands of file operations a second in a large
+/// cluster.
 final class ShardCheckSchedule {
   /// All shards also take turns, so that a check which has failed is repeated.
   private static final int IN_TURN = 4;

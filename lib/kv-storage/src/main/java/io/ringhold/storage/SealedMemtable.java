@@ -5,7 +5,8 @@ import io.ringhold.storage.manifest.VersionEdit;
 import io.ringhold.storage.memtable.Memtable;
 import org.jspecify.annotations.Nullable;
 
-/// A memtable that waits for its flush, and what becomes durable with it.
+/// A memtable that waits for its flush, with the log position and metadata that the flush will
+/// record in the manifest.
 final class SealedMemtable {
   private final Memtable memtable;
   private final DurableState state;

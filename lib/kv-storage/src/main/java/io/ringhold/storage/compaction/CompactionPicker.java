@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the next leveled compaction: each level may hold ten times the bytes of the one above.
-/// Decides from a version alone.
+/// It decides from the list of live tables, without reading them.
 ///
 /// @param levelZeroTablesMax level 0 is merged when it has so many tables
 /// @param levelOneBytesMax target of level 1

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A recorded write and the consecutive shard versions that it took, one for each key.
+/// Pairs a write of a history with the consecutive versions that its keys got, so that the checker
+/// can reconstruct the order of a shard's writes.
 ///
 /// @param size how many versions
 /// @param first the lowest of them; 0 when nobody knows

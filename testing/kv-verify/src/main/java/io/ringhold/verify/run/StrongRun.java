@@ -60,8 +60,7 @@ final class StrongRun {
   /// @param until ends the load of a foreign cluster when it exists; it has to within `length`
   /// @param level what the clients' reads ask for, though they are judged as linearizable
   /// @param transactionClients 0 leaves the workloads of transactions out
-  /// @param restores how many moments are rebuilt from a backup and the log; prerequisites
-  ///   transactions
+  /// @param restores how many moments are rebuilt from a backup and the log; needs transactions
   /// @param out directory for history, fault log and the servers' data
   record Plan(
       String commit,

@@ -30,7 +30,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// One client of the transaction workloads. It sends their requests one at a time.
+/// Sends one test client's reads, snapshot scans and transactions to the cluster, one at a time,
+/// and records their results for the consistency check.
 final class TxnWorkloadClient {
   /// One in so many transactions goes to any nodes, and not through the client library.
   private static final int TXNS_PER_ANY_NODE = 4;
