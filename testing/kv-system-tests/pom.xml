@@ -14,9 +14,10 @@
   <properties>
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss.SSS'Z'</maven.build.timestamp.format>
     <maven.install.skip>true</maven.install.skip>
-    <jar.skipIfEmpty>true</jar.skipIfEmpty>
-    <skipTests>${maven.test.skip}</skipTests>
+    <!-- Each way to skip the tests also skips the training. -->
     <maven.test.skip>false</maven.test.skip>
+    <skipTests>${maven.test.skip}</skipTests>
+    <skipITs>${skipTests}</skipITs>
   </properties>
 
   <dependencies>
@@ -95,7 +96,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${skipITs}</skip>
               <executable>${project.basedir}/../../tools/build</executable>
               <arguments>
                 <argument>--packaged</argument>

@@ -38,6 +38,30 @@
   <build>
     <finalName>kv-verify</finalName>
     <plugins>
+      <!-- No jar of an older version may stay in lib, and ./kv must not take the new ones for trained. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>lib/*</include>
+                    <include>kv-built</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- What ./kv verify needs beside the jar. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
