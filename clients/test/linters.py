@@ -24,4 +24,4 @@ LINTERS = {
 # go vet would compile all of etcd, so testing/kv-bench/etcd/build runs it.
 LINTERS["gofmt testing/kv-bench/etcd"] = (ROOT / "testing/kv-bench/etcd", ["gofmt", "-d", "."])
 LINTERS["gofmt testing/kv-bench/go"] = (ROOT / "testing/kv-bench/go", ["gofmt", "-d", "."])
-LINTERS["go vet testing/kv-bench/go"] = (ROOT / "clients/go", ["go", "vet", "../../testing/kv-bench/go/main.go"])
+LINTERS["go vet testing/kv-bench/go"] = (ROOT / "testing/kv-bench/go", ["go", "vet", "."])

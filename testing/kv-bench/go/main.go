@@ -1,34 +1,35 @@
-// This program is the Go load of the bench's part "scaling". GoCallers.java builds it within the
-// module of the client, and controls it.
+// This program is the Go load of the bench. GoCallers.java builds and controls it.
 //
 // Each argument is one cluster: its endpoints, separated by commas. Each line of the input is a command:
 //
-//	put, get  starts the callers
-//	measure   begins to count
-//	stop      stops the callers, and prints a line for each cluster: the number of failed requests,
-//	          and then the nanoseconds that each other request took
+//	put N, get N, mix N  starts N callers for each cluster, or without N as many as -callers says
+//	measure              begins to count
+//	stop                 stops the callers, and prints a line for each cluster: the number of failed
+//	                     requests, and then the nanoseconds that each other request took
 package main
 
 import (
 	"bufio"
-	"context"
+	"cmp"
+	"encoding/binary"
 	"flag"
 	"fmt"
 	"log"
 	"math/rand/v2"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"ringhold.io/ringhold"
 )
 
 const clientsPerNode = 2
 
 var (
 	callersPerNode = flag.Int("callers", 32, "callers for each node")
+	clients        = flag.Int("clients", 0, "clients for each cluster; 0 means two for each node")
+	isEtcd         = flag.Bool("etcd", false, "the clusters are etcd's")
 	keys           = flag.Int("keys", 20000, "number of records")
 	keyFormat      = flag.String("key-format", "%d", "makes a key of a record's number")
 	valueBytes     = flag.Int("value-bytes", 256, "size of a value")
@@ -37,7 +38,7 @@ var (
 
 // A caller sends its next request when the last one is answered.
 type caller struct {
-	store    ringhold.Store[[]byte]
+	store    store
 	random   *rand.ChaCha8
 	took     []time.Duration
 	failures int
@@ -45,13 +46,12 @@ type caller struct {
 
 func (c *caller) request(workload string) error {
 	key := fmt.Sprintf(*keyFormat, rand.IntN(*keys))
-	if workload == "put" {
+	if workload == "put" || workload == "mix" && rand.IntN(2) == 0 {
 		value := make([]byte, *valueBytes)
 		c.random.Read(value)
-		_, err := c.store.Put(context.Background(), key, value)
-		return err
+		return c.store.put(key, value)
 	}
-	_, found, err := c.store.Get(context.Background(), key)
+	found, err := c.store.get(key)
 	if err == nil && !found {
 		return fmt.Errorf("lost: %s", key)
 	}
@@ -59,7 +59,6 @@ func (c *caller) request(workload string) error {
 }
 
 func (c *caller) loop(workload string, r *round) {
-	c.took, c.failures = c.took[:0], 0
 	for !r.over.Load() {
 		began := time.Now()
 		if err := c.request(workload); err != nil {
@@ -77,31 +76,43 @@ type round struct {
 	callers         sync.WaitGroup
 }
 
-func start(workload string, clusters [][]*caller) *round {
+// A cluster keeps its clients from round to round, and gets new callers for each.
+type cluster struct {
+	nodes   int
+	clients []store
+	callers []*caller
+}
+
+// start spreads the callers evenly over the clients. A count of 0 means the default.
+func start(workload string, count int, clusters []*cluster) *round {
 	r := &round{}
-	for _, callers := range clusters {
-		for _, c := range callers {
+	for _, cluster := range clusters {
+		cluster.callers = nil
+		for i := range cmp.Or(count, *callersPerNode*cluster.nodes) {
+			var seed [32]byte
+			binary.LittleEndian.PutUint64(seed[:], rand.Uint64())
+			c := &caller{store: cluster.clients[i%len(cluster.clients)], random: rand.NewChaCha8(seed)}
+			cluster.callers = append(cluster.callers, c)
 			r.callers.Go(func() { c.loop(workload, r) })
 		}
 	}
 	return r
 }
 
-func connect(endpoints []string) []*caller {
-	stores := make([]ringhold.Store[[]byte], clientsPerNode*len(endpoints))
-	for i := range stores {
-		client, err := ringhold.Connect(endpoints...)
+func connect(endpoints []string) *cluster {
+	open := openRinghold
+	if *isEtcd {
+		open = openEtcd
+	}
+	connected := &cluster{nodes: len(endpoints)}
+	for range cmp.Or(*clients, clientsPerNode*len(endpoints)) {
+		client, err := open(endpoints)
 		if err != nil {
 			log.Fatal(err)
 		}
-		stores[i] = client.Keyspace("default").Bytes()
+		connected.clients = append(connected.clients, client)
 	}
-	callers := make([]*caller, *callersPerNode*len(endpoints))
-	for i := range callers {
-		seed := [32]byte{byte(i), byte(i >> 8)}
-		callers[i] = &caller{store: stores[i%len(stores)], random: rand.NewChaCha8(seed)}
-	}
-	return callers
+	return connected
 }
 
 func report(callers []*caller) {
@@ -120,22 +131,26 @@ func main() {
 	log.SetFlags(0)
 	log.SetPrefix("bench: go: ")
 	flag.Parse()
-	var clusters [][]*caller
+	var clusters []*cluster
 	for _, endpoints := range flag.Args() {
 		clusters = append(clusters, connect(strings.Split(endpoints, ",")))
 	}
 	current := &round{}
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
-		switch command := input.Text(); command {
-		case "put", "get":
-			current = start(command, clusters)
+		switch command, argument, _ := strings.Cut(input.Text(), " "); command {
+		case "put", "get", "mix":
+			count, err := strconv.Atoi(cmp.Or(argument, "0"))
+			if err != nil {
+				log.Fatal(err)
+			}
+			current = start(command, count, clusters)
 		case "measure":
 			current.measuring.Store(true)
 		case "stop":
 			current.over.Store(true)
 			current.callers.Wait()
-			for _, callers := range clusters {
-				report(callers)
+			for _, cluster := range clusters {
+				report(cluster.callers)
 			}
 		default:
 			log.Fatalf("there is no command %q", command)

@@ -1,6 +1,5 @@
 package io.ringhold.bench;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
@@ -22,13 +21,13 @@ sealed interface Callers extends AutoCloseable permits JavaCallers, GoCallers {
     }
   }
 
-  void start(Workload workload) throws IOException;
+  void start(Workload workload);
 
   /// Counts the answers from now on.
-  void measure() throws IOException;
+  void measure();
 
   /// Returns a tally for each cluster.
-  List<Tally> stop() throws IOException, InterruptedException, ExecutionException;
+  List<Tally> stop() throws InterruptedException, ExecutionException;
 
   @Override
   void close();

@@ -9,7 +9,7 @@ import java.util.concurrent.FutureTask;
 
 /// Generates closed-loop load: one thread for each outstanding request, which sends its next
 /// request when the last one is answered.
-final class ClosedLoop {
+final class ClosedLoop implements RunningLoad {
   private final Subject subject;
   private final Workload workload;
   private final Records records;
@@ -34,16 +34,18 @@ final class ClosedLoop {
     }
   }
 
-  void measure() {
+  @Override
+  public void measure() {
     phase = Phase.MEASURING;
   }
 
-  void stop() {
+  @Override
+  public void stop() {
     phase = Phase.OVER;
   }
 
-  /// Waits for the requests that were outstanding at [#stop].
-  Tally tally() throws InterruptedException, ExecutionException {
+  @Override
+  public Tally tally() throws InterruptedException, ExecutionException {
     var all = new Tally();
     for (Future<Tally> tally : tallies) {
       all.add(tally.get());

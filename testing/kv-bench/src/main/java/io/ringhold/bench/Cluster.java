@@ -2,6 +2,7 @@ package io.ringhold.bench;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 
 /// Servers that the bench has started, and may stop and start again. Nodes are numbered from 0.
@@ -9,6 +10,9 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
   Duration TIMEOUT = Duration.ofSeconds(60);
 
   Subject subject();
+
+  /// The address of each node for clients.
+  List<String> endpoints();
 
   /// Connects a new client. Clients are numbered from 0.
   Locker locker(int client);

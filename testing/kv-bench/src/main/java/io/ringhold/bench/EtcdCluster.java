@@ -47,7 +47,7 @@ final class EtcdCluster implements Cluster {
     for (Member member : members) {
       processes.add(start(member));
     }
-    var store = new EtcdStore(members.stream().map(Member::client).toList());
+    var store = new EtcdStore(endpoints());
     awaitWrites(store);
     subject = new Subject(NAME, store, processes.stream().map(Process::pid).toList());
   }
@@ -55,6 +55,11 @@ final class EtcdCluster implements Cluster {
   @Override
   public Subject subject() {
     return subject;
+  }
+
+  @Override
+  public List<String> endpoints() {
+    return members.stream().map(Member::client).toList();
   }
 
   @Override

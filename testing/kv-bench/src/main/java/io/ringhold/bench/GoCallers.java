@@ -8,11 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Callers in a process of `testing/kv-bench/go/main.go`, which describes the commands. It ends
 /// when its input closes.
 final class GoCallers implements Callers {
   private static final String PROGRAM = "testing/kv-bench/target/go-load";
+  private static final String ENDED = "the Go load has ended, see above";
+
+  static final List<Workload> WORKLOADS = List.of(Workload.PUT, Workload.GET, Workload.MIX);
 
   private final Process process;
   private final int clusters;
@@ -25,28 +29,43 @@ final class GoCallers implements Callers {
             "build",
             "-buildvcs=false",
             "-o",
-            "../../" + PROGRAM,
-            "../../testing/kv-bench/go/main.go");
+            home.resolve(PROGRAM).toAbsolutePath().toString(),
+            ".");
     int exitCode;
     try {
-      exitCode = go.directory(home.resolve("clients/go").toFile()).inheritIO().start().waitFor();
+      exitCode =
+          go.directory(home.resolve("testing/kv-bench/go").toFile()).inheritIO().start().waitFor();
     } catch (IOException e) {
-      throw new IOException("Go is not installed. --clients java measures without it", e);
+      throw new IOException(
+          "Go is not installed. Leave out --go-clients, or measure scaling with --clients java", e);
     }
     if (exitCode != 0) {
       throw new IOException(
-          "the Go load could not be built, see above. --clients java measures without it");
+          "the Go load could not be built, see above. Leave out --go-clients, or measure scaling with --clients java");
     }
   }
 
-  GoCallers(Path home, List<RingholdCluster> clusters, Records records, int perNode)
+  /// Connects two clients for each node, which share so many callers for each node.
+  static GoCallers perNode(Path home, List<RingholdCluster> clusters, Records records, int callers)
+      throws IOException {
+    return new GoCallers(home, clusters, records, "-callers=" + callers);
+  }
+
+  /// Connects so many clients of the cluster's own Go library, for [#startLoad].
+  static GoCallers withClients(Path home, Cluster cluster, Records records, int clients)
+      throws IOException {
+    return new GoCallers(home, List.of(cluster), records, "-clients=" + clients);
+  }
+
+  private GoCallers(Path home, List<? extends Cluster> clusters, Records records, String sizeFlag)
       throws IOException {
     this.clusters = clusters.size();
     var command =
         new ArrayList<>(
             List.of(
                 home.resolve(PROGRAM).toString(),
-                "-callers=" + perNode,
+                sizeFlag,
+                "-etcd=" + (clusters.getFirst() instanceof EtcdCluster),
                 "-keys=" + records.count(),
                 "-key-format=" + Records.KEY_FORMAT,
                 "-value-bytes=" + Records.VALUE_BYTES));
@@ -55,27 +74,55 @@ final class GoCallers implements Callers {
   }
 
   @Override
-  public void start(Workload workload) throws IOException {
+  public void start(Workload workload) {
     send(workload.toString());
   }
 
   @Override
-  public void measure() throws IOException {
+  public void measure() {
     send("measure");
   }
 
   @Override
-  public List<Tally> stop() throws IOException {
+  public List<Tally> stop() {
     send("stop");
-    List<Tally> tallies = new ArrayList<>();
-    while (tallies.size() < clusters) {
-      String line = process.inputReader(UTF_8).readLine();
-      if (line == null) {
-        throw new IOException("the Go load has ended, see above");
+    return Stream.generate(this::readTally).limit(clusters).toList();
+  }
+
+  RunningLoad startLoad(Workload workload, int callers) {
+    send(workload + " " + callers);
+    return new RunningLoad() {
+      private boolean stopped;
+
+      @Override
+      public void measure() {
+        send("measure");
       }
-      tallies.add(parse(line));
-    }
-    return tallies;
+
+      @Override
+      public void stop() {
+        if (!stopped) {
+          stopped = true;
+          send("stop");
+        }
+      }
+
+      @Override
+      public Tally tally() {
+        Tally tally = readTally();
+        tally.errors = tally.allErrors;
+        return tally;
+      }
+    };
+  }
+
+  private Tally readTally() {
+    return parse(
+        process
+            .inputReader(UTF_8)
+            .lines()
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException(ENDED)));
   }
 
   static Tally parse(String line) {
@@ -86,8 +133,12 @@ final class GoCallers implements Callers {
     return tally;
   }
 
-  private void send(String command) throws IOException {
-    process.outputWriter(UTF_8).append(command).append('\n').flush();
+  private void send(String command) {
+    try {
+      process.outputWriter(UTF_8).append(command).append('\n').flush();
+    } catch (IOException e) {
+      throw new IllegalStateException(ENDED, e);
+    }
   }
 
   @Override

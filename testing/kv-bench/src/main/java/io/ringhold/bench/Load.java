@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 record Load(Subject subject, Workload workload, Records records) {
   Figures run(int outstanding, Duration warmUp, Duration measured)
       throws InterruptedException, ExecutionException {
-    var loop = new ClosedLoop(subject, workload, records, outstanding);
+    var loop = subject.startLoad(workload, records, outstanding);
     try {
       Thread.sleep(warmUp);
       var switchesBefore = Switches.of(subject.pids());

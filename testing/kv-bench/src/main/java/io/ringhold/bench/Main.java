@@ -33,6 +33,8 @@ import picocli.CommandLine.Option;
       "",
       "Transactions across shards, beside etcd:",
       "  bench --only throughput --workloads transfer --outstanding 64 --shards 3",
+      "Many small clients:",
+      "  bench --go-clients 64 --outstanding 64",
       "Capacity of 3, 6 and 9 nodes, with a short warm-up:",
       "  bench --only scaling --server-flags=-XX:TieredStopAtLevel=1"
     })
@@ -90,6 +92,13 @@ final class Main implements Callable<Integer> {
       names = "--available",
       description = "An AVAILABLE keyspace beside a STRONG one, on the same cluster.")
   private boolean withAvailable;
+
+  @Option(
+      names = "--go-clients",
+      paramLabel = "N",
+      description =
+          "Spread the outstanding requests over N clients of each store's own Go library, instead of one Java client. For PUT, GET and MIX in THROUGHPUT and WARMUP.")
+  private @Nullable Integer goClients;
 
   @Option(
       names = "--workloads",
@@ -183,7 +192,11 @@ final class Main implements Callable<Integer> {
     if (!serverFlags.isEmpty() && (endpoints != null || withTls)) {
       throw new IllegalArgumentException("--server-flags does not go with --endpoints or --tls");
     }
-    if (workloads.isEmpty()) {
+    if (goClients != null) {
+      requireFittingGoClients(goClients, parts);
+      workloads = workloads.isEmpty() ? GoCallers.WORKLOADS : workloads;
+      GoCallers.build(home);
+    } else if (workloads.isEmpty()) {
       workloads =
           parts.contains(Part.SCALING)
               ? Scaling.WORKLOADS
@@ -196,6 +209,11 @@ final class Main implements Callable<Integer> {
         measureScaling(servers, records);
       } else {
         start(subjects, servers, parts);
+        if (goClients != null) {
+          for (Cluster cluster : clusters) {
+            cluster.subject().loadFrom(GoCallers.withClients(home, cluster, records, goClients));
+          }
+        }
         run(new Rounds(subjects, records, rounds, nanos(warmUp), nanos(seconds)), parts);
       }
     } finally {
@@ -265,7 +283,10 @@ final class Main implements Callable<Integer> {
   private List<Part> parts() {
     boolean throughputAlone = endpoints != null || withAvailable || withTls || withHttp;
     if (only == null) {
-      Part last = throughputAlone ? Part.THROUGHPUT : other != null ? Part.LOCKS : Part.ROLL;
+      Part last =
+          throughputAlone || goClients != null
+              ? Part.THROUGHPUT
+              : other != null ? Part.LOCKS : Part.ROLL;
       return List.copyOf(EnumSet.range(Part.THROUGHPUT, last));
     }
     if (throughputAlone && !only.equals(List.of(Part.THROUGHPUT))) {
@@ -276,6 +297,21 @@ final class Main implements Callable<Integer> {
       throw new IllegalArgumentException("scaling runs without other parts, and without --against");
     }
     return only;
+  }
+
+  private void requireFittingGoClients(int clients, List<Part> parts) {
+    if (clients < 1) {
+      throw new IllegalArgumentException("--go-clients is 1 or more, not " + clients);
+    }
+    if (!GoCallers.WORKLOADS.containsAll(workloads)
+        || !List.of(Part.THROUGHPUT, Part.WARMUP).containsAll(parts)) {
+      throw new IllegalArgumentException(
+          "--go-clients measures only put, get and mix, in the parts throughput and warmup");
+    }
+    if (endpoints != null || withAvailable || withTls || withHttp) {
+      throw new IllegalArgumentException(
+          "--go-clients does not go with --endpoints, --available, --tls or --http");
+    }
   }
 
   private void requireFittingShards(List<Part> parts) {

@@ -146,7 +146,8 @@ final class RingholdCluster implements Cluster {
     return KvClientOptions.to(endpoints().toArray(String[]::new));
   }
 
-  List<String> endpoints() {
+  @Override
+  public List<String> endpoints() {
     return IntStream.range(0, size).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
   }
 

@@ -162,7 +162,7 @@ final class Scaling {
         switch (client) {
           case JAVA -> new JavaCallers(RingholdStore::new, clusters, records, options.callers);
           case GRPC -> new JavaCallers(GrpcStore::new, clusters, records, options.callers);
-          case GO -> new GoCallers(home, clusters, records, options.callers);
+          case GO -> GoCallers.perNode(home, clusters, records, options.callers);
         });
   }
 

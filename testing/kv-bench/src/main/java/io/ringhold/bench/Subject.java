@@ -2,6 +2,7 @@ package io.ringhold.bench;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// A running store under benchmark, with its name, its client and the ids of its processes.
 final class Subject implements AutoCloseable {
@@ -9,6 +10,7 @@ final class Subject implements AutoCloseable {
   private final Store store;
   private final List<Long> pids;
   private final AtomicBoolean failureLogged = new AtomicBoolean();
+  private @Nullable GoCallers goCallers;
 
   /// A store with the processes that serve it; without any when they are not known.
   Subject(String name, Store store, List<Long> pids) {
@@ -29,6 +31,17 @@ final class Subject implements AutoCloseable {
     return pids;
   }
 
+  /// Lets these callers make all later load. The Java client then only fills the store.
+  void loadFrom(GoCallers callers) {
+    goCallers = callers;
+  }
+
+  RunningLoad startLoad(Workload workload, Records records, int outstanding) {
+    return goCallers == null
+        ? new ClosedLoop(this, workload, records, outstanding)
+        : goCallers.startLoad(workload, outstanding);
+  }
+
   /// Says the first time what went wrong; after that failures are only counted.
   void logFirstFailure(RuntimeException failure) {
     if (failureLogged.compareAndSet(false, true)) {
@@ -38,6 +51,9 @@ final class Subject implements AutoCloseable {
 
   @Override
   public void close() {
+    if (goCallers != null) {
+      goCallers.close();
+    }
     store.close();
   }
 }
