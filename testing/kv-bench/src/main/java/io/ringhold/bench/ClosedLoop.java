@@ -11,7 +11,7 @@ import java.util.concurrent.FutureTask;
 /// request when the last one is answered.
 final class ClosedLoop implements RunningLoad {
   private final Subject subject;
-  private final Workload workload;
+  private final Requests workload;
   private final Records records;
   private final List<Future<Tally>> tallies = new ArrayList<>();
   private volatile Phase phase = Phase.WARMING;
@@ -23,7 +23,7 @@ final class ClosedLoop implements RunningLoad {
   }
 
   /// Starts the threads.
-  ClosedLoop(Subject subject, Workload workload, Records records, int outstanding) {
+  ClosedLoop(Subject subject, Requests workload, Records records, int outstanding) {
     this.subject = subject;
     this.workload = workload;
     this.records = records;

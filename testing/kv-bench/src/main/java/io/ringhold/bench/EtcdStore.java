@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Sends the benchmark's requests to etcd over its public gRPC API. They go to the connected
 /// members in turn, as etcd's own clients send them.
-final class EtcdStore implements Store {
+final class EtcdStore implements ValueStore {
   private static final ByteString TO_THE_END = ByteString.copyFrom(new byte[1]);
   private static final int DEADLINE_SECONDS = 10;
 
@@ -81,12 +81,26 @@ final class EtcdStore implements Store {
 
   @Override
   public void scan(byte[] from, int entries) {
-    var request =
-        RangeRequest.newBuilder().setKey(bytes(from)).setRangeEnd(TO_THE_END).setLimit(entries);
-    int found = next().range(request.build()).getKvsCount();
+    int found = range(from, entries).size();
     if (found != entries) {
       throw new IllegalStateException("a scan found %d of %d".formatted(found, entries));
     }
+  }
+
+  @Override
+  public byte[] value(byte[] key) {
+    return read(key).getValue().toByteArray();
+  }
+
+  @Override
+  public List<byte[]> values(byte[] from, int limit) {
+    return range(from, limit).stream().map(entry -> entry.getValue().toByteArray()).toList();
+  }
+
+  private List<KeyValue> range(byte[] from, int limit) {
+    var request =
+        RangeRequest.newBuilder().setKey(bytes(from)).setRangeEnd(TO_THE_END).setLimit(limit);
+    return next().range(request.build()).getKvsList();
   }
 
   private static ByteString bytes(byte[] bytes) {

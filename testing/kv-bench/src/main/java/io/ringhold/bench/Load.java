@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 
 /// One timed run of a closed loop against a store.
-record Load(Subject subject, Workload workload, Records records) {
+record Load(Subject subject, Requests workload, Records records) {
   Figures run(int outstanding, Duration warmUp, Duration measured)
       throws InterruptedException, ExecutionException {
     var loop = subject.startLoad(workload, records, outstanding);

@@ -51,7 +51,8 @@ final class Main implements Callable<Integer> {
     FAILOVER,
     ROLL,
     OVERLOAD,
-    SCALING
+    SCALING,
+    YCSB
   }
 
   @Option(
@@ -59,7 +60,7 @@ final class Main implements Callable<Integer> {
       split = ",",
       paramLabel = "PART",
       description =
-          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD and SCALING, which runs only alone. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
+          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD, SCALING and YCSB; the last two run only alone. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
   private @Nullable List<Part> only;
 
   @Option(
@@ -141,7 +142,7 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--prime",
       description =
-          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT, WARMUP and SCALING.")
+          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT, WARMUP, SCALING and YCSB.")
   private @Nullable Double prime;
 
   @Option(
@@ -249,6 +250,10 @@ final class Main implements Callable<Integer> {
 
   private void run(Rounds cells, List<Part> parts)
       throws IOException, InterruptedException, ExecutionException {
+    if (parts.contains(Part.YCSB)) {
+      Ycsb.run(cells, outstanding, nanos(prime == null ? PRIME_SECONDS : prime), json);
+      return;
+    }
     List<WarmUp.Early> earlyRates = new ArrayList<>();
     for (Subject subject : cells.subjects()) {
       Duration filling = Rounds.fill(subject, cells.records());
@@ -296,6 +301,9 @@ final class Main implements Callable<Integer> {
     if (only.contains(Part.SCALING) && (only.size() > 1 || other != null)) {
       throw new IllegalArgumentException("scaling runs without other parts, and without --against");
     }
+    if (only.contains(Part.YCSB) && (only.size() > 1 || !workloads.isEmpty())) {
+      throw new IllegalArgumentException("ycsb runs without other parts, and without --workloads");
+    }
     return only;
   }
 
@@ -323,9 +331,10 @@ final class Main implements Callable<Integer> {
     }
     if (shards > 1
         && !parts.contains(Part.SCALING)
+        && !parts.contains(Part.YCSB)
         && (endpoints != null || withTls || !parts.equals(List.of(Part.THROUGHPUT)))) {
       throw new IllegalArgumentException(
-          "--shards needs --only throughput or scaling, and does not go with --endpoints or --tls");
+          "--shards needs --only throughput, scaling or ycsb, and does not go with --endpoints or --tls");
     }
   }
 
@@ -398,25 +407,8 @@ final class Main implements Callable<Integer> {
   }
 
   private void measure(Rounds cells) throws InterruptedException, ExecutionException {
-    if (!json) {
-      System.out.printf(
-          Locale.ROOT,
-          "%d processors; keys of %d B, values of %d B, %,d records; median of %d runs of %.1f s%n%n",
-          Runtime.getRuntime().availableProcessors(),
-          Records.KEY_BYTES,
-          Records.VALUE_BYTES,
-          cells.records().count(),
-          rounds,
-          seconds);
-      System.out.println(Report.head(cells.subjects().stream().map(Subject::name).toList()));
-    }
-    for (Workload workload : workloads) {
-      for (int atOnce : outstanding) {
-        var measured = cells.run(new Report.Cell(workload, atOnce));
-        System.out.println(json ? Report.json(measured.row()) : Report.line(measured.row()));
-        measured.ratios().forEach(this::print);
-      }
-    }
+    String shape = "keys of " + Records.KEY_BYTES + " B, values of " + Records.VALUE_BYTES + " B";
+    cells.printTable(shape, workloads, outstanding, json);
     var idle = cells.idle(IDLE);
     System.out.println(json ? Report.idleJson(idle) : Report.idleLine(idle));
   }

@@ -11,7 +11,7 @@ final class Report {
   private Report() {}
 
   /// One workload at one number of outstanding requests.
-  record Cell(Workload workload, int outstanding) {}
+  record Cell(Requests workload, int outstanding) {}
 
   /// The figures of each store, in the order in which they stand side by side.
   record Row(Cell cell, Map<String, Figures> figures) {}

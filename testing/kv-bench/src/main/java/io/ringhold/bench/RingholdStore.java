@@ -14,10 +14,11 @@ import io.ringhold.client.Ringhold;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Transaction;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Sends the benchmark's requests to Ringhold through its Java client.
-final class RingholdStore implements Store {
+final class RingholdStore implements ValueStore {
   private static final byte[] TO_THE_END = {};
   private static final int HTTP_PORT_OFFSET = 200;
 
@@ -57,6 +58,25 @@ final class RingholdStore implements Store {
     if (found != entries) {
       throw new IllegalStateException("a scan found %d of %d".formatted(found, entries));
     }
+  }
+
+  @Override
+  public byte[] value(byte[] key) {
+    return client
+        .get("", key, ReadLevel.LINEARIZABLE)
+        .entry()
+        .orElseThrow(() -> new IllegalStateException("lost: " + new String(key, UTF_8)))
+        .value();
+  }
+
+  @Override
+  public List<byte[]> values(byte[] from, int limit) {
+    var range = ScanRange.between(from, TO_THE_END).limit(limit);
+    List<byte[]> values = new ArrayList<>();
+    try (var scan = client.scan("", range, ReadLevel.LINEARIZABLE)) {
+      scan.forEachRemaining(entry -> values.add(entry.value()));
+    }
+    return values;
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
@@ -46,8 +47,7 @@ record Rounds(
     forEach(Accounts.COUNT, number -> subject.store().put(Accounts.key(number), balance));
   }
 
-  private static void forEach(int count, IntConsumer put)
-      throws InterruptedException, ExecutionException {
+  static void forEach(int count, IntConsumer put) throws InterruptedException, ExecutionException {
     var threads = Thread.ofVirtual().factory();
     try (var writers = Executors.newFixedThreadPool(FILLING_AT_ONCE, threads)) {
       var writes = new ArrayList<Future<?>>();
@@ -64,7 +64,7 @@ record Rounds(
   /// Lets servers and clients run until their compilers have little left to do.
   ///
   /// @param atMost time of load on each store
-  void prime(List<Workload> workloads, Duration atMost)
+  void prime(List<? extends Requests> workloads, Duration atMost)
       throws InterruptedException, ExecutionException {
     List<Long> pids = subjects.stream().flatMap(subject -> subject.pids().stream()).toList();
     long turns =
@@ -74,7 +74,7 @@ record Rounds(
       long began = System.nanoTime();
       long before = CpuTime.ofCompilers(pids);
       for (int atOnce : PRIMING_AT_ONCE) {
-        for (Workload workload : workloads) {
+        for (Requests workload : workloads) {
           for (Subject subject : subjects) {
             new Load(subject, workload, records).run(atOnce, Duration.ZERO, PRIMING_TURN);
           }
@@ -86,6 +86,32 @@ record Rounds(
       }
     }
     System.err.println("bench: the compilers are still busy; the first cells may be too slow");
+  }
+
+  /// Measures each workload at each concurrency, and prints a row as soon as it is known.
+  ///
+  /// @param shape describes a record in the table's title
+  void printTable(
+      String shape, List<? extends Requests> workloads, List<Integer> outstanding, boolean json)
+      throws InterruptedException, ExecutionException {
+    if (!json) {
+      System.out.printf(
+          Locale.ROOT,
+          "%d processors; %s, %,d records; median of %d runs of %.1f s%n%n",
+          Runtime.getRuntime().availableProcessors(),
+          shape,
+          records.count(),
+          rounds,
+          measured.toNanos() / 1e9);
+      System.out.println(Report.head(subjects.stream().map(Subject::name).toList()));
+    }
+    for (Requests workload : workloads) {
+      for (int atOnce : outstanding) {
+        Measured cell = run(new Report.Cell(workload, atOnce));
+        System.out.println(json ? Report.json(cell.row()) : Report.line(cell.row()));
+        cell.ratios().forEach(ratio -> System.out.println(json ? ratio.json() : ratio.line()));
+      }
+    }
   }
 
   record Measured(Report.Row row, List<PairedRatio> ratios) {}

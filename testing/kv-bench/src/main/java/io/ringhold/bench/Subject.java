@@ -36,10 +36,11 @@ final class Subject implements AutoCloseable {
     goCallers = callers;
   }
 
-  RunningLoad startLoad(Workload workload, Records records, int outstanding) {
+  /// The Go callers can only run a [Workload].
+  RunningLoad startLoad(Requests workload, Records records, int outstanding) {
     return goCallers == null
         ? new ClosedLoop(this, workload, records, outstanding)
-        : goCallers.startLoad(workload, outstanding);
+        : goCallers.startLoad((Workload) workload, outstanding);
   }
 
   /// Says the first time what went wrong; after that failures are only counted.

@@ -7,7 +7,7 @@ import java.util.OptionalDouble;
 import java.util.random.RandomGenerator;
 
 /// The kinds of request that the cluster benchmark sends.
-enum Workload {
+enum Workload implements Requests {
   PUT,
   GET,
   /// The next 100 entries from a key.
@@ -22,7 +22,8 @@ enum Workload {
   private static final int SCAN_ENTRIES = 100;
   private static final byte[] COUNTER = "counter".getBytes(UTF_8);
 
-  void request(Store store, Records records, RandomGenerator random) {
+  @Override
+  public void request(Store store, Records records, RandomGenerator random) {
     switch (this) {
       case PUT -> store.put(records.key(random.nextInt(records.count())), records.value(random));
       case GET -> store.get(records.key(random.nextInt(records.count())));
@@ -34,8 +35,8 @@ enum Workload {
     }
   }
 
-  /// How many times etcd's throughput is our goal; empty where there is none.
-  OptionalDouble timesEtcd(int outstanding) {
+  @Override
+  public OptionalDouble timesEtcd(int outstanding) {
     double goal =
         switch (this) {
           case PUT -> outstanding >= 64 ? 3.5 : outstanding >= 16 ? 2.2 : 1;
