@@ -39,6 +39,18 @@ final class PlannerSimulationTest {
     }
   }
 
+  @Test
+  void theBudgetRefusesAnEvictionThatWasPlannedBeforeAnotherPodVanished() {
+    Run run = new Run(0);
+    run.converge();
+    String uid = run.world.pods.firstEntry().getValue().uid;
+    run.world.pods.remove(1);
+    assertThat(run.world.apply(new Action.EvictPod("orders-0", uid))).isFalse();
+    assertThat(run.world.violations).isEmpty();
+    run.world.apply(new Action.DeletePod("orders-0", uid));
+    assertThat(run.world.violations).as("without the budget").isNotEmpty();
+  }
+
   /// That the world sees it when a planner does what it must not.
   @Test
   void aVolumeThatAMemberNeedsIsMissed() {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -221,12 +222,13 @@ final class World {
   }
 
   /// The disruption budget lets one go when all others are ready, and whoever has no machine.
+  /// Kubernetes takes the number of pods from the stateful set, so a missing one is not ready.
   private boolean evict(int ordinal, String uid) {
     Running pod = pods.get(ordinal);
+    int expected = objects.containsKey("StatefulSetorders") ? set().getSpec().getReplicas() : 0;
     boolean othersReady =
-        pods.entrySet().stream()
-            .filter(e -> e.getKey() != ordinal)
-            .allMatch(e -> isReady(e.getKey()));
+        Stream.concat(pods.keySet().stream(), IntStream.range(0, expected).boxed())
+            .allMatch(other -> other == ordinal || isReady(other));
     if (pod == null || (pod.machine != null && !othersReady)) {
       return false;
     }
