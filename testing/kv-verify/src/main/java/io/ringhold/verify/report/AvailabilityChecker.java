@@ -190,7 +190,12 @@ final class AvailabilityChecker {
       // Without an answer it may have waited for another shard, of which it wrote keys too.
       case Action.Batch(var puts) ->
           operation.isAnswered() ? Optional.of(puts.getFirst().key()) : Optional.empty();
-      case Action.Scan _, Action.Filler _, Verb _ -> Optional.empty();
+      // Only a verb that has written a single key has a receipt.
+      case Verb verb ->
+          operation.outcome() instanceof Outcome.Ok ok && ok.receipt() != null
+              ? verb.writes().stream().findFirst()
+              : Optional.empty();
+      case Action.Scan _, Action.Filler _ -> Optional.empty();
     };
   }
 

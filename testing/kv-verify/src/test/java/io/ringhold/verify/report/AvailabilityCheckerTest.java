@@ -9,6 +9,7 @@ import io.ringhold.client.Receipt;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import io.ringhold.verify.nemesis.FaultLog.OutageSpan;
 import io.ringhold.verify.nemesis.Outage;
 import io.ringhold.verify.nemesis.PlacementRecorder;
@@ -186,6 +187,19 @@ class AvailabilityCheckerTest {
     record(
         new Action.Batch(List.of(new Action.Put("k", "v", Condition.NONE))), 0, 20, unavailable());
     assertThat(longest()).isEqualTo(Duration.ZERO);
+  }
+
+  @Test
+  void anIncrementIsAnAnswerOnlyIfThisShardHasAcknowledgedIt() {
+    vote(ABC, 0, 99);
+    answerNobodyForTwentySeconds();
+    var here = new Verb(Verb.Name.INCREMENT, Verb.SHARED, List.of("a"), 1);
+    var elsewhere = new Verb(Verb.Name.INCREMENT, Verb.SHARED, List.of("aX"), 1);
+    record(here, 4, 5, unavailable());
+    record(elsewhere, 6, 7, elsewhere.answered(1, new Receipt(1, 1, 1), 1));
+    assertThat(longest()).hasSeconds(20);
+    record(here, 8, 9, here.answered(1, new Receipt(0, 1, 2), 2));
+    assertThat(longest()).hasSeconds(11);
   }
 
   @Test
