@@ -202,7 +202,7 @@ public class CatchUpTest {
       fillAll(cluster, leader, "in the log", values);
       cluster.raft(leader).flusher().flush();
       forget.accept(appender(cluster.replica(leader).view().division(), replica.view().peerId()));
-      fill(cluster, leader, "after", values);
+      fillAll(cluster, leader, "after", values);
       awaitCaughtUp(cluster, follower);
       assertThat(cluster.replica(follower)).isSameAs(replica);
       assertEqualReplicas(cluster);
