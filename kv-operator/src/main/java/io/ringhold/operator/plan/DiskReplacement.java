@@ -37,6 +37,14 @@ final class DiskReplacement {
     if (seen.kube().isDeleted(ordinal)) {
       return freeVolume(seen, ordinal, name);
     }
+    // A silent member may only be restarting. The deletion of a claim cannot be undone, and with
+    // two deleted claims the end of two pods would destroy a majority. There is no plan to wait,
+    // because a later step, such as a rollout, may be what brings the member back.
+    if (old.filter(member -> !member.answers()).isPresent()
+        && !MemberLoss.isLost(seen, ordinal)
+        && seen.kube().volumes().stream().anyMatch(KubeView.Volume::terminating)) {
+      return Optional.empty();
+    }
     return seen.kube()
         .volume(ordinal)
         .flatMap(was -> why(seen, ordinal, old, was).map(why -> throwAway(seen, name, was, why)))

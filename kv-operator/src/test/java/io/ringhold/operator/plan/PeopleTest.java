@@ -24,6 +24,45 @@ final class PeopleTest {
     assertThat(stores(run)).hasSize(3).doesNotContainAnyElementsOf(before);
   }
 
+  @Test
+  void aMemberThatRestartsKeepsItsClaimWhileAnotherClaimIsDeleted() {
+    Run run = withADeletedClaimAndASilentMemberToReplace();
+    assertThat(requireNonNull(run.world.disks.get(2)).terminating).isFalse();
+    requireNonNull(run.world.pods.get(2)).startsIn = 0;
+    assertTwoDisksAreReplaced(run);
+  }
+
+  @Test
+  void aMemberThatNeverReturnsIsReplacedWhenAPersonDeletesItsClaim() {
+    Run run = withADeletedClaimAndASilentMemberToReplace();
+    assertThat(Planner.next(run.world.seen()).operation().message()).contains("waits for orders-2");
+    requireNonNull(run.world.disks.get(2)).terminating = true;
+    assertTwoDisksAreReplaced(run);
+  }
+
+  @Test
+  void aRolloutStillReachesASilentMemberThatKeepsItsClaim() {
+    Run run = withADeletedClaimAndASilentMemberToReplace();
+    run.world.cluster.getSpec().version = "2";
+    assertTwoDisksAreReplaced(run);
+  }
+
+  private static Run withADeletedClaimAndASilentMemberToReplace() {
+    Run run = founded(3);
+    requireNonNull(run.world.disks.get(1)).terminating = true;
+    requireNonNull(run.world.pods.get(2)).startsIn = Integer.MAX_VALUE;
+    run.world.cluster.getSpec().replaceDisks = List.of(run.world.member("orders-2").storeId());
+    run.looks(2);
+    return run;
+  }
+
+  private static void assertTwoDisksAreReplaced(Run run) {
+    List<String> before = stores(run);
+    run.converge();
+    assertThat(run.world.violations).isEmpty();
+    assertThat(stores(run)).hasSize(3).filteredOn(before::contains).hasSize(1);
+  }
+
   /// Two members are silent, for they lack memory; somebody gives all of them more.
   @Test
   void aRolloutEndsNoPodWhoseVolumeWasDeleted() {
