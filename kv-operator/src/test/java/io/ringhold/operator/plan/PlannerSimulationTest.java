@@ -152,9 +152,12 @@ final class PlannerSimulationTest {
     }
 
     /// One at a time: no operator can help when more is lost than the copies allow.
+    /// A disk counts as given up from the last observation before its deletion on.
     private void loseMachine() {
       world.kubernetes();
-      if (world.isWhole() && world.disks.values().stream().noneMatch(d -> d.terminating)) {
+      if (world.isWhole()
+          && !(intended instanceof Action.DeleteVolume)
+          && world.disks.values().stream().noneMatch(d -> d.terminating)) {
         List<World.Disk> disks = List.copyOf(world.disks.values());
         String machine = disks.get(random.nextInt(disks.size())).machine;
         world.machines.remove(machine);
