@@ -151,8 +151,8 @@ final class PlannerSimulationTest {
       }
     }
 
-    /// One at a time: no operator can help when more is lost than the copies allow.
-    /// A disk counts as given up from the last observation before its deletion on.
+    /// One at a time: no operator can help when more is lost than the copies allow. A disk counts
+    /// as given up from the last observation before its deletion on.
     private void loseMachine() {
       world.kubernetes();
       if (world.isWhole()
