@@ -38,8 +38,8 @@ final class DiskReplacement {
       return freeVolume(seen, ordinal, name);
     }
     // A silent member may only be restarting. The deletion of a claim cannot be undone, and with
-    // two deleted claims the end of two pods would destroy a majority. There is no plan to wait,
-    // because a later step, such as a rollout, may be what brings the member back.
+    // two deleted claims the end of two pods would destroy a majority. Returning no plan lets the
+    // later steps run, and one of them, such as a rollout, may bring the member back.
     if (old.filter(member -> !member.answers()).isPresent()
         && !MemberLoss.isLost(seen, ordinal)
         && seen.kube().volumes().stream().anyMatch(KubeView.Volume::terminating)) {

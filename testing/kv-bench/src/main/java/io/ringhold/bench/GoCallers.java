@@ -45,13 +45,13 @@ final class GoCallers implements Callers {
     }
   }
 
-  /// Connects two clients for each node, which share so many callers for each node.
+  /// Connects two clients for each node. `callers` is the number of callers for each node.
   static GoCallers perNode(Path home, List<RingholdCluster> clusters, Records records, int callers)
       throws IOException {
     return new GoCallers(home, clusters, records, "-callers=" + callers);
   }
 
-  /// Connects so many clients of the cluster's own Go library, for [#startLoad].
+  /// Connects the given number of clients of the cluster's own Go library, for [#startLoad].
   static GoCallers withClients(Path home, Cluster cluster, Records records, int clients)
       throws IOException {
     return new GoCallers(home, List.of(cluster), records, "-clients=" + clients);
