@@ -191,15 +191,18 @@ func call[Q proto.Message, R any](ctx context.Context, c *Client, p policy, m me
 	err = c.retry(ctx, p, func(ctx context.Context, to *node) (sent bool, err error) {
 		if one := pipelined(request); one != nil && size <= sharedRequestBytesMax {
 			defer c.underWay.Add(-1)
-			if isAlone := c.underWay.Add(1) == 1; !isAlone {
-				shared := c.share(ctx, to, p.effect, one)
-				if answer, ok := shared.response.(R); ok {
-					response = answer
-					return true, nil
-				}
-				if shared.err != errUnshared {
-					return shared.sent, cmp.Or(shared.err, errNoAnswer)
-				}
+			shared := outcome{err: errUnshared}
+			if c.underWay.Add(1) > 1 {
+				shared = c.share(ctx, to, p.effect, one, (*pipeline).gather)
+			} else if streamsAlone(ctx, to, p.effect) {
+				shared = c.share(ctx, to, p.effect, one, (*pipeline).sendAlone)
+			}
+			if answer, ok := shared.response.(R); ok {
+				response = answer
+				return true, nil
+			}
+			if shared.err != errUnshared {
+				return shared.sent, cmp.Or(shared.err, errNoAnswer)
 			}
 		}
 		var receiver peer.Peer // gRPC fills it in only if the call got a stream on a connection

@@ -44,6 +44,7 @@ type node struct {
 	probing  atomic.Bool
 
 	pipelines sync.Map // It maps a pipelineKey to its *pipeline.
+	rate      requestRate
 }
 
 func (n *node) isUsable() bool {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
@@ -30,18 +31,19 @@ const (
 // A pipeline lets small requests to one node share calls, because a call costs the node more than
 // such a request does. While one batch is unanswered, the requests for the next one gather.
 type pipeline struct {
-	life       context.Context // It ends with the client, and has the headers of the calls.
-	connection *grpc.ClientConn
-	calls      []*sharedCall // Only the goroutine in run uses them.
-	barrier    *barrier
-	busy       atomic.Bool // The node has said in its last answer that it is busy.
+	life          context.Context // It ends with the client, and has the headers of the calls.
+	connection    *grpc.ClientConn
+	barrier       *barrier
+	direct        bool // The calls go to the address of a leader, and not to an endpoint.
+	unsupportedAt atomic.Pointer[time.Time]
+	busy          atomic.Bool // The node has said in its last answer that it is busy.
 
-	mutex         sync.Mutex
-	queue         []*sharedRequest
-	running       bool
-	fastest       time.Duration // No batch has had its first answer sooner.
-	delay         time.Duration // Recent batches have taken this much longer than the fastest.
-	unsupportedAt time.Time
+	mutex   sync.Mutex
+	calls   []*sharedCall
+	queue   []*sharedRequest
+	running bool
+	fastest time.Duration // No batch has had its first answer sooner.
+	delay   time.Duration // Recent batches have taken this much longer than the fastest.
 }
 
 // A pipelineKey is what the requests of a call have in common. Reads are apart from writes, so
@@ -51,8 +53,11 @@ type pipelineKey struct {
 	direct, reads bool
 }
 
+// A sendMode is [pipeline.gather] or [pipeline.sendAlone].
+type sendMode func(*pipeline, context.Context, *sharedRequest) outcome
+
 // share makes an attempt in a shared call. After errUnshared, the request needs a call of its own.
-func (c *Client) share(ctx context.Context, to *node, effect effect, one *api.PipelineRequest_One) outcome {
+func (c *Client) share(ctx context.Context, to *node, effect effect, one *api.PipelineRequest_One, send sendMode) outcome {
 	headers, _ := metadata.FromOutgoingContext(ctx)
 	key := pipelineKey{reads: effect == reads}
 	for name, values := range headers {
@@ -73,7 +78,7 @@ func (c *Client) share(ctx context.Context, to *node, effect effect, one *api.Pi
 	}
 	p, exists := to.pipelines.Load(key)
 	if !exists {
-		fresh := &pipeline{life: metadata.NewOutgoingContext(c.life, headers), connection: to.connection, barrier: &c.writeBarrier}
+		fresh := &pipeline{life: metadata.NewOutgoingContext(c.life, headers), connection: to.connection, barrier: &c.writeBarrier, direct: key.direct}
 		if key.reads {
 			fresh.barrier = &c.readBarrier
 		}
@@ -81,9 +86,29 @@ func (c *Client) share(ctx context.Context, to *node, effect effect, one *api.Pi
 	}
 	deadline, _ := ctx.Deadline()
 	request := &sharedRequest{encoded: encoded, deadline: deadline, outcome: make(chan outcome, 1), left: make(chan struct{})}
-	if !p.(*pipeline).offer(request) {
+	return send(p.(*pipeline), ctx, request)
+}
+
+// gather sends the request with the next batch.
+func (p *pipeline) gather(ctx context.Context, request *sharedRequest) outcome {
+	if !p.offer(request) {
 		return outcome{err: errUnshared}
 	}
+	return request.await(ctx)
+}
+
+// sendAlone sends the request at once, and if it can, on the caller's goroutine. It opens no
+// stream to an endpoint, which may be a proxy that serves only unary calls well.
+func (p *pipeline) sendAlone(ctx context.Context, request *sharedRequest) outcome {
+	if !p.direct || p.isUnsupported() {
+		return outcome{err: errUnshared}
+	}
+	batch := []*sharedRequest{request}
+	call := p.callFor(batch, time.Now())
+	if !call.sendIfIdle(batch) {
+		go call.send(batch)
+	}
+	defer call.release(batch)
 	return request.await(ctx)
 }
 
@@ -91,7 +116,7 @@ func (c *Client) share(ctx context.Context, to *node, effect effect, one *api.Pi
 func (p *pipeline) offer(request *sharedRequest) bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if time.Until(request.deadline) < 2*p.gatherTime() || time.Since(p.unsupportedAt) < time.Minute {
+	if time.Until(request.deadline) < 2*p.gatherTime() || p.isUnsupported() {
 		p.delay -= p.delay / 8 // Without batches, nothing else would show that the node has recovered.
 		return false
 	}
@@ -136,8 +161,9 @@ func (p *pipeline) send(requests []*sharedRequest, limit time.Duration) {
 	ended := make(chan struct{}, len(batches))
 	for _, batch := range batches {
 		call := p.callFor(batch, now)
+		go call.send(batch)
 		go func() {
-			call.carry(batch)
+			call.release(batch)
 			ended <- struct{}{}
 		}()
 	}
@@ -149,6 +175,11 @@ func (p *pipeline) send(requests []*sharedRequest, limit time.Duration) {
 
 // callFor reserves room for a batch in an open call, or else in a new one.
 func (p *pipeline) callFor(batch []*sharedRequest, now time.Time) *sharedCall {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.connection.GetState() != connectivity.Ready {
+		p.calls = nil // A node that is stopping lets its open calls end, but wants no more requests.
+	}
 	p.calls = slices.DeleteFunc(p.calls, (*sharedCall).isClosed)
 	for _, call := range slices.Backward(p.calls) {
 		if call.reserve(batch, now) {
@@ -198,8 +229,9 @@ func (p *pipeline) noteFirstAnswer(after time.Duration) {
 	p.delay += (min(after-p.fastest, 2*p.gatherTime()) - p.delay) / 8
 }
 
-func (p *pipeline) noteUnsupported() {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	p.unsupportedAt = time.Now()
+func (p *pipeline) noteUnsupported() { p.unsupportedAt.Store(new(time.Now())) }
+
+func (p *pipeline) isUnsupported() bool {
+	at := p.unsupportedAt.Load()
+	return at != nil && time.Since(*at) < time.Minute
 }

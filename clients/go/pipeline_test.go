@@ -40,7 +40,8 @@ func TestSixteenCallersFillTheCallsToTwoBusyLeaders(t *testing.T) {
 	onFake(t, "puts", func(t *testing.T, ctx context.Context, f *fake) {
 		f.lead("a:1", "b:1")
 		forwardedPuts(t, ctx, f)
-		same(t, f.batches.Load(), 0)
+		f.batches.Store(0)
+		f.sharedRequests.Store(0)
 		f.plan("Pipeline", unevenDelays()...)
 		f.plan("Put", always(takes(time.Microsecond))...)
 		together(t, 16, func(key string) error {

@@ -90,7 +90,7 @@ func newSharedCall(p *pipeline, deadline time.Time) *sharedCall {
 	return c
 }
 
-// reserve makes room for a batch, which is sorted by deadline. If it succeeds, carry must follow.
+// reserve makes room for a batch, which is sorted by deadline. If it succeeds, send and release must follow.
 func (c *sharedCall) reserve(batch []*sharedRequest, now time.Time) bool {
 	if !deadlineServes(c.deadline, batch[0], now) || !deadlineServes(c.deadline, batch[len(batch)-1], now) {
 		return false
@@ -108,9 +108,8 @@ func (c *sharedCall) reserve(batch []*sharedRequest, now time.Time) bool {
 	return true
 }
 
-// carry sends a batch, and returns when none of its callers waits any more.
-func (c *sharedCall) carry(batch []*sharedRequest) {
-	go c.send(batch)
+// release returns when none of the callers of a batch waits any more.
+func (c *sharedCall) release(batch []*sharedRequest) {
 	abandoned := false
 	for _, request := range batch {
 		<-request.left
@@ -131,6 +130,25 @@ func (c *sharedCall) carry(batch []*sharedRequest) {
 func (c *sharedCall) send(batch []*sharedRequest) {
 	c.sending.Lock()
 	defer c.sending.Unlock()
+	c.sendLocked(batch)
+}
+
+// sendIfIdle sends only if that cannot block: the stream is open, and all of its requests are answered.
+func (c *sharedCall) sendIfIdle(batch []*sharedRequest) bool {
+	if !c.sending.TryLock() {
+		return false
+	}
+	defer c.sending.Unlock()
+	c.mutex.Lock()
+	isIdle := c.stream != nil && len(c.unanswered) == 0
+	c.mutex.Unlock()
+	if isIdle {
+		c.sendLocked(batch)
+	}
+	return isIdle
+}
+
+func (c *sharedCall) sendLocked(batch []*sharedRequest) {
 	var message *api.PipelineRequest
 	err := c.open()
 	if err == nil {
@@ -208,7 +226,7 @@ func (c *sharedCall) receive() error {
 		case err == nil:
 		case err == io.EOF:
 			return errNoAnswer
-		case first && status.Code(err) == codes.Unimplemented:
+		case first && refusesMethod(err):
 			c.pipeline.noteUnsupported()
 			return errUnshared
 		case first || diagnose(err, true, "").verdict == inDoubt:
@@ -223,6 +241,12 @@ func (c *sharedCall) receive() error {
 			c.answer(one)
 		}
 	}
+}
+
+// refusesMethod recognizes an older node, and a proxy that permits only a list of methods.
+func refusesMethod(err error) bool {
+	code := status.Code(err)
+	return code == codes.Unimplemented || code == codes.PermissionDenied && !isFromNode(err)
 }
 
 func (c *sharedCall) answer(one *api.PipelineResponse_One) {
