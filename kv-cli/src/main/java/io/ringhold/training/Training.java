@@ -1,4 +1,4 @@
-package io.ringhold.cli;
+package io.ringhold.training;
 
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The workload that `kv-server/train` runs to build the server's AOT cache. It is here because no
 /// `kv` command makes many small requests, and an image has no compiler for a source program.
@@ -30,6 +31,7 @@ final class Training {
   private static final List<byte[]> CONTENDED = KEYS.subList(0, 16);
 
   private static final int VALUE_BYTES_MAX = 512;
+  private static final int SMALL_CLIENTS = 32;
 
   private final KvClient client;
 
@@ -42,13 +44,20 @@ final class Training {
   public static void main(String[] arguments) throws InterruptedException, ExecutionException {
     var options = KvClientOptions.to(arguments[0]).withDeadline(Duration.ofSeconds(60));
     var secured = arguments.length > 2 ? options.withTls(filesIn(Path.of(arguments[2]))) : options;
+    var smallClients =
+        Stream.generate(() -> new SmallClient(arguments[0])).limit(SMALL_CLIENTS).toList();
     try (var plain = KvClient.connect(options);
         var tls = KvClient.connect(secured)) {
       for (int round = Integer.parseInt(arguments[1]); round > 0; round--) {
         KvClient client = round % 3 == 0 ? tls : plain;
-        new Training(client).round(ledBy(arguments[0], client.clusterMap()));
+        List<byte[]> led = ledBy(arguments[0], client.clusterMap());
+        new Training(client).round(led);
+        together(
+            smallClients.stream().<Runnable>map(small -> () -> small.round(led, KEYS)).toList());
       }
       new Training(plain).rareRequests();
+    } finally {
+      smallClients.forEach(SmallClient::close);
     }
   }
 
@@ -112,23 +121,31 @@ final class Training {
   private static void repeat(int callers, int times, Runnable request)
       throws InterruptedException, ExecutionException {
     Runnable caller = () -> IntStream.range(0, times).forEach(_ -> request.run());
+    together(Collections.nCopies(callers, caller));
+  }
+
+  private static void together(List<Runnable> callers)
+      throws InterruptedException, ExecutionException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (var done : threads.invokeAll(Collections.nCopies(callers, Executors.callable(caller)))) {
+      for (var done : threads.invokeAll(callers.stream().map(Executors::callable).toList())) {
         done.get();
       }
     }
   }
 
   private void put(List<byte[]> keys) {
-    var value = new byte[ThreadLocalRandom.current().nextInt(VALUE_BYTES_MAX)];
-    client.put("", anyOf(keys), value, Condition.NONE);
+    client.put("", anyOf(keys), anyValue(), Condition.NONE);
+  }
+
+  static byte[] anyValue() {
+    return new byte[ThreadLocalRandom.current().nextInt(VALUE_BYTES_MAX)];
   }
 
   private void get(List<byte[]> keys) {
     client.get("", anyOf(keys), ReadLevel.LINEARIZABLE);
   }
 
-  private static byte[] anyOf(List<byte[]> keys) {
+  static byte[] anyOf(List<byte[]> keys) {
     return keys.get(ThreadLocalRandom.current().nextInt(keys.size()));
   }
 }
