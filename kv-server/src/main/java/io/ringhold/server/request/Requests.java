@@ -61,10 +61,10 @@ public record Requests(
   }
 
   /// Like [#get], but does not block, as [#write] does not. A read of this node's own replica takes
-  /// a thread, because it may wait for the disk.
+  /// a thread, because it may wait for the disk. The reads of a batch share that thread.
   public CompletableFuture<Result<UserEntry.Found>> beginGet(
       Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
-    return new ForwardedGet(this, caller, key, level)
+    return new NonBlockingGet(this, caller, key, level)
         .begin(name)
         .orElseGet(() -> caller.runAsync(() -> get(caller, name, key, level).orThrow()));
   }

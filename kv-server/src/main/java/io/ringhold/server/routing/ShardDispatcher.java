@@ -15,7 +15,6 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.Optional;
@@ -113,16 +112,16 @@ public record ShardDispatcher(
     return routes.forRead(shardOf(userKey), false) instanceof Route.Remote;
   }
 
-  /// Like [#offer], for a read that is forwarded or has the level `leader`. Empty means that [#get]
-  /// has to answer.
+  /// Like [#offer], for a read. Empty means that [#get] has to answer.
   public CompletableFuture<Optional<QueryResult>> offerGet(
       Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext context) {
     int shard = shardOf(userKey);
     Route route = routes.forRead(shard, context.endsHere());
-    if (route instanceof Route.Local(var replica) && level instanceof ReadLevel.Leader) {
+    if (route instanceof Route.Local(var replica)) {
       var get = new Query.Get(keyspace.storageKey(userKey));
-      return CompletableFuture.supplyAsync(
-          () -> replica.tryReadAsLeader(get), BatchingScope.executor(shard));
+      return replica
+          .offerGet(get, level, context.cohort(), context.deadline())
+          .thenApply(answer -> answer.filter(given -> isFinal(given, context)));
     }
     if (!(route instanceof Route.Remote(var node))) {
       return CompletableFuture.completedFuture(Optional.empty());
@@ -131,13 +130,15 @@ public record ShardDispatcher(
     return sent.handle((_, _) -> {
       QueryResult answer =
           readThere(node, shard, level, context, (_, _) -> Forwarding.resultOf(sent));
-      boolean mayChange =
-          mayLeaderKnow(answer)
-              || (answer instanceof QueryResult.Refused(var refusal) && isTransient(refusal));
-      return mayChange && time.until(context.deadline()) > 0
-          ? Optional.empty()
-          : Optional.of(answer);
+      return isFinal(answer, context) ? Optional.of(answer) : Optional.empty();
     });
+  }
+
+  private boolean isFinal(QueryResult answer, DispatchContext context) {
+    boolean mayChange =
+        mayLeaderKnow(answer)
+            || (answer instanceof QueryResult.Refused(var refusal) && isTransient(refusal));
+    return !mayChange || context.endsHere() || time.until(context.deadline()) <= 0;
   }
 
   public QueryResult get(Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext context)

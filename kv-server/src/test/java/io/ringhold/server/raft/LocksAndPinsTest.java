@@ -12,6 +12,7 @@ import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.raft.replica.PinnedShard;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.DispatchContext;
@@ -96,6 +97,10 @@ class LocksAndPinsTest {
     return Errors.replied(leader.write(new Command.Transact(step), soon())).reply();
   }
 
+  private static Optional<QueryResult> offerGet(Replica replica, ReadLevel level) {
+    return replica.offerGet(new Query.Get(KEY), level, new ReadBatch(), soon()).join();
+  }
+
   private static Command.Write put(String value) {
     return new Command.Write(
         null, List.of(new Operation.Put(KEY, Bytes.utf8(value), new Condition.None())));
@@ -114,7 +119,8 @@ class LocksAndPinsTest {
             cluster.replica(other).read(get, LINEARIZABLE, Deadline.in(Duration.ofMillis(300)));
         assertThat(answer).as("on %s", other).isInstanceOf(QueryResult.Refused.class);
       }
-      assertThat(leader.tryReadAsLeader(get)).isEmpty();
+      assertThat(offerGet(leader, LINEARIZABLE)).isEmpty();
+      assertThat(offerGet(leader, new ReadLevel.Leader())).isEmpty();
       var read = threads.submit(() -> leader.read(get, LINEARIZABLE, soon()));
       commit(leader, attempt);
       await()
@@ -122,7 +128,9 @@ class LocksAndPinsTest {
           .untilAsserted(() ->
               assertThat(
                       TestCluster.NAMES.stream()
-                          .flatMap(one -> cluster.replica(one).tryReadAsLeader(get).stream()))
+                          .flatMap(one ->
+                              offerGet(cluster.replica(one), new ReadLevel.Leader()).stream())
+                          .filter(QueryResult.Value.class::isInstance))
                   .as("only the leader answers")
                   .map(TestCluster::text)
                   .containsExactly("staged"));

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.raft.reads.ReadBatch;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
@@ -395,9 +396,17 @@ public final class TestCluster implements AutoCloseable {
             Deadline.in(deadline));
   }
 
+  /// Reads as a node does: first on a shared thread, and then on one that can wait.
   public QueryResult get(String node, String key, ReadLevel level, Duration deadline)
       throws InterruptedException {
-    return replica(node).read(new Query.Get(Bytes.utf8(key)), level, Deadline.in(deadline));
+    Replica replica = replica(node);
+    var get = new Query.Get(Bytes.utf8(key));
+    var batch = new ReadBatch();
+    Deadline until = Deadline.in(deadline);
+    return level instanceof ReadLevel.Linearizable
+            && replica.offerGet(get, level, batch, until).join().orElse(null) instanceof QueryResult answer
+        ? answer
+        : replica.read(get, level, batch, until);
   }
 
   /// What an answer holds, as text; null when it holds nothing or was refused.

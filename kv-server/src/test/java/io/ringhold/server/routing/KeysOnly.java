@@ -3,6 +3,7 @@ package io.ringhold.server.routing;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
@@ -50,8 +51,9 @@ public interface KeysOnly {
     }
 
     @Override
-    default Optional<QueryResult> tryReadAsLeader(Query.Get get) {
-      return Optional.empty();
+    default CompletableFuture<Optional<QueryResult>> offerGet(
+        Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
+      return CompletableFuture.completedFuture(Optional.empty());
     }
 
     @Override

@@ -19,16 +19,12 @@ import javax.tools.ToolProvider;
 public enum Defect {
   CACHED_READS(
       "raft/replica/ReplicaReader.java",
-      "QueryResult answer = answerInTurn(query, deadline);",
+      "replica.machine().answerUnlessLocked(get, null)",
       """
-      QueryResult answer =
-          replica.shard() < 0
-              ? answer(query)
-              : (QueryResult)
-                  System.getProperties()
-                      .computeIfAbsent(
-                          java.util.List.of(replica.shard(), query, System.currentTimeMillis() / 500),
-                          _ -> answer(query));
+      System.getProperties()
+          .computeIfAbsent(
+              java.util.List.of(replica.shard(), get, System.currentTimeMillis() / 500),
+              _ -> answer(get))
       """),
   WRONG_RECEIPT(
       "shard/ShardMachine.java",

@@ -184,9 +184,9 @@ public final class CallRunner {
         READ_BATCH.get());
   }
 
-  /// Begins the requests of one message. Their reads share the batch.
-  public static void together(ReadBatch readBatch, Runnable requests) {
-    Context.current().withValue(READ_BATCH, readBatch).run(requests);
+  /// Begins the requests of one message of the call. Their reads share the batch.
+  public static void together(Context call, ReadBatch readBatch, Runnable requests) {
+    call.withValue(READ_BATCH, readBatch).run(requests);
   }
 
   private record GrpcCallContext(Context call, ResponseMemory memory) implements CallContext {

@@ -82,16 +82,16 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   @Override
   public ServerServiceDefinition bindService() {
     return new MethodTable(KvGrpc.getServiceDescriptor(), nodes)
-            .raw(KvGrpc.getPutMethod(), this::put)
-            .raw(KvGrpc.getDeleteMethod(), this::delete)
-            .raw(KvGrpc.getEditMethod(), this::edit)
+            .raw(KvGrpc.getPutMethod(), BatchedUnaryMethod.ofWrites(batcher, this::put))
+            .raw(KvGrpc.getDeleteMethod(), BatchedUnaryMethod.ofWrites(batcher, this::delete))
+            .raw(KvGrpc.getEditMethod(), BatchedUnaryMethod.ofWrites(batcher, this::edit))
             .raw(
                 KvGrpc.getBatchMethod(),
                 (batch, answer) ->
                     write(answer, () -> RequestMapper.write(batch), ResponseMapper::batch))
             .raw(KvGrpc.getTxnMethod(), this::txn)
             .unary(KvGrpc.getTurnMethod(), TxnMapper::turn)
-            .raw(KvGrpc.getGetMethod(), this::get)
+            .raw(KvGrpc.getGetMethod(), BatchedUnaryMethod.ofReads(batcher, this::get))
             .raw(KvGrpc.getGetSiblingsMethod(), this::getSiblings)
             .raw(KvGrpc.getUpdateMethod(), this::update)
             .rawStream(

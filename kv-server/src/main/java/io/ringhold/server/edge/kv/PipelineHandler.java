@@ -91,8 +91,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     // The batch may begin during the call of another client.
     Context call = Context.current();
     return Optional.of(batch ->
-        call.run(
-            () -> CallRunner.together(batch.readBatch(), () -> begin(request, first, now, batch))));
+        CallRunner.together(call, batch.readBatch(), () -> begin(request, first, now, batch)));
   }
 
   @Override

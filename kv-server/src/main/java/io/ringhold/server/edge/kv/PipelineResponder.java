@@ -39,7 +39,8 @@ final class PipelineResponder {
   private boolean isSending;
   private @Nullable Runnable ending;
 
-  /// Whether answers may be large. The thread of a shard has no time to send those.
+  /// Whether answers may be large. The thread of a shard has no time to send those, but a virtual
+  /// thread has.
   private volatile boolean hasValues;
 
   PipelineResponder(StreamObserver<PipelineResponse> client, BooleanSupplier isBusy) {
@@ -76,7 +77,7 @@ final class PipelineResponder {
       ready.add(new Ready(answer, ofRequest));
     }
     // Until its burst ends, this thread may wait for a disk. So others may send the answer before.
-    if (!BatchingScope.afterwards(() -> flush(!hasValues))) {
+    if (!BatchingScope.afterwards(() -> flush(!hasValues || Thread.currentThread().isVirtual()))) {
       flush(false);
     }
   }

@@ -17,6 +17,10 @@ public final class MessageBatcher {
   /// A message with this many requests is held only with others that wait already.
   static final int MESSAGE_REQUESTS_ENOUGH = 12;
 
+  /// Single requests start a batch only among this many. A few callers save little by waiting, and
+  /// often depend on each other, as the holders of a lock do.
+  static final int SINGLE_REQUESTS_MIN = 16;
+
   /// This is well below [AdaptiveConcurrencyLimiter#LIMIT_MIN], so that a batch by itself does not
   /// overload a node that answers in time.
   static final int BATCH_REQUESTS_ENOUGH = 128;
@@ -48,7 +52,12 @@ public final class MessageBatcher {
     private final ReadBatch readBatch = new ReadBatch();
     private final List<Consumer<Batch>> messages = new ArrayList<>();
     private final AtomicInteger unanswered = new AtomicInteger();
+    private final AtomicInteger unansweredInAll;
     private int size;
+
+    private Batch(AtomicInteger unansweredInAll) {
+      this.unansweredInAll = unansweredInAll;
+    }
 
     public ReadBatch readBatch() {
       return readBatch;
@@ -57,12 +66,14 @@ public final class MessageBatcher {
     /// Must be called once for each request.
     public void answered() {
       unanswered.decrementAndGet();
+      unansweredInAll.decrementAndGet();
     }
 
     private void add(int requests, Consumer<Batch> begin) {
       messages.add(begin);
       size++;
       unanswered.addAndGet(requests);
+      unansweredInAll.addAndGet(requests);
     }
 
     /// In a burst, the requests for one log entry or for one other node stay together.
@@ -73,10 +84,14 @@ public final class MessageBatcher {
   }
 
   private final Timer timer;
+
+  /// The unanswered requests of all messages that could have been held.
+  private final AtomicInteger unanswered = new AtomicInteger();
+
   private volatile Duration delay = Duration.ZERO;
   private long meanWaitNanos;
-  private Batch previous = new Batch();
-  private Batch held = new Batch();
+  private Batch previous = new Batch(unanswered);
+  private Batch held = new Batch(unanswered);
   private int expected;
   private Runnable cancelTimer = () -> {};
 
@@ -108,7 +123,7 @@ public final class MessageBatcher {
     }
     Batch batch;
     synchronized (this) {
-      batch = requests >= MESSAGE_REQUESTS_ENOUGH && held.size == 0 ? new Batch() : held;
+      batch = held.size == 0 && !startsBatch(requests) ? new Batch(unanswered) : held;
       batch.add(requests, begin);
       if (batch == held) {
         // Older batches do not count: their rest waits for something else, such as a lock.
@@ -127,8 +142,14 @@ public final class MessageBatcher {
     batch.begin();
   }
 
+  private boolean startsBatch(int requests) {
+    return requests == 1
+        ? Math.max(unanswered.get(), previous.size) >= SINGLE_REQUESTS_MIN
+        : requests < MESSAGE_REQUESTS_ENOUGH;
+  }
+
   public static void beginAlone(int requests, Consumer<Batch> begin) {
-    var batch = new Batch();
+    var batch = new Batch(new AtomicInteger());
     batch.add(requests, begin);
     batch.begin();
   }
@@ -147,6 +168,6 @@ public final class MessageBatcher {
     cancelTimer.run();
     expected = held.size;
     previous = held;
-    held = new Batch();
+    held = new Batch(unanswered);
   }
 }

@@ -16,8 +16,11 @@ import io.vertx.grpc.VertxServerBuilder;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +59,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
   private final NodeHolder nodes;
   private final AdaptiveConcurrencyLimiter limiter = new AdaptiveConcurrencyLimiter();
   private final MessageBatcher batcher;
+  private final List<QueueDelayProbe> probes = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("wait-probe").daemon().factory());
@@ -74,9 +78,11 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
         .baseUnit("seconds")
         .description("How long a request waits before the node begins to work on it.")
         .register(registry);
+    var _ =
+        timer.scheduleWithFixedDelay(this::measure, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
   }
 
-  /// Quarkus calls this on the event loop that is going to read the calls.
+  /// Quarkus calls this on each event loop that is going to read calls.
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
     var tracers =
@@ -93,15 +99,18 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
         };
     builder.nettyBuilder().addStreamTracerFactory(tracers);
     var loop = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
-    var probe =
+    probes.add(
         new QueueDelayProbe(
-            task -> loop.runOnContext(_ -> Thread.startVirtualThread(task)), System::nanoTime);
-    var _ =
-        timer.scheduleWithFixedDelay(
-            () -> measured(probe.next()), 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+            task -> loop.runOnContext(_ -> Thread.startVirtualThread(task)), System::nanoTime));
   }
 
-  private void measured(Duration wait) {
+  /// The slowest event loop counts, because its clients cannot choose another.
+  private void measure() {
+    Duration wait =
+        probes.stream()
+            .map(QueueDelayProbe::next)
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ZERO);
     nodes.clientsWait(wait);
     if (nodes.servingOrNull() != null) {
       limiter.measured(wait);

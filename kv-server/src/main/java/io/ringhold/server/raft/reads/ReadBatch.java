@@ -1,12 +1,16 @@
 package io.ringhold.server.raft.reads;
 
+import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Shares one ReadIndex check per replica among linearizable reads that came in one message, or in
@@ -23,12 +27,30 @@ public final class ReadBatch {
   /// A read makes its own check if it might wait this much beyond its deadline for a shared one.
   private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+  /// The reads on one thread wait for each other's disk accesses, so a large batch takes several.
+  private static final int READS_PER_THREAD_MAX = 64;
+
+  private record ThreadKey(int shard, ReadLevel level, int chunk) {}
+
   private record Shared(Deadline deadline, CompletableFuture<@Nullable Refusal> result) {}
 
   private final Map<Object, Shared> byReplica = new ConcurrentHashMap<>();
+  private final Map<Object, Refusal> refusals = new ConcurrentHashMap<>();
+  private final AtomicInteger reads = new AtomicInteger();
 
-  /// The first read of a replica makes the check, and the others wait for it. A refusal is not
-  /// kept, so that a retry checks again.
+  /// Returns the executor for one more read. Reads share a thread if they wait for the same check.
+  public Executor executor(int shard, ReadLevel level) {
+    return BatchingScope.executor(
+        new ThreadKey(shard, level, reads.getAndIncrement() / READS_PER_THREAD_MAX));
+  }
+
+  /// Lets reads that share a thread avoid repeating a failed check one after another.
+  public @Nullable Refusal lastRefusalOf(Object replica) {
+    return refusals.get(replica);
+  }
+
+  /// The first read of a replica makes the check, and the others wait for it. After a refusal, a
+  /// retry checks again.
   @Nullable Refusal once(Object replica, Deadline deadline, Check check)
       throws InterruptedException {
     CompletableFuture<@Nullable Refusal> own = new CompletableFuture<>();
@@ -48,6 +70,9 @@ public final class ReadBatch {
     try {
       Refusal refusal = check.make();
       if (refusal != null) {
+        if (!deadline.isOver()) { // Else a read with more time may still succeed.
+          refusals.put(replica, refusal);
+        }
         byReplica.remove(replica);
       }
       own.complete(refusal);

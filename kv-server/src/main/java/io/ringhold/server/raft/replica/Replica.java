@@ -211,8 +211,9 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   @Override
-  public Optional<QueryResult> tryReadAsLeader(Query.Get get) {
-    return reader.tryReadAsLeader(get);
+  public CompletableFuture<Optional<QueryResult>> offerGet(
+      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
+    return reader.offerGet(get, level, batch, deadline);
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.clock.LeaderClock;
 import io.ringhold.server.raft.clock.MedianTime;
 import io.ringhold.server.raft.group.GroupReport;
-import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.reads.ReadBarrier;
 import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.raft.reads.ReadIndexResult;
@@ -64,19 +63,41 @@ public final class ReplicaReader {
     };
   }
 
-  Optional<QueryResult> tryReadAsLeader(Query.Get get) {
+  /// The gets of a batch run one after another on a shared thread, so only the first waits for the
+  /// confirmation. None of them may wait there for a lock or a log entry.
+  CompletableFuture<Optional<QueryResult>> offerGet(
+      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
+    return CompletableFuture.supplyAsync(
+        () -> tryGet(get, level, batch, deadline), batch.executor(replica.shard(), level));
+  }
+
+  private Optional<QueryResult> tryGet(
+      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
     try {
-      if (replica.view().leadership() instanceof LeadershipStatus.Claim claim
-          && replica.appliedIndex() >= claim.readIndex()
-          && replica.machine().answerUnlessLocked(get, null) instanceof QueryResult.Value found
-          && found.expiresAtMs() == Versioned.NEVER) {
+      Refusal refusal = batch.lastRefusalOf(barrier);
+      if (refusal == null || level instanceof ReadLevel.Leader) {
+        refusal = barrier.await(level, batch, deadline);
+      }
+      if (refusal != null) {
+        return Optional.of(new QueryResult.Refused(refusal));
+      }
+      if (replica.machine().answerUnlessLocked(get, null) instanceof QueryResult.Value found
+          && isSurelyUnexpired(found, deadline)) {
         sampler.count(get);
-        return Optional.of(markIfContested(get, found));
+        return Optional.of(level instanceof ReadLevel.Leader ? markIfContested(get, found) : found);
       }
     } catch (StorageException e) {
       replica.stateMachine().unreadable(e);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
     return Optional.empty();
+  }
+
+  private boolean isSurelyUnexpired(QueryResult found, Deadline deadline)
+      throws InterruptedException {
+    return found.expiresAtMs() == Versioned.NEVER
+        || (replica.awaitTime(deadline) == null && clock.now().latestMs() < found.expiresAtMs());
   }
 
   /// The value as this replica has it, which may be out of date.

@@ -28,8 +28,10 @@ public interface ShardReplica {
   /// Like [#write], but takes a thread only to wait for the time or for a lock.
   CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline);
 
-  /// A read of the level `leader` that waits only for the store. Empty if [#read] has to answer.
-  Optional<QueryResult> tryReadAsLeader(Query.Get get);
+  /// Begins a get of the level `linearizable` or `leader` without blocking. Empty means that
+  /// [#read] has to answer.
+  CompletableFuture<Optional<QueryResult>> offerGet(
+      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline);
 
   /// Blocks until the state is as fresh as the level asks, then answers from it.
   QueryResult read(Query query, ReadLevel level, ReadBatch batch, Deadline deadline)

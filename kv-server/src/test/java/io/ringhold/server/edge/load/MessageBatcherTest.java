@@ -63,31 +63,58 @@ class MessageBatcherTest {
   @Test
   void aMessageNeverJoinsTheCohortOfABatchThatHasBegun() {
     becomeBusy();
-    send(2, 1);
-    timers.getLast().task().run();
-    assertThat(begun).hasSize(2).extracting(Batch::readBatch).doesNotHaveDuplicates();
+    send(2, 2);
+timers.getLast().task().run();
+assertThat(begun).hasSize(4);
+assertThat(begun.getFirst().readBatch()).isNotSameAs(begun.getLast().readBatch());
   }
 
   @Test
   void aBlockedWriteDelaysOnlyTheNextBatch() {
     becomeBusy();
-    send(1, 1);
+    send(1, 2);
     begun.clear();
-    send(1, 1);
+    send(1, 2);
     assertThat(timers.getLast().delay()).isEqualTo(MessageBatcher.DELAY_MAX);
     timers.getLast().task().run();
-    assertThat(answerAll()).isEqualTo(1);
+    assertThat(answerAll()).isEqualTo(2);
+    send(1, 2);
+    assertThat(answerAll()).isEqualTo(2);
+  }
+
+  @Test
+  void aFewCallersWithSingleRequestsNeverWait() {
+    becomeBusy();
+    for (int i = 0; i < 5; i++) {
+      send(MessageBatcher.SINGLE_REQUESTS_MIN, 1);
+      assertThat(answerAll()).isEqualTo(MessageBatcher.SINGLE_REQUESTS_MIN);
+    }
+  }
+
+  @Test
+  void manyCallersWithSingleRequestsEndUpInOneBatchAndTheLastOneWaitsOnlyOnce() {
+    becomeBusy();
+    send(64, 1);
+    for (int i = 0; i < 5; i++) {
+      send(answerAll(), 1);
+    }
+    assertThat(begun).hasSizeGreaterThan(32).containsOnly(begun.getFirst());
+    timers.getLast().task().run();
+    answerAll();
     send(1, 1);
-    assertThat(answerAll()).isEqualTo(1);
+    timers.getLast().task().run();
+    answerAll();
+    send(2, 1);
+    assertThat(begun).hasSize(2);
   }
 
   @Test
   void aLateTimerBeginsNothingTwice() {
     becomeBusy();
-    send(11, 1);
+    send(11, 2);
     int before = begun.size();
     timers.getFirst().task().run();
-    assertThat(begun).hasSize(before).hasSize(10);
+    assertThat(begun).hasSize(before).hasSize(20);
   }
 
   @Test
@@ -103,13 +130,13 @@ class MessageBatcherTest {
   void aLargeMessageWaitsOnlyWithOthers() {
     int large = MessageBatcher.MESSAGE_REQUESTS_ENOUGH;
     becomeBusy();
-    send(1, 1);
+    send(1, 2);
     send(1, large);
-    assertThat(begun).hasSize(1 + large);
-    send(1, 1);
+    assertThat(begun).hasSize(2 + large);
+    send(1, 2);
     answerAll();
     send(1, large);
-    assertThat(begun).hasSize(1 + large).containsOnly(begun.getFirst());
+    assertThat(begun).hasSize(2 + large).containsOnly(begun.getFirst());
   }
 
   @Test

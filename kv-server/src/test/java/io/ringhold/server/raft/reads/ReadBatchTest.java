@@ -1,5 +1,10 @@
 package io.ringhold.server.raft.reads;
 
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.BatchingScope;
+import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,12 +33,25 @@ class ReadBatchTest {
   @Test
   void readsThatWaitShareARefusalAndARetryChecksAgain() throws Exception {
     assertThat(ofAReadThatWaitsFor(ample)).isEqualTo(DEPOSED);
+assertThat(cohort.lastRefusalOf("a")).isEqualTo(DEPOSED);assertThat(cohort.lastRefusalOf("b")).isNull();
     assertThat(cohort.once("a", ample, () -> null)).isNull();
   }
 
   @Test
   void aReadDoesNotFailByTheDeadlineOfAnother() throws Exception {
     assertThat(ofAReadThatWaitsFor(Deadline.in(Duration.ZERO))).isNull();
+assertThat(cohort.lastRefusalOf("a")).isNull();
+  }
+
+  @Test
+  void readsShareAThreadOnlyWithinTheirShardAndUpToALimit() {
+    List<CompletableFuture<Thread>> threads = new ArrayList<>();
+    BatchingScope.of(() -> {
+      for (int i = 0; i < 100; i++) {
+        threads.add(CompletableFuture.supplyAsync(Thread::currentThread, cohort.executor(i % 3, new ReadLevel.Linearizable())));
+      }
+    });
+    assertThat(threads.stream().map(CompletableFuture::join).distinct()).hasSize(6).doesNotContain(Thread.currentThread());
   }
 
   @Test

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Serves a get without a thread of its own, if it is forwarded or has the read level `leader`.
-record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadLevel level) {
+/// Serves a get without a thread of its own, if it is forwarded, has the read level `leader`, or is
+/// linearizable and was begun together with other requests.
+record NonBlockingGet(Requests requests, Caller caller, Bytes key, @Nullable ReadLevel level) {
 
   /// Does nothing and returns empty if the get is of another kind, or if it may have to wait for
   /// the meta group or the audit log.
@@ -24,7 +25,10 @@ record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadL
     ShardDispatcher shards = requests.strong().shards();
     RequestAuthorizer authorizer = requests.authorizer();
     boolean mayBeOffered =
-        level instanceof ReadLevel.Leader || (!caller.endsHere() && shards.isElsewhere(key));
+        level instanceof ReadLevel.Leader
+            || (caller.readBatch() != null
+                && StrongBackend.orLinearizable(level) instanceof ReadLevel.Linearizable)
+            || (!caller.endsHere() && shards.isElsewhere(key));
     if (!mayBeOffered || authorizer.audits(caller.who())) {
       return Optional.empty();
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A get that is forwarded without a thread passes the same checks as any other.
-class ForwardedGetTest {
+class NonBlockingGetTest {
   private static final int VALUE_BYTES = 100_000;
   private static final QueryResult FOUND =
       new QueryResult.Value(
