@@ -2,10 +2,12 @@
 //
 // Each argument is one cluster: its endpoints, separated by commas. Each line of the input is a command:
 //
-//	put N, get N, mix N  starts N callers for each cluster, or without N as many as -callers says
-//	measure              begins to count
-//	stop                 stops the callers, and prints a line for each cluster: the number of failed
-//	                     requests, and then the nanoseconds that each other request took
+//	put N C   starts N callers on C of the clients of each cluster; so do get and mix. Without
+//	          the numbers, it starts as many as -callers says, on all clients
+//	fill N C  likewise, but the callers write each record once, and stop waits for that
+//	measure   begins to count
+//	stop      stops the callers, and prints a line for each cluster: the number of failed
+//	          requests, and then the nanoseconds that each other request took
 package main
 
 import (
@@ -17,19 +19,25 @@ import (
 	"log"
 	"math/rand/v2"
 	"os"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
-const clientsPerNode = 2
+const (
+	clientsPerNode  = 2
+	fillFailuresMax = 5
+)
 
 var (
 	callersPerNode = flag.Int("callers", 32, "callers for each node")
 	clients        = flag.Int("clients", 0, "clients for each cluster; 0 means two for each node")
-	isEtcd         = flag.Bool("etcd", false, "the clusters are etcd's")
+	storeKind      = flag.String("store", "strong", "strong, available or etcd")
+	keyspace       = flag.String("keyspace", "default", "Ringhold's keyspace")
+	caCertFile     = flag.String("cacert", "", "turns TLS on for Ringhold")
+	user           = flag.String("user", "", "Ringhold's user")
+	passwordFile   = flag.String("password-file", "", "has the user's password")
 	keys           = flag.Int("keys", 20000, "number of records")
 	keyFormat      = flag.String("key-format", "%d", "makes a key of a record's number")
 	valueBytes     = flag.Int("value-bytes", 256, "size of a value")
@@ -44,8 +52,8 @@ type caller struct {
 	failures int
 }
 
-func (c *caller) request(workload string) error {
-	key := fmt.Sprintf(*keyFormat, rand.IntN(*keys))
+func (c *caller) request(workload string, record int) error {
+	key := fmt.Sprintf(*keyFormat, record)
 	if workload == "put" || workload == "mix" && rand.IntN(2) == 0 {
 		value := make([]byte, *valueBytes)
 		c.random.Read(value)
@@ -61,11 +69,24 @@ func (c *caller) request(workload string) error {
 func (c *caller) loop(workload string, r *round) {
 	for !r.over.Load() {
 		began := time.Now()
-		if err := c.request(workload); err != nil {
+		if err := c.request(workload, rand.IntN(*keys)); err != nil {
 			c.failures++
 			firstFailure.Do(func() { log.Print(err) })
 		} else if r.measuring.Load() && !r.over.Load() {
 			c.took = append(c.took, time.Since(began))
+		}
+	}
+}
+
+// fill repeats a put that fails, because a cluster that has just started may not serve yet.
+func (c *caller) fill(first, step int) {
+	for record := first; record < *keys; {
+		if err := c.request("put", record); err == nil {
+			record += step
+		} else if c.failures++; c.failures > fillFailuresMax {
+			log.Fatal(err)
+		} else {
+			time.Sleep(time.Second)
 		}
 	}
 }
@@ -84,16 +105,21 @@ type cluster struct {
 }
 
 // start spreads the callers evenly over the clients. A count of 0 means the default.
-func start(workload string, count int, clusters []*cluster) *round {
+func start(workload string, count, clientCount int, clusters []*cluster) *round {
 	r := &round{}
 	for _, cluster := range clusters {
 		cluster.callers = nil
-		for i := range cmp.Or(count, *callersPerNode*cluster.nodes) {
+		callers := cmp.Or(count, *callersPerNode*cluster.nodes)
+		for i := range callers {
 			var seed [32]byte
 			binary.LittleEndian.PutUint64(seed[:], rand.Uint64())
-			c := &caller{store: cluster.clients[i%len(cluster.clients)], random: rand.NewChaCha8(seed)}
+			c := &caller{store: cluster.clients[i%cmp.Or(clientCount, len(cluster.clients))], random: rand.NewChaCha8(seed)}
 			cluster.callers = append(cluster.callers, c)
-			r.callers.Go(func() { c.loop(workload, r) })
+			if workload == "fill" {
+				r.callers.Go(func() { c.fill(i, callers) })
+			} else {
+				r.callers.Go(func() { c.loop(workload, r) })
+			}
 		}
 	}
 	return r
@@ -101,7 +127,7 @@ func start(workload string, count int, clusters []*cluster) *round {
 
 func connect(endpoints []string) *cluster {
 	open := openRinghold
-	if *isEtcd {
+	if *storeKind == "etcd" {
 		open = openEtcd
 	}
 	connected := &cluster{nodes: len(endpoints)}
@@ -138,12 +164,12 @@ func main() {
 	current := &round{}
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		switch command, argument, _ := strings.Cut(input.Text(), " "); command {
-		case "put", "get", "mix":
-			count, err := strconv.Atoi(cmp.Or(argument, "0"))
-			if err != nil {
+		case "put", "get", "mix", "fill":
+			var count, clientCount int
+			if _, err := fmt.Sscan(cmp.Or(argument, "0 0"), &count, &clientCount); err != nil {
 				log.Fatal(err)
 			}
-			current = start(command, count, clusters)
+			current = start(command, count, clientCount, clusters)
 		case "measure":
 			current.measuring.Store(true)
 		case "stop":

@@ -11,7 +11,7 @@ import (
 // etcd's client has no deadline of its own, and would wait for a lost cluster for ever.
 const etcdDeadline = 10 * time.Second
 
-// A store is one client of a cluster, with connections of its own. Its reads are linearizable.
+// A store is one client of a cluster, with connections of its own.
 type store interface {
 	put(key string, value []byte) error
 	get(key string) (found bool, err error)
@@ -20,11 +20,15 @@ type store interface {
 type ringholdStore struct{ keys ringhold.Store[[]byte] }
 
 func openRinghold(endpoints []string) (store, error) {
-	client, err := ringhold.Connect(endpoints...)
+	client, err := ringhold.Config{Endpoints: endpoints, CACertFile: *caCertFile, User: *user, PasswordFile: *passwordFile}.Connect()
 	if err != nil {
 		return nil, err
 	}
-	return ringholdStore{client.Keyspace("default").Bytes()}, nil
+	values := client.Keyspace(*keyspace).Bytes()
+	if *storeKind == "available" {
+		return availableStore{values.Available()}, nil
+	}
+	return ringholdStore{values}, nil
 }
 
 func (s ringholdStore) put(key string, value []byte) error {
@@ -35,6 +39,18 @@ func (s ringholdStore) put(key string, value []byte) error {
 func (s ringholdStore) get(key string) (bool, error) {
 	_, found, err := s.keys.Get(context.Background(), key)
 	return found, err
+}
+
+type availableStore struct{ keys ringhold.Available[[]byte] }
+
+// put replaces, because a Put returns no context, and without one each would add a sibling.
+func (s availableStore) put(key string, value []byte) error {
+	return s.keys.Replace(context.Background(), key, value)
+}
+
+func (s availableStore) get(key string) (bool, error) {
+	siblings, err := s.keys.Get(context.Background(), key)
+	return len(siblings.Values) > 0, err
 }
 
 type etcdStore struct{ client *etcd.Client }

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Sends the benchmark's requests to a leaderless (AVAILABLE) keyspace with N = 3 and R = W = 2.
 /// Like an application, it gives each put the causal context that the key's last put returned.
 final class AvailableStore implements Store {
-  private static final String NAME = "bench";
+  static final String NAME = "bench";
   private static final int ATTEMPTS = 100;
 
   private final KvClient client;

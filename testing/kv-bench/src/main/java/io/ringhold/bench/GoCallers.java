@@ -48,28 +48,34 @@ final class GoCallers implements Callers {
   /// Connects two clients for each node. `callers` is the number of callers for each node.
   static GoCallers perNode(Path home, List<RingholdCluster> clusters, Records records, int callers)
       throws IOException {
-    return new GoCallers(home, clusters, records, "-callers=" + callers);
+    List<String> arguments =
+        clusters.stream().map(cluster -> String.join(",", cluster.endpoints())).toList();
+    return new GoCallers(home, clusters.size(), records, "-callers=" + callers, arguments);
   }
 
-  /// Connects the given number of clients of the cluster's own Go library, for [#startLoad].
-  static GoCallers withClients(Path home, Cluster cluster, Records records, int clients)
+  /// Connects clients to the one store that the [#arguments] describe, for [#startLoad].
+  static GoCallers withClients(Path home, Records records, int clients, List<String> arguments)
       throws IOException {
-    return new GoCallers(home, List.of(cluster), records, "-clients=" + clients);
+    return new GoCallers(home, 1, records, "-clients=" + clients, arguments);
   }
 
-  private GoCallers(Path home, List<? extends Cluster> clusters, Records records, String sizeFlag)
+  static List<String> arguments(List<String> endpoints, String... flags) {
+    return Stream.concat(Stream.of(flags), Stream.of(String.join(",", endpoints))).toList();
+  }
+
+  private GoCallers(
+      Path home, int clusters, Records records, String sizeFlag, List<String> arguments)
       throws IOException {
-    this.clusters = clusters.size();
+    this.clusters = clusters;
     var command =
         new ArrayList<>(
             List.of(
                 home.resolve(PROGRAM).toString(),
                 sizeFlag,
-                "-etcd=" + (clusters.getFirst() instanceof EtcdCluster),
                 "-keys=" + records.count(),
                 "-key-format=" + Records.KEY_FORMAT,
                 "-value-bytes=" + Records.VALUE_BYTES));
-    clusters.forEach(cluster -> command.add(String.join(",", cluster.endpoints())));
+    command.addAll(arguments);
     process = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
   }
 
@@ -89,8 +95,14 @@ final class GoCallers implements Callers {
     return Stream.generate(this::readTally).limit(clusters).toList();
   }
 
-  RunningLoad startLoad(Workload workload, int callers) {
-    send(workload + " " + callers);
+  /// Writes every record once, with the callers and clients of the cell.
+  void fill(Cell cell) {
+    send("fill " + cell.outstanding() + " " + cell.goClients());
+    var _ = stop();
+  }
+
+  RunningLoad startLoad(Cell cell) {
+    send(cell.workload() + " " + cell.outstanding() + " " + cell.goClients());
     return new RunningLoad() {
       private boolean stopped;
 

@@ -6,10 +6,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 
 /// One timed run of a closed loop against a store.
-record Load(Subject subject, Requests workload, Records records) {
-  Figures run(int outstanding, Duration warmUp, Duration measured)
-      throws InterruptedException, ExecutionException {
-    var loop = subject.startLoad(workload, records, outstanding);
+record Load(Subject subject, Cell cell, Records records) {
+  Figures run(Duration warmUp, Duration measured) throws InterruptedException, ExecutionException {
+    var loop = subject.startLoad(cell, records);
     try {
       Thread.sleep(warmUp);
       var switchesBefore = Switches.of(subject.pids());

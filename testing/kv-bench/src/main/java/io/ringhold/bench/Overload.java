@@ -51,7 +51,8 @@ record Overload(
       List<Long> heapBefore = cluster.heapMibAfterGc();
       List<HttpPage> before = cluster.metrics();
       Figures figures =
-          new Load(subject, Workload.PUT, records).run(TIMES * saturating, Duration.ZERO, OVERLOAD);
+          new Load(subject, new Cell(Workload.PUT, TIMES * saturating, Cell.JAVA), records)
+              .run(Duration.ZERO, OVERLOAD);
       List<HttpPage> after = cluster.metrics();
       List<Long> heapAfter = cluster.heapMibAfterGc();
       // The JVMs are warmer now, and a best that is too low would flatter the share.
@@ -71,7 +72,8 @@ record Overload(
 
   private static long throughput(Subject subject, Records records, int clients)
       throws InterruptedException, ExecutionException {
-    Figures figures = new Load(subject, Workload.PUT, records).run(clients, WARM_UP, STEP);
+    Figures figures =
+        new Load(subject, new Cell(Workload.PUT, clients, Cell.JAVA), records).run(WARM_UP, STEP);
     return Math.round(figures.operationsPerSecond());
   }
 

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /// machine drifts, but two runs of the same round drift together.
 ///
 /// @param low with `high`, the 95 % confidence interval of the median
-record PairedRatio(Report.Cell cell, String other, double median, double low, double high)
+record PairedRatio(Cell cell, String other, double median, double low, double high)
     implements Finding {
   /// With fewer rounds, even the range from the lowest to the highest ratio has less than 95 %
   /// confidence.
@@ -16,7 +16,7 @@ record PairedRatio(Report.Cell cell, String other, double median, double low, do
 
   private static final double Z_95 = 1.96;
 
-  static PairedRatio of(Report.Cell cell, String other, List<Figures> ours, List<Figures> theirs) {
+  static PairedRatio of(Cell cell, String other, List<Figures> ours, List<Figures> theirs) {
     int rounds = ours.size();
     double[] ratios =
         IntStream.range(0, rounds)
@@ -51,10 +51,11 @@ record PairedRatio(Report.Cell cell, String other, double median, double low, do
   public String json() {
     return String.format(
         Locale.ROOT,
-        "{\"store\":\"%s\",\"workload\":\"ratio\",\"of\":\"%s\",\"outstanding\":%d,\"median\":%.3f,\"low\":%.3f,\"high\":%.3f}",
+        "{\"store\":\"%s\",\"workload\":\"ratio\",\"of\":\"%s\",\"outstanding\":%d,\"go_clients\":%d,\"median\":%.3f,\"low\":%.3f,\"high\":%.3f}",
         other,
         cell.workload(),
         cell.outstanding(),
+        cell.goClients(),
         median,
         low,
         high);

@@ -10,9 +10,6 @@ import java.util.stream.Collectors;
 final class Report {
   private Report() {}
 
-  /// One workload at one number of outstanding requests.
-  record Cell(Requests workload, int outstanding) {}
-
   /// The figures of each store, in the order in which they stand side by side.
   record Row(Cell cell, Map<String, Figures> figures) {}
 
@@ -35,8 +32,7 @@ final class Report {
   }
 
   static String line(Row row) {
-    var line =
-        new StringBuilder("%-9s%6d".formatted(row.cell().workload(), row.cell().outstanding()));
+    var line = new StringBuilder("%-9s%6d".formatted(row.cell().label(), row.cell().outstanding()));
     for (Figures figures : row.figures().values()) {
       line.append(
           String.format(
@@ -60,7 +56,7 @@ final class Report {
     for (double rate : rates.subList(1, rates.size())) {
       ratios.append(String.format(Locale.ROOT, "  |%11.2f", rates.getFirst() / rate));
     }
-    if (row.figures().containsKey(EtcdCluster.NAME)) {
+    if (row.cell().isJava() && row.figures().containsKey(EtcdCluster.NAME)) {
       ratios.append(number("%6.1f", row.cell().workload().timesEtcd(row.cell().outstanding()), ""));
     }
     return ratios.toString();
@@ -100,7 +96,7 @@ final class Report {
         Locale.ROOT,
         "{\"store\":\"%s\",\"workload\":\"%s\",\"outstanding\":%d,\"operations_per_second\":%.1f,"
             + "\"p50_micros\":%.1f,\"p99_micros\":%.1f,\"server_cpu_micros_per_operation\":%s,"
-            + "\"server_context_switches_per_operation\":%s,\"errors\":%d}",
+            + "\"server_context_switches_per_operation\":%s,\"errors\":%d,\"go_clients\":%d}",
         store,
         cell.workload(),
         cell.outstanding(),
@@ -109,6 +105,7 @@ final class Report {
         figures.p99Micros(),
         number("%.1f", figures.cpuMicros(), "null"),
         number("%.2f", figures.switches(), "null"),
-        figures.errors());
+        figures.errors(),
+        cell.goClients());
   }
 }

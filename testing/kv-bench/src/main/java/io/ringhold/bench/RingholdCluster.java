@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -36,7 +37,16 @@ final class RingholdCluster implements Cluster {
   /// @param nodes that it has after [#grow]
   /// @param shards empty to let the cluster choose
   /// @param jvmFlags of the servers, separated by spaces
-  record Setup(int founders, int nodes, OptionalInt shards, String jvmFlags) {}
+  record Setup(int founders, int nodes, OptionalInt shards, String jvmFlags) {
+    void applyTo(Map<String, String> environment) {
+      environment.remove("RINGHOLD_SHARDS");
+      shards.ifPresent(count -> environment.put("RINGHOLD_SHARDS", Integer.toString(count)));
+      if (!jvmFlags.isEmpty()) {
+        // Unlike JAVA_TOOL_OPTIONS, this variable overrides the flags in server.jvm.
+        environment.put("_JAVA_OPTIONS", jvmFlags);
+      }
+    }
+  }
 
   /// Starts it.
   ///
@@ -115,15 +125,7 @@ final class RingholdCluster implements Cluster {
     var builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
     // The user's own commands shall go on meaning the user's own cluster.
     builder.environment().put("XDG_STATE_HOME", servers.directory().toString());
-    builder.environment().remove("RINGHOLD_SHARDS");
-    setup
-        .shards()
-        .ifPresent(
-            shards -> builder.environment().put("RINGHOLD_SHARDS", Integer.toString(shards)));
-    if (!setup.jvmFlags().isEmpty()) {
-      // Unlike JAVA_TOOL_OPTIONS, this variable overrides the flags in server.jvm.
-      builder.environment().put("_JAVA_OPTIONS", setup.jvmFlags());
-    }
+    setup.applyTo(builder.environment());
     var kv = builder.start();
     servers.add(kv.toHandle());
     // Its servers outlive it, and it does not name them when it fails or is interrupted.

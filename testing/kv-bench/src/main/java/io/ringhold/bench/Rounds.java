@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntConsumer;
 
-/// Benchmarks the stores in alternating rounds for each cell: one workload at one concurrency.
+/// Benchmarks the stores in alternating rounds for each [Cell].
 ///
 /// @param rounds how often each store gets its turn in a cell; the run with the median throughput
 ///   counts
@@ -24,22 +24,20 @@ record Rounds(
 
   /// Taken in turn: much of the code runs once for each command, but some only once for each log
   /// entry, and one command at a time makes the most entries.
-  private static final int[] PRIMING_AT_ONCE = {64, 1};
+  static final List<Integer> PRIMING_AT_ONCE = List.of(64, 1);
 
-  private static final Duration PRIMING_TURN = Duration.ofSeconds(3);
+  private static final Duration PRIMING_RUN_MAX = Duration.ofSeconds(3);
 
   /// Less than this part of a processor goes into compiling: then everything is warm.
   static final double COMPILING_MAX = 0.1;
 
-  /// Writes every record once, and returns how long that took.
-  static Duration fill(Subject subject, Records records)
+  /// Writes every record once.
+  static void fill(Subject subject, Records records)
       throws InterruptedException, ExecutionException {
-    long began = System.nanoTime();
     forEach(
         records.count(),
         number ->
             subject.store().put(records.key(number), records.value(ThreadLocalRandom.current())));
-    return Duration.ofNanos(System.nanoTime() - began);
   }
 
   void openAccounts(Subject subject) throws InterruptedException, ExecutionException {
@@ -64,19 +62,22 @@ record Rounds(
   /// Lets servers and clients run until their compilers have little left to do.
   ///
   /// @param atMost time of load on each store
-  void prime(List<? extends Requests> workloads, Duration atMost)
-      throws InterruptedException, ExecutionException {
-    List<Long> pids = subjects.stream().flatMap(subject -> subject.pids().stream()).toList();
-    long turns =
-        atMost.dividedBy(
-            PRIMING_TURN.multipliedBy((long) workloads.size() * PRIMING_AT_ONCE.length));
+  void prime(List<Cell> cells, Duration atMost) throws InterruptedException, ExecutionException {
+    if (cells.isEmpty()) {
+      return;
+    }
+    List<Long> pids =
+        subjects.stream().flatMap(subject -> subject.pids().stream()).distinct().toList();
+    long turns = Math.ceilDiv(atMost.toNanos(), PRIMING_RUN_MAX.toNanos() * cells.size());
     for (long turn = 0; turn < turns; turn++) {
       long began = System.nanoTime();
       long before = CpuTime.ofCompilers(pids);
-      for (int atOnce : PRIMING_AT_ONCE) {
-        for (Requests workload : workloads) {
-          for (Subject subject : subjects) {
-            new Load(subject, workload, records).run(atOnce, Duration.ZERO, PRIMING_TURN);
+      for (Cell cell : cells) {
+        for (Subject subject : subjects) {
+          // etcd compiles nothing, so one turn for its clients is enough.
+          if (turn == 0 || !subject.name().equals(EtcdCluster.NAME)) {
+            new Load(subject, cell, records)
+                .run(Duration.ZERO, atMost.dividedBy(turns * cells.size()));
           }
         }
       }
@@ -88,11 +89,10 @@ record Rounds(
     System.err.println("bench: the compilers are still busy; the first cells may be too slow");
   }
 
-  /// Measures each workload at each concurrency, and prints a row as soon as it is known.
+  /// Measures each cell, and prints a row as soon as it is known.
   ///
   /// @param shape describes a record in the table's title
-  void printTable(
-      String shape, List<? extends Requests> workloads, List<Integer> outstanding, boolean json)
+  void printTable(String shape, List<Cell> cells, boolean json)
       throws InterruptedException, ExecutionException {
     if (!json) {
       System.out.printf(
@@ -105,23 +105,20 @@ record Rounds(
           measured.toNanos() / 1e9);
       System.out.println(Report.head(subjects.stream().map(Subject::name).toList()));
     }
-    for (Requests workload : workloads) {
-      for (int atOnce : outstanding) {
-        Measured cell = run(new Report.Cell(workload, atOnce));
-        System.out.println(json ? Report.json(cell.row()) : Report.line(cell.row()));
-        cell.ratios().forEach(ratio -> System.out.println(json ? ratio.json() : ratio.line()));
-      }
+    for (Cell cell : cells) {
+      Measured result = run(cell);
+      System.out.println(json ? Report.json(result.row()) : Report.line(result.row()));
+      result.ratios().forEach(ratio -> System.out.println(json ? ratio.json() : ratio.line()));
     }
   }
 
   record Measured(Report.Row row, List<PairedRatio> ratios) {}
 
-  Measured run(Report.Cell cell) throws InterruptedException, ExecutionException {
+  Measured run(Cell cell) throws InterruptedException, ExecutionException {
     Map<String, List<Figures>> runs = new LinkedHashMap<>();
     for (int round = 0; round < rounds; round++) {
       for (Subject subject : subjects) {
-        var figures =
-            new Load(subject, cell.workload(), records).run(cell.outstanding(), warmUp, measured);
+        var figures = new Load(subject, cell, records).run(warmUp, measured);
         runs.computeIfAbsent(subject.name(), _ -> new ArrayList<>()).add(figures);
       }
     }
@@ -130,7 +127,7 @@ record Rounds(
     return new Measured(new Report.Row(cell, medians), ratios(cell, runs));
   }
 
-  private List<PairedRatio> ratios(Report.Cell cell, Map<String, List<Figures>> runs) {
+  private List<PairedRatio> ratios(Cell cell, Map<String, List<Figures>> runs) {
     if (rounds < PairedRatio.ROUNDS_MIN) {
       return List.of();
     }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Stops a benchmark's server processes and deletes their data when it ends, also by Ctrl-C.
 final class Servers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int COMPILING_SECONDS_MAX = 60;
 
   private final Path directory;
   private final Set<ProcessHandle> processes = new CopyOnWriteArraySet<>();
@@ -34,6 +36,22 @@ final class Servers implements AutoCloseable {
 
   void add(ProcessHandle process) {
     processes.add(process);
+  }
+
+  /// Waits until the JVMs have compiled what the last load has left in their queues.
+  void awaitIdleCompilers() throws InterruptedException {
+    List<Long> pids =
+        processes.stream().filter(ProcessHandle::isAlive).map(ProcessHandle::pid).toList();
+    for (int second = 0; second < COMPILING_SECONDS_MAX; second++) {
+      long before = CpuTime.ofCompilers(pids);
+      Thread.sleep(Duration.ofSeconds(1));
+      // The sum falls when a compiler thread ends, and then says nothing about the other threads.
+      long micros = CpuTime.ofCompilers(pids) - before;
+      if (micros >= 0 && micros / 1e6 < Rounds.COMPILING_MAX) {
+        return;
+      }
+    }
+    System.err.println("bench: idle servers still compile; the next figure may be too slow");
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ringhold.bench;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -31,16 +32,18 @@ final class Subject implements AutoCloseable {
     return pids;
   }
 
-  /// Lets these callers make all later load. The Java client then only fills the store.
-  void loadFrom(GoCallers callers) {
+  void setGoCallers(GoCallers callers) {
     goCallers = callers;
   }
 
-  /// The Go callers can only run a [Workload].
-  RunningLoad startLoad(Requests workload, Records records, int outstanding) {
-    return goCallers == null
-        ? new ClosedLoop(this, workload, records, outstanding)
-        : goCallers.startLoad((Workload) workload, outstanding);
+  GoCallers goCallers() {
+    return Objects.requireNonNull(goCallers);
+  }
+
+  RunningLoad startLoad(Cell cell, Records records) {
+    return cell.isJava()
+        ? new ClosedLoop(this, cell.workload(), records, cell.outstanding())
+        : goCallers().startLoad(cell);
   }
 
   /// Says the first time what went wrong; after that failures are only counted.

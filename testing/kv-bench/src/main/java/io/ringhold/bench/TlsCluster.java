@@ -26,14 +26,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Starts a Ringhold cluster with TLS, a password and a role, to benchmark their cost.
-final class TlsCluster {
+///
+/// @param goArguments tell the Go load how to connect
+record TlsCluster(Subject subject, List<String> goArguments) {
   private static final String NAME = "tls";
+  private static final String USER = "bench";
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final Duration START = Duration.ofSeconds(60);
 
-  private TlsCluster() {}
-
-  /// @param plain its servers' command line is used again, so that only TLS differs
-  static Subject start(Subject plain, Servers servers) throws IOException, InterruptedException {
+  /// @param plain its servers' command line and directory are used again, and with them the AOT
+  ///   cache
+  static TlsCluster start(Subject plain, RingholdCluster.Setup setup, Servers servers)
+      throws IOException, InterruptedException {
     Path files = Files.createDirectory(servers.directory().resolve(NAME)).toAbsolutePath();
     certificate(files, "ca", "");
     certificate(
@@ -42,25 +46,41 @@ final class TlsCluster {
         "-CA ca.crt -CAkey ca.key -addext subjectAltName=URI:ringhold://local/node,IP:127.0.0.1");
     int port = Ports.base(NODES);
     Path model = Path.of("/proc", plain.pids().getFirst().toString());
+    var command = new ArrayList<>(List.of(Files.readString(model.resolve("cmdline")).split("\0")));
+    if (Files.isExecutable(SETSID)) {
+      // Linux can share the processors by session, and `kv local` gives each node its own.
+      command.addFirst(SETSID.toString());
+    }
     List<Long> pids = new ArrayList<>();
     for (int node = 0; node < NODES; node++) {
       var builder =
-          new ProcessBuilder(Files.readString(model.resolve("cmdline")).split("\0"))
+          new ProcessBuilder(command)
               .directory(model.resolve("cwd").toRealPath().toFile())
               .redirectErrorStream(true)
               .redirectOutput(Redirect.DISCARD);
+      setup.applyTo(builder.environment());
       builder.environment().putAll(settings(files, port, node));
       ProcessHandle server = builder.start().toHandle();
       servers.add(server);
       pids.add(server.pid());
     }
     TlsFiles trust = TlsFiles.trusting(files.resolve("ca.crt"));
-    KvClientOptions options = KvClientOptions.to("127.0.0.1:" + port).withTls(trust);
-    Login login =
+    List<String> endpoints =
+        IntStream.range(0, NODES).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
+    KvClientOptions options = KvClientOptions.to(endpoints.toArray(String[]::new)).withTls(trust);
+    String password =
         createUser(
             options.withTls(
                 trust.withCertificate(files.resolve("tls.crt"), files.resolve("tls.key"))));
-    return new Subject(NAME, new RingholdStore(options.withLogin(login)), pids);
+    Path passwordFile = Files.writeString(files.resolveSibling("password"), password);
+    var store = new RingholdStore(options.withLogin(new Login.Password(USER, password)));
+    return new TlsCluster(
+        new Subject(NAME, store, pids),
+        GoCallers.arguments(
+            endpoints,
+            "-cacert=" + trust.authorities(),
+            "-user=" + USER,
+            "-password-file=" + passwordFile));
   }
 
   private static void certificate(Path files, String name, String options)
@@ -92,8 +112,8 @@ final class TlsCluster {
         "RINGHOLD_MANAGEMENT_PORT", Integer.toString(port + 300 + node));
   }
 
-  /// Retries while the cluster starts.
-  private static Login createUser(KvClientOptions admin) throws InterruptedException {
+  /// Returns the password. Retries while the cluster starts.
+  private static String createUser(KvClientOptions admin) throws InterruptedException {
     String password = KvAccess.newPassword();
     var grants =
         Stream.of(Permission.READ, Permission.WRITE)
@@ -104,9 +124,9 @@ final class TlsCluster {
       try (KvClient client = KvClient.connect(admin)) {
         KvAccess access = client.admin().access();
         access.setRole(new Role("bench", grants), access.list().epoch());
-        access.setUser("bench", List.of("bench"), access.list().epoch());
-        access.addPassword("bench", password, true, access.list().epoch());
-        return new Login.Password("bench", password);
+        access.setUser(USER, List.of("bench"), access.list().epoch());
+        access.addPassword(USER, password, true, access.list().epoch());
+        return password;
       } catch (KvException e) {
         if (System.nanoTime() - giveUp > 0) {
           throw e;

@@ -37,8 +37,9 @@ final class Ycsb implements Requests {
       fill((ValueStore) subject.store(), cells.records().count());
     }
     List<Ycsb> all = Stream.of(YcsbWorkload.values()).map(one -> new Ycsb(one, cells)).toList();
-    cells.prime(all.stream().filter(one -> PRIMING.contains(one.workload)).toList(), priming);
-    cells.printTable("YCSB with 10 fields of 100 B", all, outstanding, json);
+    List<Ycsb> primed = all.stream().filter(one -> PRIMING.contains(one.workload)).toList();
+    cells.prime(Cell.ofJava(primed, Rounds.PRIMING_AT_ONCE), priming);
+    cells.printTable("YCSB with 10 fields of 100 B", Cell.ofJava(all, outstanding), json);
   }
 
   /// Runs YCSB's load phase once for each table.

@@ -80,7 +80,9 @@ class LoadTest {
   private Figures run(Workload workload, int outstanding) throws Exception {
     Figures figures;
     do {
-      figures = new Load(subject, workload, new Records(200)).run(outstanding, SHORT, SHORT);
+      figures =
+          new Load(subject, new Cell(workload, outstanding, Cell.JAVA), new Records(200))
+              .run(SHORT, SHORT);
     } while ((figures.operationsPerSecond() == 0 && figures.errors() == 0)
         || store.calls.values().stream().mapToInt(Integer::intValue).sum() < 100);
     return figures;

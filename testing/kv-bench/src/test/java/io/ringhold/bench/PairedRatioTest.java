@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PairedRatioTest {
-  private static final Report.Cell CELL = new Report.Cell(Workload.GET, 64);
+  private static final Cell CELL = new Cell(Workload.GET, 64, Cell.JAVA);
 
   @Test
   void aDriftOfTheMachineDoesNotWidenTheInterval() {

@@ -19,7 +19,7 @@ class ReportTest {
     figures.put(
         "etcd",
         new Figures(678, 1_500.4, 30_000, OptionalDouble.empty(), OptionalDouble.empty(), 2));
-    return new Report.Row(new Report.Cell(Workload.PUT, 16), figures);
+    return new Report.Row(new Cell(Workload.PUT, 16, Cell.JAVA), figures);
   }
 
   @Test
@@ -64,8 +64,8 @@ class ReportTest {
     assertThat(Report.json(ROW))
         .isEqualTo(
             """
-            {"store":"ringhold","workload":"put","outstanding":16,"operations_per_second":12345.6,"p50_micros":812.0,"p99_micros":4567.0,"server_cpu_micros_per_operation":43.2,"server_context_switches_per_operation":2.50,"errors":0}
-            {"store":"etcd","workload":"put","outstanding":16,"operations_per_second":678.0,"p50_micros":1500.4,"p99_micros":30000.0,"server_cpu_micros_per_operation":null,"server_context_switches_per_operation":null,"errors":2}\
+            {"store":"ringhold","workload":"put","outstanding":16,"operations_per_second":12345.6,"p50_micros":812.0,"p99_micros":4567.0,"server_cpu_micros_per_operation":43.2,"server_context_switches_per_operation":2.50,"errors":0,"go_clients":0}
+            {"store":"etcd","workload":"put","outstanding":16,"operations_per_second":678.0,"p50_micros":1500.4,"p99_micros":30000.0,"server_cpu_micros_per_operation":null,"server_context_switches_per_operation":null,"errors":2,"go_clients":0}\
             """);
   }
 }
