@@ -190,12 +190,21 @@ final class AvailabilityChecker {
       // Without an answer it may have waited for another shard, of which it wrote keys too.
       case Action.Batch(var puts) ->
           operation.isAnswered() ? Optional.of(puts.getFirst().key()) : Optional.empty();
-      // Only a verb that has written a single key has a receipt.
       case Verb verb ->
-          operation.outcome() instanceof Outcome.Ok ok && ok.receipt() != null
+          isWriteOfOneShard(verb, operation.outcome())
               ? verb.writes().stream().findFirst()
               : Optional.empty();
       case Action.Scan _, Action.Filler _ -> Optional.empty();
+    };
+  }
+
+  /// A verb for several keys may have waited for another shard. A success without a receipt has
+  /// written nothing.
+  private static boolean isWriteOfOneShard(Verb verb, Outcome outcome) {
+    return switch (verb.name()) {
+      case SET, KEEP_TTL, SET_TTL, INCREMENT ->
+          !(outcome instanceof Outcome.Ok ok) || ok.receipt() != null;
+      case DELETE_MANY, DELETE_RANGE, GET_MANY, GET_TTL, COUNT, SCAN_KEYS -> false;
     };
   }
 

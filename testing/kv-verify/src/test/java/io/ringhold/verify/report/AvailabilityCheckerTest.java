@@ -202,6 +202,24 @@ class AvailabilityCheckerTest {
     assertThat(longest()).hasSeconds(11);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "INCREMENT, 20",
+    "SET, 20",
+    "KEEP_TTL, 20",
+    "SET_TTL, 20",
+    "DELETE_MANY, 0",
+    "DELETE_RANGE, 0"
+  })
+  void aFailedVerbHasAskedTheShardOfItsOnlyKey(Verb.Name name, int seconds) {
+    vote(ABC, 0, 99);
+    record(new Verb(Verb.Name.SET, Verb.SHARED, List.of("a"), 1), 0, 0, ok());
+    var verb = new Verb(name, Verb.SHARED, List.of("a"), 1);
+    record(verb, 0, 10, unavailable());
+    record(verb, 10, 20, new Outcome.Unknown("TIMEOUT"));
+    assertThat(longest()).hasSeconds(seconds);
+  }
+
   @Test
   void aConditionThatDoesNotHoldIsAnAnswer() {
     vote(ABC, 0, 99);
