@@ -18,11 +18,18 @@ public final class CausalContexts {
   private static final String HMAC = "HmacSHA256";
   private static final int SIGNATURE_BYTES = 16;
 
-  private final SecretKeySpec secret;
+  /// It has hashed the secret. It is only cloned, so threads can share it.
+  private final Mac keyed;
 
   /// @param secret random, made with the keyspace, and the same on all nodes
   public CausalContexts(byte[] secret) {
-    this.secret = new SecretKeySpec(secret, HMAC);
+    try {
+      keyed = Mac.getInstance(HMAC);
+      keyed.init(new SecretKeySpec(secret, HMAC));
+      keyed.update(new byte[0]);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has " + HMAC, e);
+    }
   }
 
   public byte[] seal(Bytes key, VersionVector vector) {
@@ -46,13 +53,12 @@ public final class CausalContexts {
 
   private byte[] sign(Bytes key, byte[] body) {
     try {
-      var mac = Mac.getInstance(HMAC);
-      mac.init(secret);
+      var mac = (Mac) keyed.clone();
       mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(key.length()).array());
       mac.update(key.array());
       return Arrays.copyOf(mac.doFinal(body), SIGNATURE_BYTES);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + HMAC, e);
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException("the JDK's own provider can clone " + HMAC, e);
     }
   }
 }

@@ -65,8 +65,12 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return count(to, answered) >= needed && count(from, answered) >= ofTheOld;
   }
 
-  private static long count(List<Actor> replicas, Collection<Actor> answered) {
-    return replicas.stream().filter(answered::contains).count();
+  private static int count(List<Actor> replicas, Collection<Actor> answered) {
+    int count = 0;
+    for (var replica : replicas) {
+      count += answered.contains(replica) ? 1 : 0;
+    }
+    return count;
   }
 
   /// Several steps can share one epoch, if nobody sees the sets in between.

@@ -7,11 +7,14 @@ import static io.ringhold.bytes.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 
 class SiblingsCodecTest {
@@ -96,5 +99,20 @@ class SiblingsCodecTest {
     crc.update(KEY.array());
     crc.update(bytes);
     return ByteBuffer.allocate(bytes.length + 4).put(bytes).putInt((int) crc.getValue()).array();
+  }
+
+  /// Clients keep their contexts through an upgrade.
+  @Test
+  void everyContextIsSignedWithAPlainHmac() throws Exception {
+    byte[] secret = {1};
+    var contexts = new CausalContexts(secret);
+    var mac = Mac.getInstance("HmacSHA256");
+    mac.init(new SecretKeySpec(secret, "HmacSHA256"));
+    for (byte name = 0; name < 2; name++) {
+      byte[] context = contexts.seal(Bytes.wrap(new byte[] {name}), VersionVector.EMPTY);
+      mac.update(new byte[] {0, 0, 0, 1, name});
+      mac.update(context, 16, context.length - 16);
+      assertThat(context).startsWith(Arrays.copyOf(mac.doFinal(), 16));
+    }
   }
 }
