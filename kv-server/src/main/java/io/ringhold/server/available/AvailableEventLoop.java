@@ -15,6 +15,7 @@ import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.membership.ClusterView;
+import io.ringhold.server.time.BatchingScope;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -36,6 +37,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   private final Gossip gossip;
   private final Map<String, ReplicaRequestBatcher> batchers = new HashMap<>();
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Runnable> submitted = new LinkedBlockingQueue<>();
   private final Deque<Held> held = new ArrayDeque<>();
   private final AtomicBoolean isReporting = new AtomicBoolean();
   private final Thread thread = Thread.ofPlatform().name("available").daemon().unstarted(this::run);
@@ -118,18 +121,40 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
+    if (!thread.equals(Thread.currentThread())) {
+      LockSupport.unpark(thread);
+    }
+  }
+
+  /// Like [#execute], but the tasks of one burst begin together, and so share syncs and calls.
+  void submit(Runnable task) {
+    submitted.add(task);
+    if (!BatchingScope.afterwards(this::beginSubmitted)) {
+      beginSubmitted();
+    }
+  }
+
+  private void beginSubmitted() {
+    if (submitted.drainTo(tasks) > 0) {
+      LockSupport.unpark(thread);
+    }
   }
 
   /// From any thread; does nothing if the task has begun.
   void cancel(Runnable task) {
-    tasks.remove(task);
+    if (!submitted.remove(task)) {
+      tasks.remove(task);
+    }
   }
 
   private void run() {
     try (storage) {
       for (long tickAt = System.nanoTime(); !closed; hasStarted = true) {
-        boolean isIdle = held.isEmpty() && storage.unsyncedBytes() == 0;
-        Runnable first = tasks.poll(isIdle ? tickAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
+        if (tasks.isEmpty() && held.isEmpty() && storage.unsyncedBytes() == 0) {
+          LockSupport.parkNanos(tickAt - System.nanoTime());
+        }
+        // The task is taken first, so that it meets the document that its sender has seen.
+        Runnable first = tasks.poll();
         attempt(this::follow);
         if (System.nanoTime() - tickAt >= 0) {
           tickAt = System.nanoTime() + TICK_NANOS;
@@ -137,8 +162,6 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         }
         runBatch(first);
       }
-    } catch (InterruptedException _) {
-      // The process ends.
     }
   }
 
@@ -148,7 +171,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  private void runBatch(@Nullable Runnable first) {
+  private void runTasks(@Nullable Runnable first) {
     int done = 0;
     for (Runnable task = first; task != null; ) {
       attempt(task);
@@ -157,11 +180,15 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
               ? tasks.poll()
               : null;
     }
+  }
+
+  private void runBatch(@Nullable Runnable first) {
+    BatchingScope.of(() -> runTasks(first));
     attempt(this::flush); // requests need not wait for the sync
     attempt(storage::sync);
     List<Held> synced = List.copyOf(held);
     held.clear();
-    synced.forEach(one -> attempt(one.ifSynced()));
+    BatchingScope.of(() -> synced.forEach(one -> attempt(one.ifSynced())));
     attempt(this::flush);
   }
 

@@ -1,5 +1,7 @@
 package io.ringhold.server.available;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ringhold.available.Actor;
 import io.ringhold.available.Change;
 import io.ringhold.available.Gossip;
@@ -15,7 +17,10 @@ import io.ringhold.server.cluster.AvailableLayout;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.membership.ClusterView;
+import io.ringhold.server.time.BatchingScope;
+import io.ringhold.server.time.CoarseTimeouts;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,20 +30,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Reads and writes AVAILABLE (leaderless) keyspaces, with this node as the quorum coordinator. Its
-/// methods block, are thread-safe, and fail with `OVERLOADED` if too many are in flight. They check
-/// no permissions: the request layer does.
+/// methods are thread-safe, and fail with `OVERLOADED` if too many are in flight. They check no
+/// permissions: the request layer does. Those that return a future do not block, and what depends
+/// on the future must not block either.
 public final class AvailableNode implements AutoCloseable {
 
   private final String name;
   private final CoordinatorMemoryBudget budget = new CoordinatorMemoryBudget();
   private final AvailableEventLoop loop;
+
+  /// The answers of one iteration share a thread, because the loop has no time to sign them.
+  private final Executor answering = BatchingScope.executor(AvailableNode.class);
 
   /// @param root the node's data directory
   public AvailableNode(
@@ -60,42 +68,47 @@ public final class AvailableNode implements AutoCloseable {
   /// What a client asks of one shard.
   public record Call(ShardId id, AvailableLayout available, Quorums quorums, Deadline deadline) {}
 
-  public Outcome write(Call call, Bytes key, Change change, long nowMs)
-      throws InterruptedException {
-    return sized(
-        call,
-        key,
-        coordinate(
+  public CompletableFuture<Outcome> write(Call call, Bytes key, Change change, long nowMs) {
+    return this.<Outcome>coordinate(
             call,
             call.quorums().w(),
             change.bytes() + budget.sizesIn(call.id()).of(key),
             (coordinator, then) -> coordinator.write(key, change, call.quorums(), nowMs, then),
             AvailableNode::unavailable,
-            new Outcome.Indeterminate("the replicas have not confirmed it in time")));
+            new Outcome.Indeterminate("the replicas have not confirmed it in time"))
+        .thenApply(outcome -> sized(call, key, outcome));
   }
 
-  public Outcome read(Call call, Bytes key) throws InterruptedException {
-    return sized(
-        call,
-        key,
-        coordinate(
+  public CompletableFuture<Outcome> read(Call call, Bytes key) {
+    return this.<Outcome>coordinate(
             call,
             call.quorums().r(),
             budget.sizesIn(call.id()).of(key),
             (coordinator, then) -> coordinator.read(key, call.quorums(), then),
             AvailableNode::unavailable,
-            unavailable("the replicas have not answered in time")));
+            unavailable("the replicas have not answered in time"))
+        .thenApply(outcome -> sized(call, key, outcome));
   }
 
   /// Empty unless R replicas answer in time.
   public Optional<Reply.Page> scan(Call call, Request.GetRange page) throws InterruptedException {
-    return this.<Optional<Reply.Page>>coordinate(
-        call,
-        call.quorums().r(),
-        CoordinatorMemoryBudget.PAGE_BYTES + budget.sizesIn(call.id()).largest(),
-        (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
-        _ -> Optional.empty(),
-        Optional.empty());
+    return await(
+        this.<Optional<Reply.Page>>coordinate(
+            call,
+            call.quorums().r(),
+            CoordinatorMemoryBudget.PAGE_BYTES + budget.sizesIn(call.id()).largest(),
+            (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
+            _ -> Optional.empty(),
+            Optional.empty()));
+  }
+
+  /// Waits for an operation, which ends by its deadline, and throws its [Failure] as it is.
+  public static <T> T await(CompletableFuture<T> operation) throws InterruptedException {
+    try {
+      return operation.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    }
   }
 
   private Outcome sized(Call call, Bytes key, Outcome outcome) {
@@ -111,35 +124,39 @@ public final class AvailableNode implements AutoCloseable {
 
   /// @param refused makes the answer when nothing was begun
   /// @param late the answer when the deadline passes
-  private <T> T coordinate(
+  private <T> CompletableFuture<T> coordinate(
       Call call,
       int needed,
       long bytes,
       BiConsumer<QuorumCoordinator, Consumer<T>> operation,
       Function<String, T> refused,
-      T late)
-      throws InterruptedException {
+      T late) {
     if (!loop.hasStarted()) {
-      return refused.apply("node %s still opens its replicas".formatted(name));
+      return completedFuture(refused.apply("node %s still opens its replicas".formatted(name)));
     }
     if (!seemsPossible(call, needed)) {
-      return refused.apply("gossip says that fewer than %d replicas are up".formatted(needed));
+      return completedFuture(
+          refused.apply("gossip says that fewer than %d replicas are up".formatted(needed)));
     }
-    Runnable giveBack =
-        budget
-            .take(bytes, call.deadline())
-            .orElseThrow(() ->
-                Errors.overloaded(
-                    "node %s has too many operations on AVAILABLE keyspaces under way; nothing was done. Send fewer at once, or use more nodes"
-                        .formatted(name)));
     var answer = new CompletableFuture<T>();
-    Runnable task =
-        () -> operation.accept(loop.coordinator(call.id(), call.available()), answer::complete);
-    try {
-      return await(task, answer, call.deadline()).orElse(late);
-    } finally {
-      giveBack.run();
-    }
+    Consumer<T> then = result -> answering.execute(() -> answer.complete(result));
+    Runnable task = () -> operation.accept(loop.coordinator(call.id(), call.available()), then);
+    return budget
+        .take(bytes, call.deadline())
+        .thenCompose(room -> {
+          Runnable giveBack = room.orElseThrow(this::overloaded);
+          return submit(task, answer, call.deadline())
+              .thenApply(result -> {
+                giveBack.run();
+                return result.orElse(late);
+              });
+        });
+  }
+
+  private Failure overloaded() {
+    return Errors.overloaded(
+        "node %s has too many operations on AVAILABLE keyspaces under way; nothing was done. Send fewer at once, or use more nodes"
+            .formatted(name));
   }
 
   /// A write that cannot reach W would stay on the replicas that it did reach, and leave its client
@@ -153,25 +170,26 @@ public final class AvailableNode implements AutoCloseable {
   }
 
   /// Answers the first of another node's requests; empty if it cannot in time.
-  public Optional<List<Reply>> serve(
-      List<AvailableShardRequest> requests, List<Gossip.Message> gossip, Deadline deadline)
-      throws InterruptedException {
+  public CompletableFuture<Optional<List<Reply>>> serve(
+      List<AvailableShardRequest> requests, List<Gossip.Message> gossip, Deadline deadline) {
     if (!loop.hasStarted()) {
-      return Optional.empty();
+      return completedFuture(Optional.empty());
     }
     var answer = new CompletableFuture<List<Reply>>();
-    return await(() -> loop.serve(requests, gossip, answer), answer, deadline);
+    return submit(() -> loop.serve(requests, gossip, answer), answer, deadline);
   }
 
-  private <T> Optional<T> await(Runnable task, CompletableFuture<T> answer, Deadline deadline)
-      throws InterruptedException {
-    loop.execute(task);
-    try {
-      return Optional.of(answer.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
-    } catch (TimeoutException | ExecutionException _) {
-      loop.cancel(task); // while the loop stands still, tasks must not pile up
-      return Optional.empty();
-    }
+  private <T> CompletableFuture<Optional<T>> submit(
+      Runnable task, CompletableFuture<T> answer, Deadline deadline) {
+    loop.submit(task);
+    return CoarseTimeouts.SYSTEM
+        .within(deadline, answer)
+        .handle((result, timeout) -> {
+          if (timeout != null) {
+            loop.cancel(task); // while the loop stands still, tasks must not pile up
+          }
+          return Optional.ofNullable(result);
+        });
   }
 
   public AvailableNodeReport report() {

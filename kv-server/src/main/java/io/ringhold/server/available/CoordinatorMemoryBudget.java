@@ -1,11 +1,13 @@
 package io.ringhold.server.available;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.server.time.Deadline;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /// Bounds the memory of the AVAILABLE operations that this node coordinates. A response's size is
 /// unknown in advance, so each reserves what [RowSizeEstimator] estimates for its key.
@@ -23,11 +25,19 @@ final class CoordinatorMemoryBudget {
     return sizes.computeIfAbsent(shard.keyspaceId(), _ -> new RowSizeEstimator());
   }
 
-  /// Returns what gives the room back; empty if there was none in time.
-  Optional<Runnable> take(long dataBytes, Deadline deadline) throws InterruptedException {
+  /// Completes with what gives the room back; empty if there was none in time. Only an operation
+  /// that has to wait gets a thread.
+  CompletableFuture<Optional<Runnable>> take(long dataBytes, Deadline deadline) {
     int bytes = (int) Math.min(BYTES, OPERATION_BYTES + dataBytes);
-    return free.tryAcquire(bytes, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
-        ? Optional.of(() -> free.release(bytes))
-        : Optional.empty();
+    Optional<Runnable> room = Optional.of(() -> free.release(bytes));
+    // Small operations must not overtake a large one for ever.
+    if (!free.hasQueuedThreads() && free.tryAcquire(bytes)) {
+      return CompletableFuture.completedFuture(room);
+    }
+    Duration wait = Duration.ofNanos(deadline.remainingNanos() / 2);
+    return CompletableFuture.supplyAsync(
+        () ->
+            Uninterruptibles.tryAcquireUninterruptibly(free, bytes, wait) ? room : Optional.empty(),
+        Thread::startVirtualThread);
   }
 }

@@ -2,6 +2,9 @@ package io.ringhold.server.request;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.ringhold.available.CausalContexts;
 import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Outcome;
@@ -33,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,12 @@ import org.jspecify.annotations.Nullable;
 public record AvailableBackend(
     AvailableNode node, String storeId, Function<DiskUse, @Nullable Refusal> noRoom) {
   private static final Receipt NO_RECEIPT = new Receipt(0, 0, 0);
+
+  /// Preparing a secret costs as much as signing with it.
+  private static final LoadingCache<String, CausalContexts> CONTEXTS =
+      CacheBuilder.newBuilder()
+          .maximumSize(64)
+          .build(CacheLoader.from(secret -> new CausalContexts(HexFormat.of().parseHex(secret))));
 
   In in(Keyspace keyspace, Caller caller) {
     return new In(this, keyspace, requireNonNull(keyspace.available()), caller.call().deadline());
@@ -58,27 +68,35 @@ public record AvailableBackend(
       return new Quorums(usual.n(), r == 0 ? usual.r() : r, w == 0 ? usual.w() : w);
     }
 
-    SiblingValues get(Bytes key, Quorums quorums) throws InterruptedException {
-      return values(key, read(key, quorums));
+    CompletableFuture<SiblingValues> get(Bytes key, Quorums quorums) {
+      return read(key, quorums).thenApply(siblings -> values(key, siblings));
     }
 
-    private Siblings read(Bytes key, Quorums quorums) throws InterruptedException {
-      return done(key, keys.node.read(call(shardOf(key), quorums), key));
+    private CompletableFuture<Siblings> read(Bytes key, Quorums quorums) {
+      return keys.node
+          .read(call(shardOf(key), quorums), key)
+          .thenApply(outcome -> done(key, outcome));
     }
 
-    SiblingValues update(AvailableWrite update, Quorums quorums, long nowMs)
-        throws InterruptedException {
+    CompletableFuture<SiblingValues> update(AvailableWrite update, Quorums quorums, long nowMs) {
       Bytes key = update.key();
       boolean readsFirst =
           update.context().isEmpty()
               && update.takesAway()
               && available.policy() != ConflictPolicy.LAST_WRITE_WINS_MAY_LOSE_DATA;
-      VersionVector seen =
+      CompletableFuture<VersionVector> context =
           readsFirst
-              ? read(key, quorums(Math.min(update.w(), available.quorums().r()), 0)).vector()
-              : open(key, update.context());
-      Outcome outcome =
-          keys.node.write(call(shardOf(key), quorums), key, update.after(seen), nowMs);
+              ? read(key, quorums(Math.min(update.w(), available.quorums().r()), 0))
+                  .thenApply(Siblings::vector)
+              : CompletableFuture.completedFuture(open(key, update.context()));
+      return context
+          .thenCompose(
+              seen -> keys.node.write(call(shardOf(key), quorums), key, update.after(seen), nowMs))
+          .thenApply(outcome -> written(update, outcome));
+    }
+
+    private SiblingValues written(AvailableWrite update, Outcome outcome) {
+      Bytes key = update.key();
       // A replica on a full disk only stays silent. This node can tell why its own one has.
       if (outcome instanceof Outcome.NotApplied(var refusal)
           && refusal.kind() == Kind.UNAVAILABLE
@@ -115,7 +133,7 @@ public record AvailableBackend(
     }
 
     private CausalContexts contexts() {
-      return new CausalContexts(HexFormat.of().parseHex(available.secret()));
+      return CONTEXTS.getUnchecked(available.secret());
     }
 
     private static int shardOf(Bytes key) {

@@ -3,14 +3,12 @@ package io.ringhold.server.request;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ringhold.available.OperationContract;
-import io.ringhold.available.Quorums;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.server.access.Permission;
+import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.BlockingTask;
-import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.shard.Command;
@@ -71,14 +69,13 @@ public record Requests(
 
   /// @param r 0 for that of the keyspace
   public Result<SiblingValues> getValues(Caller caller, String name, Bytes key, int r) {
-    return Result.of(() -> {
-      Keyspace keyspace =
-          keyspaces.named(
-              caller, name, r == 0 ? OperationContract.CONTEXT : OperationContract.CHOSEN_QUORUM);
-      AvailableBackend.In keys = available.in(keyspace, caller);
-      Quorums quorums = keys.quorums(r, 0);
-      return read(caller, keyspace, key, () -> keys.get(key, quorums), SiblingValues::bytes);
-    });
+    return Result.of(() -> AvailableNode.await(beginGetValues(caller, name, key, r)));
+  }
+
+  /// Like [#getValues], but does not block, as [#write] does not. It fails with a [Failure].
+  public CompletableFuture<SiblingValues> beginGetValues(
+      Caller caller, String name, Bytes key, int r) {
+    return new AvailablePath(this, caller).get(name, key, r);
   }
 
   private <T> T read(
@@ -180,31 +177,12 @@ public record Requests(
 
   /// The answer has the key's values only if the caller may read them.
   public Result<SiblingValues> update(Caller caller, AvailableWrite update) {
-    return Result.of(() -> {
-      Keyspace keyspace = keyspaces.named(caller, update.keyspace(), update.verb());
-      KeyAccess access =
-          KeyAccess.write(
-              "update", RequestLimits.storageKey(keyspace, update.key()), update.takesAway());
-      RequestLimits.require(
-          "the value", update.change().bytes(), keyspace.valueBytesMax(), "bytes");
-      if (update.replaces() && !update.context().isEmpty()) {
-        throw Errors.invalid("INVALID_CONTEXT", "give either a context or replace, not both");
-      }
-      AvailableBackend.In keys = available.in(keyspace, caller);
-      Quorums quorums = keys.quorums(0, update.w());
-      BlockingTask<SiblingValues> work =
-          () -> {
-            SiblingValues values = keys.update(update, quorums, nowMs.getAsLong());
-            return authorizer.permits(caller.who(), Permission.READ, access)
-                ? values
-                : SiblingValues.HIDDEN;
-          };
-      long bytes = (long) update.key().length() + update.change().bytes();
-      SiblingValues values =
-          authorizer.pass(caller.who(), access, bytes, work, SiblingValues::bytes);
-      caller.call().memory().sends(values.bytes());
-      return values;
-    });
+    return Result.of(() -> AvailableNode.await(beginUpdate(caller, update)));
+  }
+
+  /// Like [#update], but does not block, as [#write] does not. It fails with a [Failure].
+  public CompletableFuture<SiblingValues> beginUpdate(Caller caller, AvailableWrite update) {
+    return new AvailablePath(this, caller).update(update);
   }
 
   /// Nothing is read before the first page is asked for.

@@ -173,23 +173,23 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
 
   @Override
   public void getSiblings(GetSiblingsRequest get, StreamObserver<Siblings> answer) {
-    CallRunner.unary(answer, () -> ResponseMapper.siblings(read(nodes.requests(), get).orThrow()));
+    CallRunner.later(answer, () -> read(nodes.requests(), get).thenApply(ResponseMapper::siblings));
   }
 
-  private static Result<SiblingValues> read(Requests requests, GetSiblingsRequest get) {
-    return requests.getValues(
+  private static CompletableFuture<SiblingValues> read(Requests requests, GetSiblingsRequest get) {
+    return requests.beginGetValues(
         CallRunner.caller(), get.getKeyspace(), bytes(get.getKey()), get.getR());
   }
 
   @Override
   public void update(UpdateRequest request, StreamObserver<Siblings> answer) {
-    CallRunner.unary(
+    CallRunner.later(
         answer,
-        () -> {
-          Result<SiblingValues> values =
-              nodes.requests().update(CallRunner.caller(), RequestMapper.update(request));
-          return ResponseMapper.siblings(values.orThrow());
-        });
+        () ->
+            nodes
+                .requests()
+                .beginUpdate(CallRunner.caller(), RequestMapper.update(request))
+                .thenApply(ResponseMapper::siblings));
   }
 
   private static GetManyResponse getMany(ServingNode node, GetManyRequest get) {

@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.peer;
 
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.AskReplicasRequest;
 import io.ringhold.api.peer.v1.AskReplicasResponse;
@@ -13,6 +14,7 @@ import io.ringhold.server.cluster.AvailablePlacement;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.ControlPlaneClient;
 import io.ringhold.server.node.ServingNode;
@@ -66,22 +68,35 @@ public final class AvailableReplicaCalls implements AvailableTransport {
         });
   }
 
-  static AskReplicasResponse answer(ServingNode node, AskReplicasRequest request)
-      throws InterruptedException {
-    if (request.getEpoch() > node.view().state().epoch()) {
-      catchUp(node.view(), node.peerCalls(), request.getStoreId());
+  /// Does not block.
+  static CompletableFuture<AskReplicasResponse> answer(
+      ServingNode node, AskReplicasRequest request) {
+    Deadline deadline = CallRunner.deadline();
+    if (request.getEpoch() <= node.view().state().epoch()) {
+      return serve(node, request, deadline);
     }
-    List<Reply> replies =
-        node.available()
-            .serve(
-                request.getRequestsList().stream().map(ReplicaMessages::ask).toList(),
-                request.getGossipList().stream()
-                    .map(message -> ReplicaMessages.gossip(request.getStoreId(), message))
-                    .toList(),
-                CallRunner.deadline())
-            .orElseThrow(() ->
-                Errors.notReady(
-                    "node %s is busy with its AVAILABLE replicas".formatted(node.name())));
+    Runnable catchUp = () -> catchUp(node.view(), node.peerCalls(), request.getStoreId());
+    return CompletableFuture.runAsync(Context.current().wrap(catchUp), Thread::startVirtualThread)
+        .thenCompose(_ -> serve(node, request, deadline));
+  }
+
+  private static CompletableFuture<AskReplicasResponse> serve(
+      ServingNode node, AskReplicasRequest request, Deadline deadline) {
+    return node.available()
+        .serve(
+            request.getRequestsList().stream().map(ReplicaMessages::ask).toList(),
+            request.getGossipList().stream()
+                .map(message -> ReplicaMessages.gossip(request.getStoreId(), message))
+                .toList(),
+            deadline)
+        .thenApply(replies -> response(node, replies.orElseThrow(() -> busy(node))));
+  }
+
+  private static Failure busy(ServingNode node) {
+    return Errors.notReady("node %s is busy with its AVAILABLE replicas".formatted(node.name()));
+  }
+
+  private static AskReplicasResponse response(ServingNode node, List<Reply> replies) {
     var response = AskReplicasResponse.newBuilder().setEpoch(node.view().state().epoch());
     replies.forEach(reply -> response.addReplies(ReplicaMessages.reply(reply)));
     return response.build();

@@ -7,6 +7,8 @@ import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
+import io.ringhold.api.peer.v1.AskReplicasRequest;
+import io.ringhold.api.peer.v1.AskReplicasResponse;
 import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.CandidacyResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
@@ -62,7 +64,7 @@ public class PeerService implements BindableService {
             .unary(PeerGrpc.getSplitShardMethod(), MoveCalls::splitShard)
             .unary(PeerGrpc.getPassLeadershipMethod(), MoveCalls::passLeadership)
             .unary(PeerGrpc.getCountKeyspaceMethod(), ShardReads::countKeyspace)
-            .unary(PeerGrpc.getAskReplicasMethod(), AvailableReplicaCalls::answer)
+            .raw(PeerGrpc.getAskReplicasMethod(), this::askReplicas)
             .unary(PeerGrpc.getReportReplicasMethod(), AvailableReplicaCalls::reported)
             .unary(
                 PeerGrpc.getCloseCheckpointMethod(),
@@ -112,6 +114,10 @@ public class PeerService implements BindableService {
 
   private void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
     CallRunner.later(answer, () -> TxnPeerCalls.transact(nodes.serving(), request));
+  }
+
+  private void askReplicas(AskReplicasRequest request, StreamObserver<AskReplicasResponse> answer) {
+    CallRunner.later(answer, () -> AvailableReplicaCalls.answer(nodes.serving(), request));
   }
 
   private void pinShard(PinShardRequest request, StreamObserver<PinShardResponse> answer) {
