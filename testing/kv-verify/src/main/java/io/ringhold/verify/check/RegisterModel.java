@@ -106,7 +106,10 @@ final class RegisterModel {
   }
 
   private static Step step(KeyOperation access, int expects, int leaves) {
-    return new Step(access.start(), access.end(), expects, leaves, access);
+    // A resolved write overlaps all later ones, so each that had to take place would double the
+    // search. KeyOrderChecker places it by its version.
+    long end = access.source().isResolution() ? Operation.NEVER : access.end();
+    return new Step(access.start(), end, expects, leaves, access);
   }
 
   private int expected(Condition condition) {

@@ -49,7 +49,12 @@ public final class SplitHistory {
           case Outcome.Unknown unknown -> unknown;
         };
     return new Operation(
-        batch.process(), puts.get(index), batch.startNanos(), batch.endNanos(), outcome);
+        batch.process(),
+        batch.request() == null ? null : puts.get(index).value(),
+        puts.get(index),
+        batch.startNanos(),
+        batch.endNanos(),
+        outcome);
   }
 
   private static long hash(String key) {

@@ -32,10 +32,14 @@ final class UnknownWrites {
   /// Writes to a shard that are acknowledged together: each says which earlier ones its client has
   /// given up, and a shard that has heard it does not apply those any more.
   ///
-  /// @param repeated the key of requests that are sent again and again; empty for all others
+  /// @param repeated the session and key of requests that are sent again and again; empty for all
+  ///   others
   private record Session(int shard, int client, String repeated) {
     static Session of(int shard, Operation source, Action.Write write) {
-      return new Session(shard, source.process(), source.request() == null ? "" : write.key());
+      String request = source.request();
+      String repeated =
+          request == null ? "" : request.substring(0, request.indexOf(':') + 1) + write.key();
+      return new Session(shard, source.process(), repeated);
     }
   }
 
@@ -48,7 +52,10 @@ final class UnknownWrites {
   UnknownWrites(
       List<Operation> history, Collection<VersionedWrite> changes, Map<String, KeyHistory> keys) {
     this.keys = keys;
-    history.forEach(operation -> underWay.mark(operation.startNanos(), operation));
+    // A write that awaited its resolution has held back no session that was still in use.
+    history.stream()
+        .filter(operation -> !operation.isResolution())
+        .forEach(operation -> underWay.mark(operation.startNanos(), operation));
     Map<String, Integer> verbShards = verbShards(changes);
     for (VersionedWrite change : changes) {
       int shard = change.shard(keys);

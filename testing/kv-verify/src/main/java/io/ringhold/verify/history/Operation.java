@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /// One entry of a `kv verify` history: a client's request, its start and end time, and its outcome.
 ///
 /// @param process the client; it has one operation under way at a time
-/// @param request the identity under which a write was sent, when that was done on purpose more
-///   than once; null for all others
+/// @param request the identity under which a write was sent, if it may be sent again on purpose.
+///   Any text before a colon names its session. Null for all others
 /// @param startNanos of the monotonic clock of the run
 public record Operation(
     int process,
@@ -18,6 +18,10 @@ public record Operation(
   /// The end of an operation of which anything may still come.
   public static final long NEVER = Long.MAX_VALUE;
 
+  /// The process that sends writes of unknown outcome again, when all clients have stopped. It has
+  /// many under way at a time.
+  public static final int RESOLVER = Integer.MAX_VALUE;
+
   public Operation {
     if (endNanos < startNanos) {
       throw new IllegalArgumentException("ends at " + endNanos + ", before it starts");
@@ -26,6 +30,10 @@ public record Operation(
 
   public Operation(int process, Action action, long startNanos, long endNanos, Outcome outcome) {
     this(process, null, action, startNanos, endNanos, outcome);
+  }
+
+  public boolean isResolution() {
+    return process == RESOLVER;
   }
 
   public boolean isOk() {

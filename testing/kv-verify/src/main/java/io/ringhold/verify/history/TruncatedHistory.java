@@ -16,8 +16,10 @@ public final class TruncatedHistory {
 
   /// The history as it stood at the last moment before which no missing write can have begun.
   ///
-  /// @param recorded in the order of the file
-  public static List<Operation> whole(List<Operation> recorded) {
+  /// @param all in the order of the file
+  public static List<Operation> whole(List<Operation> all) {
+    // Nothing tells which resolutions are missing, so the history ends before the first.
+    List<Operation> recorded = all.stream().takeWhile(one -> !one.isResolution()).toList();
     long moment = lastWholeMoment(recorded);
     List<Operation> whole = new ArrayList<>();
     for (Operation operation : recorded) {

@@ -3,7 +3,6 @@ package io.ringhold.verify.report;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
-import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.history.Verb;
 import io.ringhold.verify.nemesis.FaultKind;
 import java.util.ArrayList;
@@ -58,7 +57,7 @@ final class CoverageGaps {
     if (!verbs.isEmpty()) {
       not.add("the verbs " + String.join(", ", verbs.stream().map(Verb.Name::word).toList()));
     }
-    double unknown = unknownWrites(evidence.history());
+    double unknown = unknownWrites(evidence);
     if (unknown > UNKNOWN_WRITES_MAX) {
       not.add(
           "many refused writes, which may have been applied: %.0f %% of the writes have an unknown outcome"
@@ -106,12 +105,9 @@ final class CoverageGaps {
     return levels;
   }
 
-  private static double unknownWrites(List<Operation> history) {
-    return history.stream()
-        .filter(operation -> operation.action().isWrite())
-        .mapToInt(write -> write.outcome() instanceof Outcome.Unknown ? 1 : 0)
-        .average()
-        .orElse(0);
+  private static double unknownWrites(RunEvidence evidence) {
+    long writes = evidence.history().stream().filter(one -> one.action().isWrite()).count();
+    return (double) evidence.unresolved() / Math.max(1, writes);
   }
 
   private static boolean expires(Operation operation) {

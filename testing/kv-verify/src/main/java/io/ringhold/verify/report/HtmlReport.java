@@ -132,7 +132,8 @@ public final class HtmlReport {
             "fail", summary.count("fail"),
             "unknown", summary.count("unknown")));
     page.append(
-        "</table><p class=soft>%.3f %% unknown</p></div>".formatted(100 * summary.unknownShare()));
+        "</table><p class=soft>%.3f %% unknown, %.3f %% after resolving</p></div>"
+            .formatted(100 * summary.unknownShare(), 100 * summary.unresolvedShare()));
   }
 
   private void row(String kind, Map<String, Long> byOutcome) {

@@ -3,10 +3,14 @@ package io.ringhold.verify.report;
 import io.ringhold.verify.ReplicaComparison;
 import io.ringhold.verify.check.HistoryCheck;
 import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
 import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The raw results of a `kv verify` run: its history, faults, replica comparison and violations.
@@ -14,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param commit of the checkout that the servers were built from
 /// @param foreign whether the cluster was there already, and others may do things to it
 /// @param split whether shards were split meanwhile
+/// @param resolutions the attempts to resolve unknown outcomes, which are no part of the load in
+///   `history`
 /// @param faultsAsked words of the kinds of faults that were asked for
 /// @param faultsLeftOut kinds that would have been asked for if they were possible, and why not
 /// @param faultsIntended those of the asked kinds that this run can make
@@ -30,6 +36,7 @@ public record RunEvidence(
     boolean foreign,
     boolean split,
     List<Operation> history,
+    List<Operation> resolutions,
     List<String> faultsAsked,
     List<String> faultsLeftOut,
     List<Nemesis.Intended> faultsIntended,
@@ -41,6 +48,7 @@ public record RunEvidence(
     HistoryCheck judgement) {
   public RunEvidence {
     history = List.copyOf(history);
+    resolutions = List.copyOf(resolutions);
     faultsAsked = List.copyOf(faultsAsked);
     faultsLeftOut = List.copyOf(faultsLeftOut);
     faultsIntended = List.copyOf(faultsIntended);
@@ -48,6 +56,19 @@ public record RunEvidence(
     outages = List.copyOf(outages);
     samples = List.copyOf(samples);
     voidReasons = List.copyOf(voidReasons);
+  }
+
+  /// Counts the operations of unknown outcome whose request was not answered in any other attempt.
+  long unresolved() {
+    Set<String> answered =
+        Stream.concat(history.stream(), resolutions.stream())
+            .filter(Operation::isAnswered)
+            .flatMap(operation -> Stream.ofNullable(operation.request()))
+            .collect(Collectors.toSet());
+    return history.stream()
+        .filter(operation -> operation.outcome() instanceof Outcome.Unknown)
+        .filter(operation -> operation.request() == null || !answered.contains(operation.request()))
+        .count();
   }
 
   long beginNanos() {

@@ -116,6 +116,10 @@ public record RunSummary(
     return count() == 0 ? 0 : (double) count("unknown") / count();
   }
 
+  public double unresolvedShare() {
+    return count() == 0 ? 0 : (double) evidence.unresolved() / count();
+  }
+
   public Duration longestWritePause() {
     return longest(writePauses);
   }

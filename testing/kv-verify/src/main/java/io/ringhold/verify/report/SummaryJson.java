@@ -33,6 +33,8 @@ public final class SummaryJson {
         .with("fail", summary.count("fail"))
         .with("unknown", summary.count("unknown"))
         .with("unknown_percent", decimal(100 * summary.unknownShare()))
+        .with("unresolved", evidence.unresolved())
+        .with("unresolved_percent", decimal(100 * summary.unresolvedShare()))
         .with("by_kind", operations)
         .with("keys", evidence.judgement().keys())
         .with("faults", numbers(summary.faults()))

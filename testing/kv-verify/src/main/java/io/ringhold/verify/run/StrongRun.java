@@ -226,7 +226,14 @@ final class StrongRun {
     if (transactions != null) {
       transactions.stop();
     }
-    if (!load.readEverything()) {
+    // This scan comes first, because a write that is applied only now could hide a lost one.
+    boolean isRead = load.readEverything();
+    if (isRead && !stop.isAsked() && load.hasWritesToResolve()) {
+      watcher.phase("resolving unknown outcomes");
+      load.resolve();
+      isRead = load.readEverything();
+    }
+    if (!isRead) {
       voidReasons.add("the final scan of all keys did not succeed");
     }
   }
@@ -302,7 +309,8 @@ final class StrongRun {
             plan.clients,
             plan.isForeign(),
             split,
-            operations,
+            operations.stream().filter(operation -> !operation.isResolution()).toList(),
+            operations.stream().filter(Operation::isResolution).toList(),
             plan.faults.kinds().stream().map(FaultKind::word).sorted().toList(),
             plan.faults.leftOut(),
             intended,

@@ -403,10 +403,11 @@ final class VerifyCommand implements Callable<Integer> {
     summary.evidence().differences().forEach(line -> console.line("replicas differ: " + line));
     summary.reasons().forEach(reason -> console.line("void: " + reason));
     console.line(
-        "%s operations (%.3f %% unknown) in %s; longest pause of a shard's writes %s, with a majority in reach %s"
+        "%s operations (%.3f %% unknown, %.3f %% after resolving) in %s; longest pause of a shard's writes %s, with a majority in reach %s"
             .formatted(
                 Units.count(summary.count()),
                 100 * summary.unknownShare(),
+                100 * summary.unresolvedShare(),
                 Units.duration(summary.length()),
                 Units.duration(summary.longestWritePause()),
                 Units.duration(summary.longestStandstill())));

@@ -38,7 +38,8 @@ public final class OperationRecorder {
     return outcome;
   }
 
-  void record(CrossShardBatch parts, Supplier<BatchResult> act) {
+  /// Returns the outcome of the first part, which is of the same kind as all others.
+  Outcome record(CrossShardBatch parts, boolean mayBeRepeated, Supplier<BatchResult> act) {
     long start = System.nanoTime();
     Map<Action.Batch, Outcome> outcomes;
     try {
@@ -47,8 +48,11 @@ public final class OperationRecorder {
       outcomes = parts.failed(e);
     }
     long end = System.nanoTime();
-    outcomes.forEach(
-        (part, outcome) -> history.accept(new Operation(process, part, start, end, outcome)));
+    outcomes.forEach((part, outcome) -> {
+      String request = mayBeRepeated ? part.puts().getFirst().value() : null;
+      history.accept(new Operation(process, request, part, start, end, outcome));
+    });
+    return outcomes.values().iterator().next();
   }
 
   /// What is to be concluded for a write.

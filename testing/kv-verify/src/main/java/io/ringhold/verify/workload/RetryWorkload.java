@@ -1,7 +1,6 @@
 package io.ringhold.verify.workload;
 
 import com.google.protobuf.ByteString;
-import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.client.Condition;
 import io.ringhold.verify.history.Action;
 import java.util.ArrayDeque;
@@ -17,13 +16,12 @@ final class RetryWorkload implements Workload {
   /// A request is not repeated any more when so many later ones were sent.
   private static final int REMEMBERED = 8;
 
-  private record Sent(Action.Put put, RequestIdentity identity) {}
-
   /// The requests of one client.
   private static final class Session {
-    final ByteString clientId = WorkloadProtos.newClientId();
-    final Deque<Sent> sent = new ArrayDeque<>();
+    ByteString clientId = WorkloadProtos.newClientId();
+    final Deque<Resolver.Write> sent = new ArrayDeque<>();
     long requests;
+    int number;
   }
 
   private final String key;
@@ -41,24 +39,23 @@ final class RetryWorkload implements Workload {
     if (dice < 3) {
       client.get(key);
     } else if (dice < 7 || session.sent.isEmpty()) {
-      session.sent.addLast(next(client, session));
-      if (session.sent.size() > REMEMBERED) {
-        session.sent.removeFirst();
+      if (session.sent.size() == REMEMBERED && session.sent.removeFirst().isUnknown()) {
+        // Under the old id, the next requests would acknowledge that one.
+        session.clientId = WorkloadProtos.newClientId();
+        session.number++;
       }
-      send(client, session.sent.getLast());
+      session.sent.addLast(next(client, session));
+      client.send(session.sent.getLast());
     } else {
-      send(client, List.copyOf(session.sent).get(random.nextInt(session.sent.size())));
+      client.send(List.copyOf(session.sent).get(random.nextInt(session.sent.size())));
     }
   }
 
-  private Sent next(WorkloadClient client, Session session) {
+  private Resolver.Write next(WorkloadClient client, Session session) {
     long id = ++session.requests;
-    return new Sent(
+    return client.repeatable(
         new Action.Put(key, client.unique(), Condition.NONE),
+        session.number,
         WorkloadProtos.identity(session.clientId, id, Math.max(1, id - REMEMBERED)));
-  }
-
-  private static void send(WorkloadClient client, Sent sent) {
-    client.put(sent.put, sent.identity);
   }
 }

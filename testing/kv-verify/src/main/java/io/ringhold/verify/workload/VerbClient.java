@@ -30,7 +30,8 @@ final class VerbClient {
   private final OperationRecorder recorder;
   private final Random random;
   private final AtomicLong increments;
-  private final ByteString clientId = WorkloadProtos.newClientId();
+  private final Resolver resolver;
+  private ByteString clientId = WorkloadProtos.newClientId();
   private boolean isSupported;
   private int folders;
   private int steps;
@@ -42,9 +43,11 @@ final class VerbClient {
       RandomNodeClient nodes,
       WorkloadRunner.Options options,
       AtomicLong increments,
+      Resolver resolver,
       Consumer<Operation> history) {
     this.process = process;
     this.kv = kv;
+    this.resolver = resolver;
     this.increments = increments;
     random = new Random(options.seed() + process);
     calls = new VerbCalls(kv, nodes, options.keyspace(), random);
@@ -80,8 +83,13 @@ final class VerbClient {
     var verb =
         new Verb(Verb.Name.INCREMENT, Verb.SHARED + id / INCREMENTS_PER_KEY + "/", List.of("a"), 1);
     var identity = WorkloadProtos.identity(clientId, id, id);
-    for (int attempt = 0; attempt < 2; attempt++) {
-      recorder.record("increment " + id, verb, () -> calls.incrementAtAnyNode(verb, identity));
+    var write =
+        resolver.track(by ->
+            by.record("increment " + id, verb, () -> calls.incrementAtAnyNode(verb, identity)));
+    write.send(recorder);
+    write.send(recorder);
+    if (write.isUnknown()) {
+      clientId = WorkloadProtos.newClientId();
     }
   }
 

@@ -2,6 +2,7 @@ package io.ringhold.verify.workload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
@@ -37,6 +38,9 @@ final class WorkloadClient {
   private final WorkloadRunner.Options options;
   private final OperationRecorder recorder;
   private final Random random;
+  private final Resolver resolver;
+  private ByteString batchClientId = WorkloadProtos.newClientId();
+  private long batches;
   private long written;
 
   /// @param map says which keys are in one shard at first
@@ -46,12 +50,14 @@ final class WorkloadClient {
       RandomNodeClient nodes,
       ClusterMap map,
       WorkloadRunner.Options options,
+      Resolver resolver,
       Consumer<Operation> history) {
     this.process = process;
     this.kv = kv;
     this.nodes = nodes;
     this.map = map;
     this.options = options;
+    this.resolver = resolver;
     this.recorder = new OperationRecorder(process, history);
     this.random = new Random(options.seed() + process);
   }
@@ -117,23 +123,29 @@ final class WorkloadClient {
         });
   }
 
-  /// Sends a put to any node, perhaps not for the first time.
+  void send(Resolver.Write write) {
+    write.send(recorder);
+  }
+
+  /// Prepares a put that goes to any node each time it is sent.
   ///
-  /// @param identity the same each time
-  Outcome put(Action.Put put, RequestIdentity identity) {
+  /// @param session numbers the client ids that this client has used for the key
+  Resolver.Write repeatable(Action.Put put, int session, RequestIdentity identity) {
     var request =
         PutRequest.newBuilder()
             .setKeyspace(options.keyspace())
             .setKey(WorkloadProtos.bytes(put.key()))
             .setValue(WorkloadProtos.bytes(put.value()))
             .setIdentity(identity);
-    return recorder.record(
-        put.value(),
-        put,
-        () -> {
-          var answer = nodes.ask(KvGrpc.getPutMethod(), request.build(), random);
-          return wrote(WorkloadProtos.receipt(answer.getReceipt()), List.of(answer.getVersion()));
-        });
+    return resolver.track(by ->
+        by.record(
+            session + ":" + put.value(),
+            put,
+            () -> {
+              var answer = nodes.ask(KvGrpc.getPutMethod(), request.build(), random);
+              return wrote(
+                  WorkloadProtos.receipt(answer.getReceipt()), List.of(answer.getVersion()));
+            }));
   }
 
   Outcome delete(String key, Condition condition) {
@@ -159,10 +171,12 @@ final class WorkloadClient {
 
   /// Puts of any shards. The client library splits them, or the node that is asked.
   void split(List<Action.Put> puts) {
-    boolean byNode = random.nextBoolean();
-    recorder.record(
-        CrossShardBatch.of(puts, key -> map.shardOf(bytes(key))),
-        () -> byNode ? splitByNode(puts) : batch(puts, Scope.PER_SHARD));
+    var parts = CrossShardBatch.of(puts, key -> map.shardOf(bytes(key)));
+    if (random.nextBoolean()) {
+      splitByNode(parts);
+    } else {
+      recorder.record(parts, false, () -> batch(puts, Scope.PER_SHARD));
+    }
   }
 
   private BatchResult batch(List<Action.Put> puts, Scope scope) {
@@ -176,13 +190,29 @@ final class WorkloadClient {
         scope);
   }
 
-  private BatchResult splitByNode(List<Action.Put> puts) {
+  private void splitByNode(CrossShardBatch parts) {
+    List<Action.Put> puts = parts.puts();
     var request =
         BatchRequest.newBuilder()
             .setKeyspace(options.keyspace())
             .setScope(BatchRequest.Scope.PER_SHARD)
             .addAllOperations(puts.stream().map(WorkloadProtos::operation).toList());
-    var answer = nodes.ask(KvGrpc.getBatchMethod(), request.build(), random);
+    if (puts.stream().anyMatch(put -> !(put.condition() instanceof Condition.None))) {
+      // If its condition fails, no attempt tells what became of the other parts.
+      recorder.record(parts, false, () -> ask(request.build()));
+      return;
+    }
+    batches++;
+    request.setIdentity(WorkloadProtos.identity(batchClientId, batches, batches));
+    var write = resolver.track(by -> by.record(parts, true, () -> ask(request.build())));
+    send(write);
+    if (write.isUnknown()) {
+      batchClientId = WorkloadProtos.newClientId();
+    }
+  }
+
+  private BatchResult ask(BatchRequest request) {
+    var answer = nodes.ask(KvGrpc.getBatchMethod(), request, random);
     return new BatchResult(
         answer.getReceiptsList().stream().map(WorkloadProtos::receipt).toList(),
         answer.getVersionsList());

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 public final class WorkloadRunner implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration RESOLVING_MAX = Duration.ofSeconds(10);
 
   /// Of what a run cannot do without: the first look at a cluster that is cold, and the last scan.
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -53,6 +54,7 @@ public final class WorkloadRunner implements AutoCloseable {
   private final RandomNodeClient nodes;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> clients = new ArrayList<>();
+  private final Resolver resolver = new Resolver();
   private volatile boolean running = true;
 
   /// @param history takes each operation as it ends, from many threads
@@ -79,13 +81,19 @@ public final class WorkloadRunner implements AutoCloseable {
     for (int i = 1; i <= VERB_CLIENTS; i++) {
       var client =
           new VerbClient(
-              options.clients() + i, kvs.get(i % MAPS), nodes, options, increments, history);
+              options.clients() + i,
+              kvs.get(i % MAPS),
+              nodes,
+              options,
+              increments,
+              resolver,
+              history);
       clients.add(threads.submit(() -> run(client::step, VERB_INTERVAL)));
     }
   }
 
   private WorkloadClient client(int process, KvClient kv) {
-    return new WorkloadClient(process, kv, nodes, map, options, history);
+    return new WorkloadClient(process, kv, nodes, map, options, resolver, history);
   }
 
   private void run(Runnable step, Duration intervalMin) {
@@ -112,6 +120,16 @@ public final class WorkloadRunner implements AutoCloseable {
         throw new IllegalStateException("a client has failed", e.getCause());
       }
     }
+  }
+
+  public boolean hasWritesToResolve() {
+    return resolver.hasUnknown();
+  }
+
+  /// Sends writes of unknown outcome again, after [#stop].
+  public void resolve() {
+    long giveUp = System.nanoTime() + RESOLVING_MAX.toNanos();
+    resolver.resolve(history, () -> System.nanoTime() - giveUp < 0);
   }
 
   /// Records one scan of all keys, so that writes to keys of which nobody has heard since are

@@ -147,6 +147,7 @@ final class PlantedRun {
             foreign,
             false,
             history,
+            List.of(),
             asked,
             leftOut,
             intended,

@@ -1,0 +1,76 @@
+package io.ringhold.verify.workload;
+
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Remembers the writes of unknown outcome, and sends them again under their identities.
+final class Resolver {
+  private static final int AT_ONCE = 64;
+
+  /// Each attempt goes to a random node, which may have left the cluster.
+  private static final int ATTEMPTS = 4;
+
+  private final Queue<Write> onceUnknown = new ConcurrentLinkedQueue<>();
+
+  /// A write without a condition that has the same identity in each attempt. One thread at a time
+  /// sends it.
+  final class Write {
+    private final Function<OperationRecorder, Outcome> attempt;
+    private boolean wasUnknown;
+    private boolean wasAnswered;
+
+    private Write(Function<OperationRecorder, Outcome> attempt) {
+      this.attempt = attempt;
+    }
+
+    void send(OperationRecorder recorder) {
+      Outcome outcome = attempt.apply(recorder);
+      wasAnswered |= outcome instanceof Outcome.Ok;
+      if (outcome instanceof Outcome.Unknown && !wasUnknown) {
+        wasUnknown = true;
+        onceUnknown.add(this);
+      }
+    }
+
+    /// While this holds, its client must not acknowledge it, or the shard forgets the answer.
+    boolean isUnknown() {
+      return wasUnknown && !wasAnswered;
+    }
+  }
+
+  /// @param attempt sends the write once, and records that with the given recorder
+  Write track(Function<OperationRecorder, Outcome> attempt) {
+    return new Write(attempt);
+  }
+
+  boolean hasUnknown() {
+    return onceUnknown.stream().anyMatch(Write::isUnknown);
+  }
+
+  /// The clients must have stopped. Returns when each attempt that has begun is in the history.
+  void resolve(Consumer<Operation> history, BooleanSupplier hasTime) {
+    var recorder = new OperationRecorder(Operation.RESOLVER, history);
+    try (var threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
+      List<CompletableFuture<Void>> resends =
+          onceUnknown.stream()
+              .map(write ->
+                  CompletableFuture.runAsync(() -> resend(write, recorder, hasTime), threads))
+              .toList();
+      resends.forEach(CompletableFuture::join);
+    }
+  }
+
+  private static void resend(Write write, OperationRecorder recorder, BooleanSupplier hasTime) {
+    for (int i = 0; i < ATTEMPTS && write.isUnknown() && hasTime.getAsBoolean(); i++) {
+      write.send(recorder);
+    }
+  }
+}
