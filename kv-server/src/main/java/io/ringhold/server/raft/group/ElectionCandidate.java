@@ -3,6 +3,7 @@ package io.ringhold.server.raft.group;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A replica's report of its log position and of its fitness to lead its shard. It only decides who
 /// starts an election first. Raft alone decides who wins.
@@ -27,6 +28,19 @@ public record ElectionCandidate(
             Comparator.comparing(ElectionCandidate::isFit)
                 .thenComparing(BY_LOG)
                 .thenComparing(ElectionCandidate::peerId));
+  }
+
+  /// Whether the answers justify an election without a pre-vote. A majority must have lost its
+  /// leader. Unless the known leader is silent, all other answers must agree: they may come from a
+  /// leader, or from the successor in a handover.
+  ///
+  /// @param leader the peer that the asking replica takes for the leader, if any
+  public static boolean areLeaderless(
+      List<ElectionCandidate> answers, int voters, @Nullable String leader) {
+    long lost = answers.stream().filter(ElectionCandidate::hasLostLeader).count();
+    boolean isSilent =
+        leader != null && answers.stream().noneMatch(one -> one.peerId().equals(leader));
+    return 2 * lost > voters && (isSilent || lost == answers.size());
   }
 
   private long votesOf(List<ElectionCandidate> voters) {

@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 
 /// Decides when this node's replicas start a Raft election: at once when their leader is gone, and
 /// later than other replicas while they could not serve clients. See ADR 26.
@@ -33,8 +35,10 @@ public final class ElectionPolicy {
   private final Timing timing;
   private final ShardTaskRunner succession = new ShardTaskRunner("succession-");
 
-  /// By shard, when its leader's connection closed last.
-  private final Map<Integer, Long> lostAtNanos = new ConcurrentHashMap<>();
+  private record Loss(long term, long atNanos) {}
+
+  /// By shard, when its leader's connection closed last. That says nothing about a later term.
+  private final Map<Integer, Loss> losses = new ConcurrentHashMap<>();
 
   /// By shard, since when it has had no leader and this node has left the election to others.
   private final Map<Integer, Long> yieldsSinceNanos = new ConcurrentHashMap<>();
@@ -59,8 +63,9 @@ public final class ElectionPolicy {
 
   /// Silence does not count for a replica that stands itself: a rival would split the votes.
   private boolean hasLostLeader(Replica replica) {
-    return (lostAtNanos.get(replica.shard()) instanceof Long lostAt
-            && System.nanoTime() - lostAt < timing.electionMin().toNanos())
+    return (losses.get(replica.shard()) instanceof Loss(var term, var atNanos)
+            && term == replica.term()
+            && System.nanoTime() - atNanos < timing.electionMin().toNanos())
         || replica.view().hearsNoLeader(timing.electionMin());
   }
 
@@ -99,29 +104,52 @@ public final class ElectionPolicy {
         if (replica.view().hearsNoLeader(timing.electionMin())) {
           succession.start(replica, () -> succeed(replica, leader));
         }
+      } else if (mayStandWithoutLeader(replica)) {
+        succession.start(replica, () -> succeed(replica, null));
       }
+    }
+  }
+
+  /// Whether a voter that has restarted or resigned knows of no election since its last entry. So a
+  /// slow election is never overtaken by another one. It first leaves some time to a successor that
+  /// was chosen by [FirstElection] or [LeadershipTransfer].
+  private boolean mayStandWithoutLeader(Replica replica) {
+    try {
+      RaftServer.Division division = replica.view().division();
+      return replica.view().voters().contains(replica.view().peerId())
+          && division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
+          && last.getTerm() == replica.term()
+          && division.getInfo().getRoleInfoProto().getRoleElapsedTimeMs()
+              >= timing.firstElectionMin().toMillis();
+    } catch (IOException | RuntimeException _) {
+      return false; // It is closed, or has closed meanwhile.
     }
   }
 
   /// The connection on which a peer sent entries or heartbeats to a replica has closed.
   public void closed(Replica replica, String peerId) {
     if (peerId.equals(replica.view().leaderId())) {
-      lostAtNanos.put(replica.shard(), System.nanoTime());
+      losses.put(replica.shard(), new Loss(replica.term(), System.nanoTime()));
       succession.start(replica, () -> succeed(replica, peerId));
     }
   }
 
   /// Ratis' pre-vote cannot serve here, because followers refuse it for an election timeout after
   /// their last heartbeat. In its place a majority must say that it has lost the leader, too.
-  private void succeed(Replica replica, String leader) {
+  ///
+  /// @param leader null if the replica knows none. That can last long, so each poll asks only once
+  private void succeed(Replica replica, @Nullable String leader) {
+    int asksMax = leader == null ? 1 : ASKS_MAX;
     try {
-      for (int asks = 0; asks < ASKS_MAX && leader.equals(replica.view().leaderId()); asks++) {
+      for (int asks = 0;
+          asks < asksMax && Objects.equals(leader, replica.view().leaderId());
+          asks++) {
         List<String> voters = replica.view().voters();
         List<ElectionCandidate> all = candidates(replica, voters);
-        if (all.stream().anyMatch(one -> one.peerId().equals(leader))) {
+        if (all.stream().anyMatch(one -> one.peerId().equals(leader) && !one.hasLostLeader())) {
           return;
         }
-        if (2 * all.stream().filter(ElectionCandidate::hasLostLeader).count() > voters.size()) {
+        if (ElectionCandidate.areLeaderless(all, voters.size(), leader)) {
           if (ElectionCandidate.best(all, voters.size())
               .filter(best -> best.peerId().equals(replica.view().peerId()))
               .isPresent()) {
@@ -138,16 +166,19 @@ public final class ElectionPolicy {
     }
   }
 
-  /// In the name of the leader, so that Ratis refuses once another term has begun.
-  private static void stand(Replica replica, String leader) throws IOException {
+  /// Ratis refuses the order if another term has begun, or another leader is known by now.
+  private static void stand(Replica replica, @Nullable String leader) throws IOException {
     RaftServer.Division division = replica.view().division();
     TermIndex last = RaftMemberView.lastEntry(division);
-    if (last != null && Transport.orderElection(division, division.getId(), leader, last)) {
+    String orderedBy = leader == null ? replica.view().peerId() : leader;
+    if (last != null && Transport.orderElection(division, division.getId(), orderedBy, last)) {
       LOG.log(
           Level.INFO,
-          "shard={0} its leader {1} is gone: standing for election",
+          "shard={0} {1}: standing for election",
           replica.shard(),
-          ShardGroup.nodeOf(leader));
+          leader == null
+              ? "has no leader"
+              : "its leader %s is gone".formatted(ShardGroup.nodeOf(leader)));
     }
   }
 }

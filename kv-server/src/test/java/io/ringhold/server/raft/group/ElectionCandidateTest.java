@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ElectionCandidateTest {
   private static ElectionCandidate fit(String name, long term, long index) {
@@ -19,6 +22,30 @@ class ElectionCandidateTest {
     Optional<ElectionCandidate> best = ElectionCandidate.best(List.of(candidates), voters);
     assertThat(ElectionCandidate.best(List.of(candidates).reversed(), voters)).isEqualTo(best);
     return best.map(ElectionCandidate::peerId);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a, bc, '', 3, true", // The leader is dead.
+    "a, bcd, e, 5, true",
+    "a, b, c, 3, false", // Only one follower is cut off.
+    "a, bc, a, 3, false", // The leader is slow.
+    "a, abc, '', 3, true", // It has restarted or resigned.
+    "a, ab, '', 3, true",
+    "a, ab, c, 3, false", // It hands over to c.
+    ", ab, '', 3, true", // All have restarted.
+    ", ab, c, 3, false", // Two have restarted, and c may lead.
+    ", ab, '', 4, false",
+  })
+  void anElectionIsOrderedOnlyIfNobodyLeads(
+      @Nullable String leader, String lost, String others, int voters, boolean isOrdered) {
+    List<ElectionCandidate> answers =
+        (lost + others)
+            .chars()
+            .mapToObj(Character::toString)
+            .map(name -> new ElectionCandidate(name, 1, 1, true, lost.contains(name)))
+            .toList();
+    assertThat(ElectionCandidate.areLeaderless(answers, voters, leader)).isEqualTo(isOrdered);
   }
 
   @Test

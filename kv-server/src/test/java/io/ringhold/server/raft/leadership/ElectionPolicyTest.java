@@ -8,7 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.ringhold.server.raft.CatchUpTest;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
+import io.ringhold.server.raft.group.ElectionCandidate;
 import io.ringhold.server.raft.group.RaftMemberView;
+import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
@@ -16,6 +18,8 @@ import io.ringhold.server.time.Timing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -203,6 +207,52 @@ class ElectionPolicyTest {
           .during(TestCluster.TIMING.electionMax().multipliedBy(2))
           .atMost(TestCluster.TIMEOUT)
           .until(() -> term.getAndSet(follower.term()) == follower.term());
+    }
+  }
+
+  /// No pre-vote gets through, so only an ordered election can raise the term.
+  @Test
+  void aRestartedReplicaStandsWhenTheOthersKnowNoLeaderEither() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = settled(cluster);
+      for (String node : TestCluster.othersThan(leader)) {
+        cluster.stop(node);
+      }
+      cluster.stop(leader);
+      cluster.start(leader);
+      Replica replica = cluster.replica(leader);
+      long term = replica.term();
+      var elections =
+          new ElectionPolicy(
+              new LeaderlessPeers(), new LeaderFitness(() -> true), TestCluster.TIMING);
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> {
+            elections.poll(List.of(replica));
+            return replica.term() > term;
+          });
+    }
+  }
+
+  private record LeaderlessPeers() implements RaftPeerClient {
+    @Override
+    public CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
+      return CompletableFuture.completedFuture(new ElectionCandidate(peerId, 0, 0, false, true));
+    }
+
+    @Override
+    public CompletableFuture<long[]> terms(String peerId, int[] shards) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> clock(String peerId) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex(String leaderId, int shard) {
+      return new CompletableFuture<>();
     }
   }
 
