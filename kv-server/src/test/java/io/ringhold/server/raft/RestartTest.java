@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.log.LogRecords;
 import io.ringhold.server.raft.log.StateDigests;
 import io.ringhold.server.raft.replica.Replica;
@@ -183,6 +184,41 @@ class RestartTest {
       assertThat(cluster.raft(node).locals().quarantined().get(TestCluster.SHARD))
           .contains("what is missing may have been acknowledged");
       assertThat(cluster.openSegment(node)).hasBinaryContent(log);
+    }
+  }
+
+  @Test
+  void aReplicaWithoutALeaderReplaysWhatWasCommittedAndNoMore() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String node = cluster.awaitLeader();
+      LogDirectories logs = LogDirectories.under(cluster.home(node));
+      assertThat(cluster.put(node, "key", "committed", TestCluster.TIMEOUT))
+          .isInstanceOf(Outcome.Written.class);
+      long written = cluster.replica(node).appliedIndex();
+      // The log never comes to rest.
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> {
+            var _ = cluster.put(node, "other", "value", TestCluster.TIMEOUT);
+            return logs.synced(cluster.group().id()) >= written;
+          });
+      NODES.forEach(cluster.firewall()::isolate);
+      TermIndex end = cluster.replica(node).view().division().getRaftLog().getLastEntryTermIndex();
+      cluster.stop(node);
+      appendTornBatch(cluster.openSegment(node), end);
+
+      cluster.start(node);
+
+      Replica replica = cluster.replica(node);
+      var log = replica.view().division().getRaftLog();
+      assertThat(replica.store().durable().index()).isLessThan(written);
+      assertThat(log.getLastEntryTermIndex()).isGreaterThan(end);
+      assertThat(log.getLastCommittedIndex()).isBetween(written, end.getIndex());
+      await().atMost(TestCluster.TIMEOUT).until(() -> replica.appliedIndex() >= written);
+      assertThat(
+              TestCluster.text(
+                  cluster.get(node, "key", new ReadLevel.Stale(), TestCluster.TIMEOUT)))
+          .isEqualTo("committed");
     }
   }
 

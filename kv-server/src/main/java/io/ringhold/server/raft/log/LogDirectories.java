@@ -173,7 +173,7 @@ public record LogDirectories(Path served, Path parked) {
   }
 
   /// What was noted of a served log; -1 when nothing was, or nothing that can be read.
-  private long synced(UUID group) throws IOException {
+  public long synced(UUID group) throws IOException {
     try {
       List<String> lines =
           ChecksummedFile.read(servedFiles(group).resolve(SYNCED), SYNCED_HEADER, 2);

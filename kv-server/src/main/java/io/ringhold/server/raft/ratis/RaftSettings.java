@@ -107,8 +107,7 @@ public final class RaftSettings {
     RaftServerConfigKeys.Log.setForceSyncNum(settings, ENTRIES_PER_SYNC_MAX);
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         settings, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-    // Saves an entry and an fsync per commit; the commit index after a restart is known once a
-    // leader is.
+    // Saves an entry and an fsync per commit. ReplicaSupervisor stores the commit index instead.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(settings, false);
   }
 

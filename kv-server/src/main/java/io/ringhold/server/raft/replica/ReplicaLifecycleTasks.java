@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /// The blocking steps of a [ReplicaLifecycle], such as fetching, opening, closing and deleting a
@@ -168,10 +169,22 @@ public record ReplicaLifecycleTasks(
       if (installed != null && !installed.votes()) {
         staging.votes(installed);
       }
+      replayCommitted(group, division);
       return division;
     } catch (IOException | RuntimeException e) {
       RaftGroups.await(groups.beginRemoval(groupId));
       throw e;
+    }
+  }
+
+  /// Lets Ratis apply, in the background, what this replica knew to be committed before it closed.
+  /// No leader replaces such entries, and the note of them is deleted with the log. Later entries
+  /// wait for a leader.
+  private void replayCommitted(ShardGroup group, RaftServer.Division division) throws IOException {
+    long committed = logs().synced(group.id());
+    RaftLog log = division.getRaftLog();
+    if (committed > log.getLastCommittedIndex()) {
+      var _ = log.updateCommitIndex(committed, division.getInfo().getCurrentTerm(), false);
     }
   }
 

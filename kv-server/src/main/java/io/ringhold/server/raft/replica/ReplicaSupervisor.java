@@ -12,14 +12,14 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
-/// Detects Raft groups that Ratis has closed by itself, and records the synced index of idle logs.
+/// Detects Raft groups that Ratis has closed by itself, and records how far logs are committed.
 public final class ReplicaSupervisor {
   private static final Logger LOG = System.getLogger(ReplicaSupervisor.class.getName());
 
   private final LogDirectories logs;
 
-  /// What the last poll saw; only the one thread that looks uses it.
-  private final Map<Integer, Committed> committed = new HashMap<>();
+  /// What was noted last; only the one thread that looks uses it.
+  private final Map<Integer, Note> notes = new HashMap<>();
 
   public ReplicaSupervisor(LogDirectories logs) {
     this.logs = logs;
@@ -52,18 +52,18 @@ public final class ReplicaSupervisor {
     }
   }
 
-  private record Committed(long index, boolean noted) {}
+  private record Note(long index, boolean isOfLastPoll) {}
 
-  /// Ratis commits only what is synced here. While a log is written to, it shows by itself that all
-  /// but its last few entries were synced (see `LogTailRepair`). Once it has come to rest, a note
-  /// says so of these few as well.
+  /// Ratis commits only what is synced here. So the next opening may replay the log up to the note,
+  /// and `LogTailRepair` must keep that part. A note costs two fsyncs, so a busy log gets one only
+  /// at every other poll.
   private void noteSynced(Replica replica, long index) throws IOException {
-    Committed before = committed.put(replica.shard(), new Committed(index, false));
-    if (before != null && before.index() == index) {
-      if (!before.noted()) {
-        logs.noteSynced(replica.group().id(), index);
-      }
-      committed.put(replica.shard(), new Committed(index, true));
+    Note last = notes.getOrDefault(replica.shard(), new Note(-1, false));
+    if (last.isOfLastPoll()) {
+      notes.put(replica.shard(), new Note(last.index(), false));
+    } else if (last.index() != index) {
+      logs.noteSynced(replica.group().id(), index);
+      notes.put(replica.shard(), new Note(index, true));
     }
   }
 
