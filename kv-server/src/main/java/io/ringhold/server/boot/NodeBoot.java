@@ -70,6 +70,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -131,6 +132,7 @@ final class NodeBoot {
       return false;
     }
     rollback.answerPeers();
+    boolean isFirstStart = !view.isKnown();
     Optional<InitialCluster> roster = enter(settings, self, data, view, manifest, peerCalls, peers);
     LogShardNames.takeFrom(view::state);
     if (!rollback.passes(peers, timing, refused)) {
@@ -139,8 +141,13 @@ final class NodeBoot {
     DiskGuard disk = new DiskGuard(root, config.diskFreeMibMin() << 20);
     RaftNode raft = raft(settings, data, view, peers, disk);
     holder.opensShardsOf(raft);
-    open(raft, view.state(), manifest, roster);
+    ShardOpener opener = started(new ShardOpener(raft, held(view.state(), manifest, roster)));
+    if (isFirstStart) {
+      // Empty shards open quickly, and no other node could serve them meanwhile.
+      opener.await(holder);
+    }
     serve(settings, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));
+    opener.await(holder);
     LOG.log(
         Level.INFO,
         "store={0} serves {1} shards of cluster {2}; clients connect to {3}",
@@ -280,17 +287,13 @@ final class NodeBoot {
     return raft;
   }
 
-  private void open(
-      RaftNode raft,
-      ClusterState state,
-      ReplicaManifest manifest,
-      Optional<InitialCluster> roster) {
-    manifest
-        .held()
-        .forEach((shard, origin) -> {
-          holder.starting("the node opens shard " + shard);
+  private List<ShardGroup> held(
+      ClusterState state, ReplicaManifest manifest, Optional<InitialCluster> roster) {
+    return manifest.held().entrySet().stream()
+        .map(held -> {
+          int shard = held.getKey();
           Optional<ShardGroup> founded =
-              switch (origin) {
+              switch (held.getValue()) {
                 case JOINED -> Optional.empty();
                 case FOUNDED ->
                     roster.stream()
@@ -298,8 +301,9 @@ final class NodeBoot {
                         .filter(group -> group.shard() == shard)
                         .findFirst();
               };
-          raft.addShard(founded.orElseGet(() -> RaftIds.joined(state.clusterId(), shard)));
-        });
+          return founded.orElseGet(() -> RaftIds.joined(state.clusterId(), shard));
+        })
+        .toList();
   }
 
   private void serve(

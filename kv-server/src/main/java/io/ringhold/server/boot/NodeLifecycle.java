@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Starts and stops the node on Quarkus' lifecycle events. The node boots on its own thread, and
-/// the gRPC services answer NOT_READY until it has finished.
+/// the gRPC services answer NOT_READY until it serves.
 @ApplicationScoped
 public class NodeLifecycle {
   private static final Logger LOG = System.getLogger(NodeLifecycle.class.getName());

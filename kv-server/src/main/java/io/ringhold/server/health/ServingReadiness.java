@@ -43,7 +43,8 @@ public class ServingReadiness implements HealthCheck {
   public HealthCheckResponse call() {
     HealthCheckResponseBuilder response = HealthCheckResponse.named("serving");
     ServingNode node = nodes.servingOrNull();
-    if (node == null) {
+    // A node serves its first shards while it opens the others, but a rollout must wait for all.
+    if (node == null || node.raft().locals().isStarting()) {
       return response.down().withData("reason", nodes.waitingFor()).build();
     }
     if (node.reconciler().isRemoved()) {

@@ -1,6 +1,7 @@
 package io.ringhold.server.health;
 
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.node.ServingNode;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public class StartProgress implements HealthCheck {
   @Override
   public HealthCheckResponse call() {
     HealthCheckResponseBuilder response = HealthCheckResponse.named("start");
-    if (nodes.servingOrNull() != null) {
+    if (nodes.servingOrNull() instanceof ServingNode node && !node.raft().locals().isStarting()) {
       return response.up().build();
     }
     Duration step = nodes.stepTakes();

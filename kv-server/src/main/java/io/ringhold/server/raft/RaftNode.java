@@ -62,7 +62,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /// The multi-Raft server of this node, with one Ratis group for each shard that it holds. It starts
-/// empty, and shards are added one by one, so that a damaged one fails alone.
+/// empty, and each shard is added by itself, so that a damaged one fails alone.
 public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = System.getLogger(RaftNode.class.getName());
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
@@ -169,7 +169,8 @@ public final class RaftNode implements AutoCloseable {
     this.flusher = new ReplicaFlusher(this, groups);
     this.leaderTransfer = new LeadershipTransfer(server, peers, options.timing());
     this.admin =
-        new ShardAdmin(this, options.node(), peers, elections, leaderTransfer, seams.fences());
+        new ShardAdmin(
+            this, options.node(), peers, elections, leaderTransfer, seams.fences());
     this.transfers =
         new ReplicaTransfers(
             transfers, this::replica, flusher::flush, peers, timing(), clock, seams.checkpoints());
@@ -314,7 +315,7 @@ public final class RaftNode implements AutoCloseable {
   }
 
   Stream<Replica> replicasIn(String storeName) {
-    return replicas().stream()
+    return locals.replicas().stream()
         .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName));
   }
 
@@ -336,12 +337,12 @@ public final class RaftNode implements AutoCloseable {
   }
 
   public List<Replica> replicas() {
-    return locals.replicas();
+    return locals.startedReplicas();
   }
 
   public @Nullable Replica replica(int shard) {
     ReplicaLifecycle local = locals.of(shard);
-    return local == null ? null : local.replica();
+    return local == null ? null : local.startedReplica();
   }
 
   public ReplicaState state(int shard) {
@@ -392,7 +393,7 @@ public final class RaftNode implements AutoCloseable {
     var _ = aside.shutdownNow();
     transfers.close();
     clocks.close();
-    replicas().forEach(Replica::close);
+    locals.replicas().forEach(Replica::close);
     Thread closing = Thread.ofPlatform().daemon().name("raft-close").start(this::closeServer);
     try {
       if (!closing.join(CLOSE_TIME_MAX)) {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ public final class ReplicaLifecycle {
   private volatile ShardGroup group;
   private volatile ReplicaState state = new ReplicaState.Absent(0);
   private volatile @Nullable Replica replica;
+  private volatile boolean isStarting;
 
   /// What is to be done and nobody has begun; guarded by this object, as all below.
   private @Nullable Work due;
@@ -228,6 +230,30 @@ public final class ReplicaLifecycle {
       var _ = doNext();
       doAllAside();
     }
+  }
+
+  /// Does the work of [#open] on another thread, when the node starts. The state changes at once,
+  /// so that nobody takes the replica for absent while it waits for its turn.
+  public Future<?> start(ShardGroup held, Executor threads) {
+    isStarting = true;
+    var _ = tell(new Event.Open(), held);
+    return CompletableFuture.runAsync(
+        () -> {
+          var _ = doNext();
+          isStarting = false;
+          doAllAside();
+        },
+        threads);
+  }
+
+  /// Whether [#start] has yet to open or quarantine the replica.
+  public boolean isStarting() {
+    return isStarting;
+  }
+
+  /// Null also while [#isStarting], so that requests go to other nodes instead of waiting here.
+  public @Nullable Replica startedReplica() {
+    return isStarting ? null : replica;
   }
 
   /// Makes a replica of a shard that this node does not hold: fetches its state from another node,

@@ -55,6 +55,18 @@ public final class ReplicaRegistry {
     return byShard.values().stream().flatMap(local -> Stream.ofNullable(local.replica())).toList();
   }
 
+  /// See [ReplicaLifecycle#startedReplica].
+  public List<Replica> startedReplicas() {
+    return byShard.values().stream()
+        .flatMap(local -> Stream.ofNullable(local.startedReplica()))
+        .toList();
+  }
+
+  /// Whether the node has yet to open some replica that it held when it started.
+  public boolean isStarting() {
+    return byShard.values().stream().anyMatch(ReplicaLifecycle::isStarting);
+  }
+
   /// Shards that this node should serve and does not, and why.
   public Map<Integer, String> quarantined() {
     Map<Integer, String> quarantined = new TreeMap<>();
