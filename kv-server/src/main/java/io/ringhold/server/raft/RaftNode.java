@@ -11,6 +11,7 @@ import io.ringhold.server.raft.leadership.LeadershipTransfer;
 import io.ringhold.server.raft.leadership.LeadershipWatchdog;
 import io.ringhold.server.raft.leadership.PeerReconnector;
 import io.ringhold.server.raft.leadership.StuckFollowerWatchdog;
+import io.ringhold.server.raft.leadership.WarmUpPacer;
 import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.log.LogRetention;
@@ -168,9 +169,10 @@ public final class RaftNode implements AutoCloseable {
     var groups = new RaftGroups(server);
     this.flusher = new ReplicaFlusher(this, groups);
     this.leaderTransfer = new LeadershipTransfer(server, peers, options.timing());
+    var pacer = new WarmUpPacer(options.timing(), System.nanoTime());
     this.admin =
         new ShardAdmin(
-            this, options.node(), peers, elections, leaderTransfer, seams.fences());
+            this, options.node(), peers, elections, pacer, leaderTransfer, seams.fences());
     this.transfers =
         new ReplicaTransfers(
             transfers, this::replica, flusher::flush, peers, timing(), clock, seams.checkpoints());
@@ -214,6 +216,13 @@ public final class RaftNode implements AutoCloseable {
     server.start();
     clocks.start();
     watching.every(timing().watchdogPeriod(), watchdog::poll);
+    watching.every(
+        timing().watchdogPeriod(),
+        () ->
+            pacer.poll(
+                replicas().stream().map(fitness::progress).toList(),
+                options.hooks().clientsWait(),
+                System.nanoTime()));
     balancing.every(timing().replicaPeriod(), () -> replicas().forEach(balancer::check));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::poll));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(this.transfers::poll));

@@ -8,6 +8,7 @@ import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.leadership.ElectionPolicy;
 import io.ringhold.server.raft.leadership.FirstElection;
 import io.ringhold.server.raft.leadership.LeadershipTransfer;
+import io.ringhold.server.raft.leadership.WarmUpPacer;
 import io.ringhold.server.raft.replica.GroupChange;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
@@ -25,6 +26,7 @@ public final class ShardAdmin {
   private final String node;
   private final RaftPeerClient peers;
   private final ElectionPolicy elections;
+  private final WarmUpPacer pacer;
   private final LeadershipTransfer leaderTransfer;
   private final boolean fences;
 
@@ -33,12 +35,14 @@ public final class ShardAdmin {
       String node,
       RaftPeerClient peers,
       ElectionPolicy elections,
+      WarmUpPacer pacer,
       LeadershipTransfer leaderTransfer,
       boolean fences) {
     this.raft = raft;
     this.node = node;
     this.peers = peers;
     this.elections = elections;
+    this.pacer = pacer;
     this.leaderTransfer = leaderTransfer;
     this.fences = fences;
   }
@@ -51,7 +55,7 @@ public final class ShardAdmin {
     if (replica == null) {
       throw new IOException(noReplica(shard));
     }
-    return elections.candidate(replica);
+    return pacer.paced(shard, elections.candidate(replica));
   }
 
   /// The group of a shard that this node leads, confirmed by a majority.

@@ -94,6 +94,11 @@ public record Timing(double scale) {
     return millis(30_000);
   }
 
+  /// So long after its start a node may decline leaderships because it is slow.
+  public Duration warmUp() {
+    return millis(60_000);
+  }
+
   /// How often a node looks at the cluster document, and the controller at its moves.
   public Duration clusterPeriod() {
     return millis(250);

@@ -22,6 +22,7 @@ import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.wire.GrpcErrors;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -41,6 +42,11 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
   @Override
   public boolean servesClients() {
     return nodes.servesClients();
+  }
+
+  @Override
+  public Duration clientsWait() {
+    return nodes.clientsWait();
   }
 
   @Override

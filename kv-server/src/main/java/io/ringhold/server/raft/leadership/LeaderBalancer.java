@@ -21,7 +21,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 ///
 /// Elections know no preference: after a start the first node that is up leads nearly everything. A
 /// leadership moves only to a preferred node that has answered promptly and kept up for a while;
-/// one that is stopping or has just come back is left alone.
+/// one that is stopping or has just come back is left alone. See also [WarmUpPacer].
 public final class LeaderBalancer {
   private static final Logger LOG = System.getLogger(LeaderBalancer.class.getName());
 

@@ -58,6 +58,14 @@ public final class LeaderFitness {
     return lags.computeIfAbsent(replica.shard(), _ -> new ApplyLagTracker());
   }
 
+  public WarmUpPacer.Progress progress(Replica replica) {
+    return new WarmUpPacer.Progress(
+        replica.shard(),
+        replica.appliedIndex(),
+        replica.view().stillLeads(replica.term()),
+        !lag(replica).lasts().isZero());
+  }
+
   boolean isFit(Replica replica, long lastIndex) {
     return servesClients.getAsBoolean()
         && replica.stateMachine().halt() == null

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -8,6 +9,11 @@ import java.util.function.UnaryOperator;
 public interface RaftNodeHooks {
   /// Whether a client's request would be worked on promptly now.
   boolean servesClients();
+
+  /// How long a client's request waits before the node begins to work on it.
+  default Duration clientsWait() {
+    return Duration.ZERO;
+  }
 
   /// Whether this node has made sure that a peer remembers no later state of this node's disk.
   /// Until then it neither answers that peer's Raft calls nor asks for its vote. Must not block.

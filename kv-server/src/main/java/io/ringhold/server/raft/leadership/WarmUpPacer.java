@@ -1,0 +1,67 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.time.Timing;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Keeps further busy shards away from a new process while it is slow with those that it leads.
+///
+/// It calls their replicas unfit, so each [LeaderBalancer] begins its count again, and the shards
+/// keep their turns. The first shard always comes, because only leading gets that code compiled. A
+/// shard that is idle, stuck or without a leader is never declined.
+public final class WarmUpPacer {
+  /// Not in [Timing]: a thread is no quicker in a test.
+  private static final Duration CLIENTS_WAIT_MAX = Duration.ofMillis(50);
+
+  /// A shard is busy if it applies so many entries between two polls.
+  private static final long BUSY_ENTRIES = 5;
+
+  /// One slow poll counts for so many, so that every balancer's next check meets it.
+  private static final int POLLS_DECLINED = 4;
+
+  /// @param lags it has not applied all that was committed at the poll before
+  public record Progress(int shard, long appliedIndex, boolean leads, boolean lags) {}
+
+  private final long warmAtNanos;
+  private final Map<Integer, Long> appliedIndexes = new HashMap<>();
+  private int pollsToDecline;
+  private volatile Set<Integer> declined = Set.of();
+
+  public WarmUpPacer(Timing timing, long nowNanos) {
+    this.warmAtNanos = nowNanos + timing.warmUp().toNanos();
+  }
+
+  /// For one thread.
+  public void poll(List<Progress> replicas, Duration clientsWait, long nowNanos) {
+    if (nowNanos - warmAtNanos >= 0) {
+      declined = Set.of();
+      return;
+    }
+    boolean isSlow =
+        replicas.stream()
+            .filter(one -> one.leads() && one.shard() != ShardGroup.META)
+            .anyMatch(led -> led.lags() || clientsWait.compareTo(CLIENTS_WAIT_MAX) > 0);
+    pollsToDecline = isSlow ? POLLS_DECLINED : Math.max(0, pollsToDecline - 1);
+    Set<Integer> busy = new HashSet<>();
+    for (Progress one : replicas) {
+      Long before = appliedIndexes.put(one.shard(), one.appliedIndex());
+      if (!one.leads() && before != null && one.appliedIndex() - before >= BUSY_ENTRIES) {
+        busy.add(one.shard());
+      }
+    }
+    declined = pollsToDecline > 0 ? busy : Set.of();
+  }
+
+  /// Returns what other nodes are told of a replica.
+  public ElectionCandidate paced(int shard, ElectionCandidate own) {
+    return declined.contains(shard) && !own.hasLostLeader()
+        ? new ElectionCandidate(own.peerId(), own.lastTerm(), own.lastIndex(), false, false)
+        : own;
+  }
+}
