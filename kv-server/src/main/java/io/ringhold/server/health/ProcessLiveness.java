@@ -9,9 +9,9 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
 import org.jspecify.annotations.Nullable;
 
-/// The liveness probe. It fails if threads are deadlocked, or if the Raft server has closed itself,
-/// as it does after a pause of minutes. It ignores leaders, quorums, peers and the disk, because a
-/// restart repairs none of them. It always passes while the node is in maintenance.
+/// The liveness probe. It fails if threads are deadlocked, or if the Raft server has closed itself.
+/// It ignores leaders, quorums, peers and the disk, because a restart repairs none of them. It
+/// always passes while the node is in maintenance.
 @Liveness
 @ApplicationScoped
 public class ProcessLiveness implements HealthCheck {

@@ -68,7 +68,7 @@ public final class RaftSettings {
         settings, time(timing.electionMax()));
     // A long pause of the process must not close the Raft server inside a living process; the
     // step-down it causes is enough.
-    RaftServerConfigKeys.setCloseThreshold(settings, time(Duration.ofMinutes(5)));
+    RaftServerConfigKeys.setCloseThreshold(settings, time(Duration.ofDays(36_500)));
     // By default a new replica gets its vote 1,000 entries behind, which can be 500 MiB.
     RaftServerConfigKeys.setStagingCatchupGap(settings, (int) RaftMemberView.NEAR);
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);

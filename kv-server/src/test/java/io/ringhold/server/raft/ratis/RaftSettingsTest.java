@@ -33,6 +33,13 @@ class RaftSettingsTest {
     assertThat(RaftServerConfigKeys.storageDir(settings)).containsExactly(Path.of(name).toFile());
   }
 
+  /// Outside of Kubernetes, nobody would restart the node of a machine that was suspended.
+  @Test
+  void noPauseOfTheProcessClosesTheRaftServer() {
+    assertThat(RaftServerConfigKeys.closeThreshold(settings()).toLong(TimeUnit.DAYS))
+        .isGreaterThan(3_650);
+  }
+
   @Test
   void aSilentFollowerIsTriedSoonAndNeverWithoutAPause() {
     RetryPolicy policy =
