@@ -289,6 +289,7 @@ public final class RaftNode implements AutoCloseable {
   /// Which peers shall lead each shard: the first of them that can.
   public void preferLeaders(Map<Integer, List<String>> peerIds) {
     balancer.prefer(peerIds);
+    elections.prefer(peerIds);
   }
 
   /// Who votes in any shard of this node, according to the Raft logs.

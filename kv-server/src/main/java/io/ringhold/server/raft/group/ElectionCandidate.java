@@ -22,11 +22,18 @@ public record ElectionCandidate(
   ///
   /// @param voters how many the shard has, also those that have not answered
   public static Optional<ElectionCandidate> best(List<ElectionCandidate> candidates, int voters) {
+    return best(candidates, voters, List.of());
+  }
+
+  /// @param preferred the peers that win a tie, in this order
+  public static Optional<ElectionCandidate> best(
+      List<ElectionCandidate> candidates, int voters, List<String> preferred) {
     return candidates.stream()
         .filter(one -> 2 * one.votesOf(candidates) > voters)
         .max(
             Comparator.comparing(ElectionCandidate::isFit)
                 .thenComparing(BY_LOG)
+                .thenComparingInt(one -> preferred.reversed().indexOf(one.peerId()))
                 .thenComparing(ElectionCandidate::peerId));
   }
 

@@ -35,6 +35,8 @@ public final class ElectionPolicy {
   private final Timing timing;
   private final ShardTaskRunner succession = new ShardTaskRunner("succession-");
 
+  private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
+
   private record Loss(long term, long atNanos) {}
 
   /// By shard, when its leader's connection closed last. That says nothing about a later term.
@@ -126,6 +128,10 @@ public final class ElectionPolicy {
     }
   }
 
+  public void prefer(Map<Integer, List<String>> peerIds) {
+    preferredLeaders = Map.copyOf(peerIds);
+  }
+
   /// The connection on which a peer sent entries or heartbeats to a replica has closed.
   public void closed(Replica replica, String peerId) {
     if (peerId.equals(replica.view().leaderId())) {
@@ -150,7 +156,12 @@ public final class ElectionPolicy {
           return;
         }
         if (ElectionCandidate.areLeaderless(all, voters.size(), leader)) {
-          if (ElectionCandidate.best(all, voters.size())
+          // Older builds also replace a known leader, and they compare without preferences.
+          List<String> preferred =
+              leader == null
+                  ? preferredLeaders.getOrDefault(replica.shard(), List.of())
+                  : List.of();
+          if (ElectionCandidate.best(all, voters.size(), preferred)
               .filter(best -> best.peerId().equals(replica.view().peerId()))
               .isPresent()) {
             stand(replica, leader);

@@ -49,6 +49,15 @@ class ElectionCandidateTest {
   }
 
   @Test
+  void thePreferredLeaderWinsOnlyATie() {
+    var a = new ElectionCandidate("a", 1, 5, true, true);
+    var b = new ElectionCandidate("b", 1, 5, true, true);
+    var ahead = new ElectionCandidate("c", 1, 6, true, true);
+    assertThat(ElectionCandidate.best(List.of(a, b), 3, List.of("a", "b"))).contains(a);
+    assertThat(ElectionCandidate.best(List.of(a, b, ahead), 3, List.of("a"))).contains(ahead);
+  }
+
+  @Test
   void ofEqualLogsTheFitOneStands() {
     assertThat(best(3, fit("a", 2, 7), cold("b", 2, 7))).contains("a");
     assertThat(best(3, fit("a", 2, 7), fit("b", 2, 7))).contains("b");
