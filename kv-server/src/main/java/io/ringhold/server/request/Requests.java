@@ -50,7 +50,13 @@ public record Requests(
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, verbOfGet(level));
       BlockingTask<UserEntry.Found> get = () -> strong.get(caller, keyspace, key, level);
-      return read(caller, keyspace, key, get, UserEntry.Found::bytes);
+      KeyAccess access = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
+      return authorizer.pass(
+          caller.who(),
+          access,
+          key.length(),
+          withinMemory(caller, key, get, UserEntry.Found::bytes),
+          UserEntry.Found::bytes);
     });
   }
 
@@ -76,13 +82,6 @@ public record Requests(
   public CompletableFuture<SiblingValues> beginGetValues(
       Caller caller, String name, Bytes key, int r) {
     return new AvailablePath(this, caller).get(name, key, r);
-  }
-
-  private <T> T read(
-      Caller caller, Keyspace keyspace, Bytes key, BlockingTask<T> read, ToLongFunction<T> bytes) {
-    KeyAccess access = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
-    return authorizer.pass(
-        caller.who(), access, key.length(), withinMemory(caller, key, read, bytes), bytes);
   }
 
   static <T> BlockingTask<T> withinMemory(

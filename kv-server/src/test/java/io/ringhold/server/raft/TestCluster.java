@@ -1,6 +1,5 @@
 package io.ringhold.server.raft;
 
-import io.ringhold.server.raft.reads.ReadBatch;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
@@ -11,6 +10,7 @@ import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.log.LogRetention;
+import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
@@ -404,7 +404,8 @@ public final class TestCluster implements AutoCloseable {
     var batch = new ReadBatch();
     Deadline until = Deadline.in(deadline);
     return level instanceof ReadLevel.Linearizable
-            && replica.offerGet(get, level, batch, until).join().orElse(null) instanceof QueryResult answer
+            && replica.offerGet(get, level, batch, until).join().orElse(null)
+                instanceof QueryResult answer
         ? answer
         : replica.read(get, level, batch, until);
   }

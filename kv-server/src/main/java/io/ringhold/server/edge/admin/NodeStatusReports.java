@@ -36,8 +36,10 @@ final class NodeStatusReports {
     if (node == null) {
       return status.setNotReadyReason(nodes.waitingFor());
     }
+    boolean isStarting = node.raft().locals().isStarting();
     status
-        .setReady(true)
+        .setReady(!isStarting)
+        .setNotReadyReason(isStarting ? nodes.waitingFor() : "")
         .setDiskFreeBytes(node.disk().freeBytes())
         .setDiskTotalBytes(node.disk().totalBytes())
         .setEpoch(node.view().state().epoch())

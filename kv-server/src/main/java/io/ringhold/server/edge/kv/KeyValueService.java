@@ -92,8 +92,10 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
             .raw(KvGrpc.getTxnMethod(), this::txn)
             .unary(KvGrpc.getTurnMethod(), TxnMapper::turn)
             .raw(KvGrpc.getGetMethod(), BatchedUnaryMethod.ofReads(batcher, this::get))
-            .raw(KvGrpc.getGetSiblingsMethod(), this::getSiblings)
-            .raw(KvGrpc.getUpdateMethod(), this::update)
+            .raw(
+                KvGrpc.getGetSiblingsMethod(),
+                BatchedUnaryMethod.ofReads(batcher, this::getSiblings))
+            .raw(KvGrpc.getUpdateMethod(), BatchedUnaryMethod.ofWrites(batcher, this::update))
             .rawStream(
                 KvGrpc.getPipelineMethod(), (requests, answer) -> newPipeline(answer).run(requests))
             .rawBidiStream(KvGrpc.getStreamingPipelineMethod(), this::newPipeline)

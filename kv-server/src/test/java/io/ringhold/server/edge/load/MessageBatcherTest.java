@@ -64,9 +64,9 @@ class MessageBatcherTest {
   void aMessageNeverJoinsTheCohortOfABatchThatHasBegun() {
     becomeBusy();
     send(2, 2);
-timers.getLast().task().run();
-assertThat(begun).hasSize(4);
-assertThat(begun.getFirst().readBatch()).isNotSameAs(begun.getLast().readBatch());
+    timers.getLast().task().run();
+    assertThat(begun).hasSize(4);
+    assertThat(begun.getFirst().readBatch()).isNotSameAs(begun.getLast().readBatch());
   }
 
   @Test

@@ -1,16 +1,16 @@
 package io.ringhold.server.raft.reads;
 
-import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.time.BatchingScope;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -33,14 +33,15 @@ class ReadBatchTest {
   @Test
   void readsThatWaitShareARefusalAndARetryChecksAgain() throws Exception {
     assertThat(ofAReadThatWaitsFor(ample)).isEqualTo(DEPOSED);
-assertThat(cohort.lastRefusalOf("a")).isEqualTo(DEPOSED);assertThat(cohort.lastRefusalOf("b")).isNull();
+    assertThat(cohort.lastRefusalOf("a")).isEqualTo(DEPOSED);
+    assertThat(cohort.lastRefusalOf("b")).isNull();
     assertThat(cohort.once("a", ample, () -> null)).isNull();
   }
 
   @Test
   void aReadDoesNotFailByTheDeadlineOfAnother() throws Exception {
     assertThat(ofAReadThatWaitsFor(Deadline.in(Duration.ZERO))).isNull();
-assertThat(cohort.lastRefusalOf("a")).isNull();
+    assertThat(cohort.lastRefusalOf("a")).isNull();
   }
 
   @Test
@@ -48,10 +49,14 @@ assertThat(cohort.lastRefusalOf("a")).isNull();
     List<CompletableFuture<Thread>> threads = new ArrayList<>();
     BatchingScope.of(() -> {
       for (int i = 0; i < 100; i++) {
-        threads.add(CompletableFuture.supplyAsync(Thread::currentThread, cohort.executor(i % 3, new ReadLevel.Linearizable())));
+        threads.add(
+            CompletableFuture.supplyAsync(
+                Thread::currentThread, cohort.executor(i % 3, new ReadLevel.Linearizable())));
       }
     });
-    assertThat(threads.stream().map(CompletableFuture::join).distinct()).hasSize(6).doesNotContain(Thread.currentThread());
+    assertThat(threads.stream().map(CompletableFuture::join).distinct())
+        .hasSize(6)
+        .doesNotContain(Thread.currentThread());
   }
 
   @Test
