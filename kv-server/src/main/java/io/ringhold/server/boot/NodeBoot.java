@@ -142,8 +142,8 @@ final class NodeBoot {
     RaftNode raft = raft(settings, data, view, peers, disk);
     holder.opensShardsOf(raft);
     ShardOpener opener = started(new ShardOpener(raft, held(view.state(), manifest, roster)));
-    if (isFirstStart) {
-      // Empty shards open quickly, and no other node could serve them meanwhile.
+    // Empty shards open quickly, and no other node could serve them meanwhile.
+    if (isFirstStart || ShardOpener.needsAllOpen(view.state())) {
       opener.await(holder);
     }
     serve(settings, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));

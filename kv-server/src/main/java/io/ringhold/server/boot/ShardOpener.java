@@ -1,5 +1,6 @@
 package io.ringhold.server.boot;
 
+import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -11,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 
 /// Opens the replicas of a starting node side by side, in the background.
 final class ShardOpener implements AutoCloseable {
@@ -26,6 +28,12 @@ final class ShardOpener implements AutoCloseable {
       openings.put(group.shard(), raft.local(group).start(group, threads));
     }
     threads.shutdown();
+  }
+
+  /// Whether the node may serve only once all its replicas are open. A shard with fewer than three
+  /// voters checks this node's clock against the voters of the node's other groups.
+  static boolean needsAllOpen(ClusterState state) {
+    return IntStream.range(0, state.shards()).anyMatch(shard -> state.nodesOf(shard).size() < 3);
   }
 
   /// Blocks until each replica is open or quarantined, and tells the probes which one it waits for.

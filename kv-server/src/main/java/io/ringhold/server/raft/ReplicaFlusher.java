@@ -34,7 +34,7 @@ public final class ReplicaFlusher {
   ///
   /// @return the shards that could not be flushed
   public List<Integer> flush() {
-    List<Integer> unflushed = new ArrayList<>();
+    List<Integer> unflushed = new ArrayList<>(raft.locals().startingShards());
     for (Replica replica : raft.replicas()) {
       if (!flush(replica)) {
         unflushed.add(replica.shard());

@@ -59,6 +59,11 @@ public final class Router implements Routes {
   private Route elsewhere(int shard, boolean forwarded) {
     List<String> others = others(shard);
     if (forwarded || others.isEmpty()) {
+      if (raft.locals().startingShards().contains(shard)) {
+        String why =
+            "node %s is still opening shard %d; nothing was done, try again".formatted(self, shard);
+        return new Route.Refused(Refusal.of(Refusal.Reason.NOT_READY, why));
+      }
       return new Route.Refused(
           Refusal.of(
               raft.locals().quarantined().containsKey(shard)

@@ -120,7 +120,7 @@ public record ShardDispatcher(
     if (route instanceof Route.Local(var replica)) {
       var get = new Query.Get(keyspace.storageKey(userKey));
       return replica
-          .offerGet(get, level, context.cohort(), context.deadline())
+          .offerGet(get, levelFor(shard, level), context.cohort(), context.deadline())
           .thenApply(answer -> answer.filter(given -> isFinal(given, context)));
     }
     if (!(route instanceof Route.Remote(var node))) {

@@ -2,6 +2,7 @@ package io.ringhold.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.cluster.States;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.SideBySide;
@@ -19,6 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 @SideBySide
 class ShardOpenerTest {
+  @Test
+  void aShardWithFewVotersWaitsForTheClocksOfTheOtherGroups() {
+    List<String> all = List.of("a", "b", "c");
+    assertThat(ShardOpener.needsAllOpen(States.of(3, all, List.of(all)))).isFalse();
+    assertThat(ShardOpener.needsAllOpen(States.of(1, all, List.of(List.of("a"))))).isTrue();
+  }
+
   @Test
   void neitherASlowNorADamagedShardHoldsUpTheOthers(@TempDir Path root) throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of())) {
@@ -41,6 +49,7 @@ class ShardOpenerTest {
       assertThat(raft.locals().quarantined()).containsOnlyKeys(1);
       assertThat(raft.state(slow.shard())).isInstanceOf(ReplicaState.Opening.class);
       assertThat(raft.locals().isStarting()).isTrue();
+      assertThat(raft.flusher().flush()).contains(slow.shard());
       delayed.forEach(Runnable::run);
       assertThat(raft.replica(slow.shard())).isNotNull();
       assertThat(raft.locals().isStarting()).isFalse();

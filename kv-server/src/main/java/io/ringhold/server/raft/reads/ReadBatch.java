@@ -30,7 +30,7 @@ public final class ReadBatch {
   /// The reads on one thread wait for each other's disk accesses, so a large batch takes several.
   private static final int READS_PER_THREAD_MAX = 64;
 
-  private record ThreadKey(int shard, ReadLevel level, int chunk) {}
+  private record ThreadKey(int shard, ReadLevel level, long timeLeft, int chunk) {}
 
   private record Shared(Deadline deadline, CompletableFuture<@Nullable Refusal> result) {}
 
@@ -38,10 +38,12 @@ public final class ReadBatch {
   private final Map<Object, Refusal> refusals = new ConcurrentHashMap<>();
   private final AtomicInteger reads = new AtomicInteger();
 
-  /// Returns the executor for one more read. Reads share a thread if they wait for the same check.
-  public Executor executor(int shard, ReadLevel level) {
+  /// Returns the executor for one more read. Reads share a thread if they wait for the same check,
+  /// and have about as much time left.
+  public Executor executor(int shard, ReadLevel level, Deadline deadline) {
+    long timeLeft = deadline.remainingNanos() / OVERRUN_NANOS_MAX;
     return BatchingScope.executor(
-        new ThreadKey(shard, level, reads.getAndIncrement() / READS_PER_THREAD_MAX));
+        new ThreadKey(shard, level, timeLeft, reads.getAndIncrement() / READS_PER_THREAD_MAX));
   }
 
   /// Lets reads that share a thread avoid repeating a failed check one after another.

@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.clock.LeaderClock;
 import io.ringhold.server.raft.clock.MedianTime;
 import io.ringhold.server.raft.group.GroupReport;
+import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.reads.ReadBarrier;
 import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.raft.reads.ReadIndexResult;
@@ -68,21 +69,22 @@ public final class ReplicaReader {
   CompletableFuture<Optional<QueryResult>> offerGet(
       Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
     return CompletableFuture.supplyAsync(
-        () -> tryGet(get, level, batch, deadline), batch.executor(replica.shard(), level));
+        () -> tryGet(get, level, batch, deadline),
+        batch.executor(replica.shard(), level, deadline));
   }
 
   private Optional<QueryResult> tryGet(
       Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
     try {
       Refusal refusal = batch.lastRefusalOf(barrier);
-      if (refusal == null || level instanceof ReadLevel.Leader) {
+      if (refusal == null || !(level instanceof ReadLevel.Linearizable)) {
         refusal = barrier.await(level, batch, deadline);
       }
       if (refusal != null) {
         return Optional.of(new QueryResult.Refused(refusal));
       }
       if (replica.machine().answerUnlessLocked(get, null) instanceof QueryResult.Value found
-          && isSurelyUnexpired(found, deadline)) {
+          && isSurelyUnexpired(found)) {
         sampler.count(get);
         return Optional.of(level instanceof ReadLevel.Leader ? markIfContested(get, found) : found);
       }
@@ -94,10 +96,11 @@ public final class ReplicaReader {
     return Optional.empty();
   }
 
-  private boolean isSurelyUnexpired(QueryResult found, Deadline deadline)
-      throws InterruptedException {
+  private boolean isSurelyUnexpired(QueryResult found) {
     return found.expiresAtMs() == Versioned.NEVER
-        || (replica.awaitTime(deadline) == null && clock.now().latestMs() < found.expiresAtMs());
+        || (replica.view().leadership() instanceof LeadershipStatus.Claim claim
+            && clock.isKnown(claim)
+            && clock.now().latestMs() < found.expiresAtMs());
   }
 
   /// The value as this replica has it, which may be out of date.

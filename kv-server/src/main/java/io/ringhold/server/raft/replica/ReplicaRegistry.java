@@ -64,7 +64,14 @@ public final class ReplicaRegistry {
 
   /// Whether the node has yet to open some replica that it held when it started.
   public boolean isStarting() {
-    return byShard.values().stream().anyMatch(ReplicaLifecycle::isStarting);
+    return !startingShards().isEmpty();
+  }
+
+  public List<Integer> startingShards() {
+    return byShard.entrySet().stream()
+        .filter(one -> one.getValue().isStarting())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /// Shards that this node should serve and does not, and why.

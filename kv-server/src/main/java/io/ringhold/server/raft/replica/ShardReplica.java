@@ -28,8 +28,7 @@ public interface ShardReplica {
   /// Like [#write], but takes a thread only to wait for the time or for a lock.
   CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline);
 
-  /// Begins a get of the level `linearizable` or `leader` without blocking. Empty means that
-  /// [#read] has to answer.
+  /// Begins a get without blocking. Empty means that [#read] has to answer.
   CompletableFuture<Optional<QueryResult>> offerGet(
       Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline);
 

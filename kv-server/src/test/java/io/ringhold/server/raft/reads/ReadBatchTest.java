@@ -45,17 +45,21 @@ class ReadBatchTest {
   }
 
   @Test
-  void readsShareAThreadOnlyWithinTheirShardAndUpToALimit() {
+  void readsShareAThreadOnlyWithinTheirShardAndDeadlineAndUpToALimit() {
     List<CompletableFuture<Thread>> threads = new ArrayList<>();
     BatchingScope.of(() -> {
       for (int i = 0; i < 100; i++) {
         threads.add(
             CompletableFuture.supplyAsync(
-                Thread::currentThread, cohort.executor(i % 3, new ReadLevel.Linearizable())));
+                Thread::currentThread,
+                cohort.executor(
+                    i % 3,
+                    new ReadLevel.Linearizable(),
+                    Deadline.in(Duration.ofMillis(i == 0 ? 900 : 9_999)))));
       }
     });
     assertThat(threads.stream().map(CompletableFuture::join).distinct())
-        .hasSize(6)
+        .hasSize(7)
         .doesNotContain(Thread.currentThread());
   }
 

@@ -45,11 +45,7 @@ record CrossShardBatch(List<Action.Put> puts, SortedMap<Integer, List<Action.Put
   /// did not hold belongs to the part of the shard that is named. The error counts the operations
   /// of the whole batch.
   Map<Action.Batch, Outcome> failed(KvException e) {
-    // A node that repeats an applied part after a split gets this refusal.
-    Outcome whole =
-        e.reason().equals("SESSION_EXPIRED")
-            ? new Outcome.Unknown(e.reason())
-            : OperationRecorder.failure(e);
+    Outcome whole = OperationRecorder.failure(e);
     Map<Action.Batch, Outcome> outcomes = new LinkedHashMap<>();
     byShard.forEach((shard, part) -> {
       boolean isNamed = shard.toString().equals(e.metadata().get("shard"));
