@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -266,9 +267,28 @@ public sealed interface NextMoveStep {
   private static NextMoveStep order(
       ClusterState state, Move move, Group.Led led, List<String> after) {
     NextMoveStep order = order(move.shard(), move.fence(), led, after);
-    return order instanceof Wait && yields(state, move)
+    if (!(order instanceof Wait)) {
+      return order;
+    }
+    return yields(state, move)
         ? record(state, move.in(Phase.PLANNED))
-        : order;
+        : removeLaggingFirst(state, move, led).orElse(order);
+  }
+
+  /// The removal of a current replica that the majority needs gives its turn to the removal of a
+  /// silent or damaged one. Otherwise each would wait for the other.
+  private static Optional<NextMoveStep> removeLaggingFirst(
+      ClusterState state, Move move, Group.Led led) {
+    if (move.to() != null || led.lags(move.from()) || state.moves().paused()) {
+      return Optional.empty();
+    }
+    return state
+        .moves()
+        .of(move.shard())
+        .filter(other -> other.to() == null && led.lags(other.from()) && makesSense(state, other))
+        .findFirst()
+        .map(other -> state.moves().with(move.in(Phase.PLANNED)).with(fenced(state, other)))
+        .map(moves -> new Write(state.withMoves(moves)));
   }
 
   /// With fewer voters one that is silent weighs more: none goes that the others cannot do without.
