@@ -48,6 +48,7 @@ public interface ServerConfig {
   /// later: see [io.ringhold.server.membership.ClusterBootstrap.Plan].
   OptionalInt shards();
 
+  /// Replicas of each shard of a new cluster. Later only `kv replication` changes the number.
   @WithDefault("3")
   int replication();
 

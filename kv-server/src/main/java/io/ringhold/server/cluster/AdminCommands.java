@@ -91,7 +91,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return null;
   }
 
-  private static long zones(List<Member> members) {
+  static long zones(List<Member> members) {
     return members.stream().map(Member::zone).distinct().count();
   }
 
@@ -156,7 +156,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
   }
 
   /// Cancels those of the moves that can still be cancelled.
-  private ClusterState cancelled(ClusterState from, Predicate<Move> which) {
+  ClusterState cancelled(ClusterState from, Predicate<Move> which) {
     MoveQueue moves = from.moves();
     for (Move move : moves.open()) {
       if (move.canBeCancelled() && which.test(move)) {
@@ -336,6 +336,11 @@ public record AdminCommands(ClusterState state, long nowMs) {
 
   private ClusterState planned(ClusterState from, String reason) {
     return RebalancePlanner.planned(from, reason, nowMs).asOneChangeOf(state);
+  }
+
+  /// @param shardBytes what a copy of each shard takes
+  public ClusterDecision setReplication(int replicas, Facts facts, Map<Integer, Long> shardBytes) {
+    return new ReplicationChange(state, replicas, facts, shardBytes).decide(nowMs);
   }
 
   public ClusterDecision pause() {

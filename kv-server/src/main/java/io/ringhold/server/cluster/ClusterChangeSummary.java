@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Describes in log lines which nodes and keyspaces differ between two cluster documents.
+/// Describes in log lines how nodes, replication and keyspaces differ between two documents.
 public final class ClusterChangeSummary {
   private ClusterChangeSummary() {}
 
@@ -14,6 +14,10 @@ public final class ClusterChangeSummary {
       if (!before.has(member.storeId(), member.state())) {
         lines.add("node=" + member.name() + " " + words(member.state()));
       }
+    }
+    if (before.replication() != after.replication()) {
+      lines.add(
+          "replication=%d was set; it was %d".formatted(after.replication(), before.replication()));
     }
     missingIn(after, before).forEach(name -> lines.add("keyspace=" + name + " was dropped"));
     missingIn(before, after).forEach(name -> lines.add("keyspace=" + name + " was created"));

@@ -140,6 +140,10 @@ public record ClusterState(
             .toList());
   }
 
+  ClusterState withReplication(int next) {
+    return next(draft -> draft.replication = next);
+  }
+
   ClusterState withMoves(MoveQueue next) {
     return next(draft -> draft.moves = next);
   }
@@ -228,7 +232,7 @@ public record ClusterState(
         clusterId,
         draft.epoch,
         draft.featureLevel,
-        replication,
+        draft.replication,
         draft.members,
         draft.placement,
         draft.sharding,
@@ -244,6 +248,7 @@ public record ClusterState(
   private final class Draft {
     private long epoch = ClusterState.this.epoch + 1;
     private int featureLevel = ClusterState.this.featureLevel;
+    private int replication = ClusterState.this.replication;
     private List<Member> members = ClusterState.this.members;
     private List<List<String>> placement = ClusterState.this.placement;
     private Sharding sharding = ClusterState.this.sharding;

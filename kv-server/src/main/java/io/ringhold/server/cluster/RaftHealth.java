@@ -202,6 +202,13 @@ public record RaftHealth(Level level, List<Shard> shards, List<String> advice) {
             advice.add(
                 "a new disk waits under the name %s: kv node replace %s"
                     .formatted(member.name(), member.name())));
+    int wanted = state.replicasWanted();
+    if (state.moves().open().isEmpty()
+        && state.placement().stream().anyMatch(stores -> stores.size() != wanted)) {
+      advice.add(
+          "some shards have more or fewer replicas than %d, and no move is planned: kv rebalance"
+              .formatted(wanted));
+    }
     if (state.moves().paused() && !state.moves().open().isEmpty()) {
       advice.add("moves are paused: kv rebalance --resume");
     }

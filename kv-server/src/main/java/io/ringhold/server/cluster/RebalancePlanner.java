@@ -5,6 +5,7 @@ import io.ringhold.ring.Node;
 import io.ringhold.ring.Placement;
 import io.ringhold.ring.PlacementPlanner;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,9 +25,16 @@ final class RebalancePlanner {
   /// The moves that spread the shards evenly over the active members, no more than needed, behind
   /// those that are open; and the meta group over so many of them as it should have.
   static List<Move> even(ClusterState state, String reason, long nowMs) {
+    return even(state, state.active(), reason, nowMs);
+  }
+
+  /// @param holders the active members that may keep or take replicas of shards
+  static List<Move> even(ClusterState state, List<Member> holders, String reason, long nowMs) {
     List<List<String>> will = projected(state);
     List<List<String>> shall =
-        withMeta(meta(state, will.getFirst()), replanned(state, will.subList(1, will.size())));
+        withMeta(
+            meta(state, holders, will.getFirst()),
+            replanned(state, holders, will.subList(1, will.size())));
     List<Node> there = state.belonging().map(Member::asDisk).toList();
     List<Move> moves = new ArrayList<>();
     for (var move : MovePlanner.moves(new Placement(0, will), new Placement(0, shall), there)) {
@@ -44,11 +52,12 @@ final class RebalancePlanner {
   }
 
   /// The ring knows nodes by name: their shards stay with them when they get another disk.
-  private static List<List<String>> replanned(ClusterState state, List<List<String>> will) {
+  private static List<List<String>> replanned(
+      ClusterState state, List<Member> holders, List<List<String>> will) {
     Map<String, String> storeByName = new HashMap<>();
     Map<String, String> nameByStore = new HashMap<>();
     List<Node> nodes = new ArrayList<>();
-    for (Member member : state.active()) {
+    for (Member member : holders) {
       storeByName.put(member.name(), member.storeId());
       nameByStore.put(member.storeId(), member.name());
       nodes.add(new Node(member.name(), member.zone()));
@@ -84,15 +93,27 @@ final class RebalancePlanner {
     return state.withPlanned(even(state, reason, nowMs));
   }
 
+  /// With five replicas the shards survive two failures, so the meta group has to survive them too.
+  static int metaVotersWanted(ClusterState state) {
+    int nodes = state.active().size();
+    boolean many = nodes >= MANY_NODES || state.replicasWanted() >= META_VOTERS_OF_MANY;
+    return Math.min(nodes, many ? META_VOTERS_OF_MANY : META_VOTERS);
+  }
+
   /// Those that stay, filled up with the disks that hold least, in zones that have none yet first.
-  private static List<String> meta(ClusterState state, List<String> will) {
+  /// If there are too many voters, holders in different zones stay.
+  private static List<String> meta(ClusterState state, List<Member> holders, List<String> will) {
     List<Member> active = state.active();
-    int wanted =
-        Math.min(active.size(), active.size() >= MANY_NODES ? META_VOTERS_OF_MANY : META_VOTERS);
-    List<Member> chosen = new ArrayList<>();
-    active.stream()
-        .filter(member -> will.contains(member.storeId()) && chosen.size() < wanted)
-        .forEach(chosen::add);
+    int wanted = metaVotersWanted(state);
+    List<Member> chosen = new ArrayList<>(active);
+    chosen.removeIf(member -> !will.contains(member.storeId()));
+    while (chosen.size() > wanted) {
+      chosen.remove(
+          Collections.max(
+              chosen.reversed(),
+              Comparator.comparing((Member member) -> !holders.contains(member))
+                  .thenComparingLong(member -> inZone(chosen, member))));
+    }
     while (chosen.size() < wanted) {
       chosen.add(
           active.stream()

@@ -49,6 +49,7 @@ public record ClusterBootstrap(
   }
 
   /// @param shards empty: a new cluster gets as many as it needs, a founded one keeps what it has
+  /// @param replication of a new cluster; a founded one goes by its cluster document
   /// @param members of the configuration, this node included
   public record Plan(
       String cluster,
@@ -209,7 +210,6 @@ public record ClusterBootstrap(
     ConfiguredMember configured = plan.self();
     requireUnchanged("gRPC address of " + plan.node(), me.grpcAddress(), configured.grpcAddress());
     requireUnchanged("Raft address of " + plan.node(), me.raftAddress(), configured.raftAddress());
-    requireUnchanged("replication", roster.replication(), plan.replication());
   }
 
   private static void requireUnchanged(String what, Object founded, Object configured)

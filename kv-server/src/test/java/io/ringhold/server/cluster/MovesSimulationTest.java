@@ -42,6 +42,20 @@ class MovesSimulationTest {
     assertThat(ended).as("moves").isGreaterThan(SEEDS * 10L);
   }
 
+  @Test
+  void theNumberOfReplicasChangesAmidAllOfThat() {
+    long first = Long.getLong("ringhold.seed", System.nanoTime());
+    int seeds = Math.ceilDiv(SEEDS, 2);
+    int changes = 0;
+    for (long seed = first; seed < first + seeds; seed++) {
+      Run run = new Run(seed, FakeCluster.Protection.ALL, true);
+      run.toItsEnd();
+      changes += run.replicationChanges;
+    }
+    System.out.printf("MovesSimulationTest: %d changes of the replication%n", changes);
+    assertThat(changes).isGreaterThanOrEqualTo(seeds);
+  }
+
   /// In this history a disk hears of an old document after it has acted on a newer one.
   @Test
   void aDiskKeepsItsNewerDocument() {
@@ -84,13 +98,21 @@ class MovesSimulationTest {
     private final Set<Long> ended = new HashSet<>();
     private final Map<Integer, Set<String>> votersBefore = new HashMap<>();
     private final boolean fromOneNode;
+    private final boolean changesReplication;
+    private int replicationChanges;
     private int disks;
 
     Run(long seed, FakeCluster.Protection protection) {
+      this(seed, protection, false);
+    }
+
+    Run(long seed, FakeCluster.Protection protection, boolean changesReplication) {
+      this.changesReplication = changesReplication;
       this.seed = seed;
       this.random = new Random(seed);
-      this.fromOneNode = random.nextInt(8) == 0;
-      int nodes = fromOneNode ? 1 : 3 + random.nextInt(2);
+      this.fromOneNode = !changesReplication && random.nextInt(8) == 0;
+      int nodes =
+          changesReplication ? 5 + random.nextInt(3) : fromOneNode ? 1 : 3 + random.nextInt(2);
       List<String> names = new ArrayList<>();
       for (int i = 0; i < nodes; i++) {
         names.add("n" + i);
@@ -108,6 +130,10 @@ class MovesSimulationTest {
     }
 
     int toItsEnd() {
+      if (changesReplication) {
+        setReplication(random.nextBoolean() ? 1 : 5);
+        check(0);
+      }
       for (int step = 0; step < STEPS; step++) {
         chance();
         check(step);
@@ -142,8 +168,22 @@ class MovesSimulationTest {
         cluster.start(someStore());
       } else if (dice < 95) {
         cluster.stop(someStore());
-      } else {
+      } else if (!changesReplication || dice == 95) {
+        // The moves of other verbs make the cluster refuse a change, so they are rarer then.
         someVerb();
+      } else if (dice == 96) {
+        setReplication(1 + 2 * random.nextInt(4));
+      }
+    }
+
+    private void setReplication(int replicas) {
+      int before = cluster.document().replication();
+      verb(verbs -> verbs.setReplication(replicas, facts(), Map.of()));
+      if (cluster.document().replication() != before) {
+        replicationChanges++;
+        assertThat(RebalancePlanner.projected(cluster.document()).stream().skip(1))
+            .as("seed %d: the plan", seed)
+            .allMatch(stores -> stores.size() == replicas);
       }
     }
 
@@ -385,6 +425,7 @@ class MovesSimulationTest {
     private boolean isAtRest() {
       ClusterState now = cluster.document();
       return now.moves().open().isEmpty()
+          && (!changesReplication || hasAllReplicas(now))
           && now.members().stream()
               .allMatch(
                   m -> m.state() == Member.State.ACTIVE || now.shardsOf(m.storeId()).isEmpty())
@@ -395,6 +436,11 @@ class MovesSimulationTest {
                       && cluster.disksWithCopies().stream()
                           .filter(store -> cluster.copiesOf(store).contains(shard))
                           .allMatch(store -> now.storesOf(shard).contains(store)));
+    }
+
+    private static boolean hasAllReplicas(ClusterState now) {
+      return now.metaVoters().size() == RebalancePlanner.metaVotersWanted(now)
+          && now.placement().stream().allMatch(stores -> stores.size() == now.replicasWanted());
     }
 
     private String rest() {

@@ -104,6 +104,14 @@ class RaftHealthTest {
   }
 
   @Test
+  void aChangeOfTheReplicationThatWasLeftUnfinishedIsNamed() {
+    assertThat(RaftHealth.of(STATE.withReplication(1), reports(List.of("a", "b", "c"))).advice())
+        .singleElement()
+        .asString()
+        .contains("more or fewer replicas than 1");
+  }
+
+  @Test
   void unavailableWhileNobodyLeads() {
     RaftHealth.Replica follower =
         new RaftHealth.Replica(disk("a"), 0, false, 3, VOTERS, 9_000, 9_000, "");

@@ -230,8 +230,16 @@ class ClusterBootstrapTest {
 
   @Test
   void whatTheClusterWasFoundedWithCannotBeConfiguredAway() throws Exception {
-    assertRefusedOnceFounded("shop", 12, 1, "replication 1");
     assertRefusedOnceFounded("bank", 12, 3, "the roster is of cluster bank");
+  }
+
+  @Test
+  void aFounderStartsWithAnotherReplicationInItsSettings() throws Exception {
+    try (DataDirectory data = DataDirectory.open(root, "shop", "node-1")) {
+      InitialCluster founded = roster("shop", data.storeId(), 12, 1);
+      founded.write(root);
+      assertThat(founding("node-1", data).awaitRoster()).contains(founded);
+    }
   }
 
   @Test

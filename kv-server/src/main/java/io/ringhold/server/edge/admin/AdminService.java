@@ -93,6 +93,7 @@ public class AdminService implements BindableService {
             .atMetaLeader(AdminGrpc.getRemoveNodeMethod(), ClusterChangeCalls::remove)
             .atMetaLeader(AdminGrpc.getReplaceNodeMethod(), ClusterChangeCalls::replace)
             .atMetaLeader(AdminGrpc.getRebalanceMethod(), ClusterChangeCalls::rebalance)
+            .atMetaLeader(AdminGrpc.getSetReplicationMethod(), ClusterChangeCalls::setReplication)
             .atMetaLeader(AdminGrpc.getPauseMovesMethod(), ClusterChangeCalls::pause)
             .atMetaLeader(AdminGrpc.getResumeMovesMethod(), ClusterChangeCalls::resume)
             .atMetaLeader(AdminGrpc.getCancelMoveMethod(), ClusterChangeCalls::cancel)

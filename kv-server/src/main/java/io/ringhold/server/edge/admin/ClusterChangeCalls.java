@@ -9,6 +9,7 @@ import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
+import io.ringhold.api.admin.v1.SetReplicationRequest;
 import io.ringhold.api.admin.v1.SplitShardRequest;
 import io.ringhold.api.admin.v1.TransferLeaderRequest;
 import io.ringhold.api.admin.v1.TransferLeaderResponse;
@@ -128,6 +129,20 @@ public final class ClusterChangeCalls {
     return planned(node, before, epoch, request.getDryRun(), _ -> decision)
         .setLeaders(plan.leaders(before))
         .setNote(plan.note())
+        .build();
+  }
+
+  static RebalanceResponse setReplication(ServingNode node, SetReplicationRequest request)
+      throws InterruptedException {
+    NodeStatusSurvey survey = NodeStatusSurvey.of(node);
+    return planned(
+            node,
+            ClusterStateMapper.confirmed(node),
+            request.getEpoch(),
+            request.getDryRun(),
+            commands ->
+                commands.setReplication(
+                    request.getReplication(), survey.facts(), survey.shardBytes()))
         .build();
   }
 

@@ -85,6 +85,16 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
             .toList());
   }
 
+  /// Returns what a copy of each shard takes, as its leader says.
+  Map<Integer, Long> shardBytes() {
+    return leaders()
+        .collect(
+            Collectors.toMap(
+                ReplicaStatus::getShard,
+                replica -> replica.getTableBytes() + replica.getMemtableBytes(),
+                Math::max));
+  }
+
   private static long tableBytes(StatusResponse answer) {
     return answer.getReplicasList().stream().mapToLong(ReplicaStatus::getTableBytes).sum();
   }

@@ -69,6 +69,7 @@ public enum MethodPermission {
           Map.entry(ADMIN_SERVICE + "ResumeMoves", ADMIN),
           Map.entry(ADMIN_SERVICE + "CancelMove", ADMIN),
           Map.entry(ADMIN_SERVICE + "LimitMoves", ADMIN),
+          Map.entry(ADMIN_SERVICE + "SetReplication", ADMIN),
           Map.entry(ADMIN_SERVICE + "MoveShard", ADMIN),
           Map.entry(ADMIN_SERVICE + "SplitShard", ADMIN),
           Map.entry(ADMIN_SERVICE + "TransferLeader", ADMIN),
