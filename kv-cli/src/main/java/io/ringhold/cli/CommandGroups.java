@@ -50,6 +50,7 @@ final class CommandGroups {
               "role",
               "node",
               "rebalance",
+              "replication",
               "move",
               "shard"),
           new Group("Develop and test", "local"),

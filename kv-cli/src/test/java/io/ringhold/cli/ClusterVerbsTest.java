@@ -171,6 +171,8 @@ class ClusterVerbsTest {
         "shard move 1 --from a",
         "shard move x --from a --to b",
         "rebalance --pause --resume",
+        "replication",
+        "replication many",
         "keyspace create",
         "keyspace create k --value-max 4000GiB",
       })
@@ -192,6 +194,26 @@ class ClusterVerbsTest {
     assertThat(kv("moves").out())
         .startsWith("1 open moves (epoch 8); 2 at once, no limit on bytes")
         .containsPattern("1 +1 +node-0 +node-1 +planned");
+  }
+
+  @Test
+  void theReplicationIsPlannedDryAndForReal() throws Json.SyntaxException {
+    assertThat(kv("replication 3 --dry-run").out())
+        .startsWith("shard 1 from")
+        .endsWith("./kv replication 3 --epoch 7\n");
+    assertThat(json("nodes").get("replication")).isEqualTo(number(1));
+    assertThat(kv("replication 3 --no-wait --json").out()).contains("\"done\":false");
+    assertThat(json("nodes").get("replication")).isEqualTo(number(3));
+  }
+
+  @Test
+  void theReplicationIsDoneOnlyWhenEveryShardHasIt() {
+    var shard = server.meta.state.addShardsBuilder().addNodes("node-0").addNodes("node-1");
+    Run unfinished = kv("replication 1");
+    assertThat(unfinished.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertThat(unfinished.err()).contains("run again: ./kv replication 1");
+    shard.clearNodes().addNodes("node-0");
+    assertThat(kv("replication 1").out()).startsWith("every shard has 1 replica,");
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
+import io.ringhold.api.admin.v1.SetReplicationRequest;
 import io.ringhold.api.admin.v1.SetRoleRequest;
 import io.ringhold.api.admin.v1.SetUserRequest;
 import io.ringhold.api.admin.v1.TransferLeaderRequest;
@@ -137,6 +138,20 @@ class FakeVerbs extends AdminGrpc.AdminImplBase {
           }
           return meta.weighed.toBuilder().setEpoch(epoch).addMoves(planned).build();
         });
+  }
+
+  @Override
+  public void setReplication(
+      SetReplicationRequest request, StreamObserver<RebalanceResponse> observer) {
+    if (!request.getDryRun()) {
+      meta.state.setReplication(request.getReplication());
+    }
+    rebalance(
+        RebalanceRequest.newBuilder()
+            .setEpoch(request.getEpoch())
+            .setDryRun(request.getDryRun())
+            .build(),
+        observer);
   }
 
   @Override

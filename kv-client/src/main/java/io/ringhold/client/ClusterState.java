@@ -30,6 +30,8 @@ public record ClusterState(
   /// The shard number that stands for the meta group.
   public static final int META = -1;
 
+  private static final int META_VOTERS_MAX = 5;
+
   public ClusterState {
     members = List.copyOf(members);
     shards = List.copyOf(shards);
@@ -88,6 +90,15 @@ public record ClusterState(
 
   public List<Move> unfinishedMoves() {
     return moves.stream().filter(move -> !move.isOver()).toList();
+  }
+
+  /// Whether a change to this number of replicas is done: every shard has it, the meta group has
+  /// enough voters for it, and no move is open.
+  public boolean hasReplication(int replicas) {
+    return replication == replicas
+        && unfinishedMoves().isEmpty()
+        && metaVoters.size() >= Math.min(replicas, META_VOTERS_MAX)
+        && shards.stream().allMatch(shard -> shard.nodes().size() == replicas);
   }
 
   /// Whether it is proven that a draining node holds nothing any more: no replica, no vote in the

@@ -22,6 +22,7 @@ import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.SetQuorumsRequest;
+import io.ringhold.api.admin.v1.SetReplicationRequest;
 import io.ringhold.api.admin.v1.SplitShardRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.TransferLeaderRequest;
@@ -175,6 +176,22 @@ public final class KvAdmin {
     var answer = dryRun ? caller.read(method, request) : caller.change(method, request);
     return new RebalanceReport(
         AdminProtoMapper.plan(answer), answer.getLeaders(), answer.getNote());
+  }
+
+  /// Sets the number of replicas of every STRONG shard to 1, 3, 5 or 7, and begins the moves.
+  /// [ClusterState#hasReplication] tells when it is done. Repeating the call plans what is still
+  /// missing, if anything.
+  public Move.Plan setReplication(int replicas, long epoch) {
+    var request = SetReplicationRequest.newBuilder().setReplication(replicas).setEpoch(epoch);
+    return AdminProtoMapper.plan(
+        caller.change(AdminGrpc.getSetReplicationMethod(), request.build()));
+  }
+
+  /// Makes the checks of [#setReplication] and returns its moves, but changes nothing.
+  public Move.Plan planReplication(int replicas, long epoch) {
+    var request =
+        SetReplicationRequest.newBuilder().setReplication(replicas).setEpoch(epoch).setDryRun(true);
+    return AdminProtoMapper.plan(caller.read(AdminGrpc.getSetReplicationMethod(), request.build()));
   }
 
   /// No move begins, and none goes further than copying.

@@ -50,7 +50,8 @@ final class LocalUpCommand extends LocalSubcommand {
   @Override
   public Integer call() throws InterruptedException {
     ClusterDirectory directory = data.orFirst(console);
-    Cluster cluster = directory.holdsCluster() ? held(directory) : wanted();
+    boolean isNew = !directory.holdsCluster();
+    Cluster cluster = isNew ? wanted() : held(directory);
     var servers = new Servers(directory, console);
     servers.requireFreePorts(cluster, cluster.nodes());
     directory.found(cluster);
@@ -60,7 +61,7 @@ final class LocalUpCommand extends LocalSubcommand {
       if (output.json()) {
         console.line(LocalPsCommand.json(directory, directory.read()));
       } else {
-        hints(cluster);
+        hints(cluster, isNew);
       }
       console.flush();
       if (!detach) {
@@ -174,12 +175,12 @@ final class LocalUpCommand extends LocalSubcommand {
     }
   }
 
-  private void hints(Cluster cluster) {
+  private void hints(Cluster cluster, boolean isNew) {
     String kv = console.command();
     console.line("");
-    console.line(
-        "Ringhold is up: %d nodes, each key on %d of them."
-            .formatted(cluster.nodes().size(), cluster.replication()));
+    // The directory does not know a number that was set with `kv replication`.
+    String copies = isNew ? ", each key on %d of them".formatted(cluster.replication()) : "";
+    console.line("Ringhold is up: %d nodes%s.".formatted(cluster.nodes().size(), copies));
     for (Cluster.Node node : cluster.nodes()) {
       console.line(
           "  %s  gRPC %s:%d  health and metrics http://%s:%d/q/health /q/metrics"
