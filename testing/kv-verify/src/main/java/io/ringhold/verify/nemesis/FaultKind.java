@@ -25,12 +25,18 @@ public enum FaultKind {
   SESSIONS,
   OVERLOAD,
   SPLIT,
-  GROW;
+  GROW,
+  REPLICAS;
 
   /// Kinds that split shards. See [io.ringhold.verify.check.HistoryCheck#acrossSplits] for what is
   /// not looked at then.
   public static final Set<FaultKind> SPLITTING =
       Collections.unmodifiableSet(EnumSet.of(SPLIT, GROW));
+
+  /// Whether `--nemesis all` includes this kind.
+  public boolean isPartOfAll() {
+    return this != REPLICAS && !SPLITTING.contains(this);
+  }
 
   public String word() {
     return name().toLowerCase(Locale.ROOT);

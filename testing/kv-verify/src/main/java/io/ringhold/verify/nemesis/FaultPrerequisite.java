@@ -22,6 +22,10 @@ public record FaultPrerequisite(Set<FaultKind> of, String otherwise, BooleanSupp
             "a disk can be replaced only with 3 nodes or more",
             () -> nodes >= 3),
         new FaultPrerequisite(
+            Set.of(FaultKind.REPLICAS),
+            "5 replicas need 5 nodes or more",
+            () -> nodes >= ReplicationFaults.NODES_MIN),
+        new FaultPrerequisite(
             Set.of(FaultKind.POWER), PowerCutDisks.howToGetThem(), PowerCutDisks::arePossible),
         new FaultPrerequisite(
             Set.of(FaultKind.CLOCK), FaketimeClocks.howToGetThem(), FaketimeClocks::arePossible),

@@ -153,6 +153,11 @@ public final class Nemesis implements AutoCloseable {
     List<Fault> changes =
         new ArrayList<>(new MembershipFaults(cluster, admin, victims, log, newFaults).faults());
     changes.addAll(new DiskLossFaults(cluster, admin, victims, log, violations::add).faults());
+    Optional<Fault> kill =
+        processes.stream()
+            .filter(fault -> fault.kind() == FaultKind.KILL && kinds.contains(fault.kind()))
+            .findFirst();
+    changes.addAll(new ReplicationFaults(admin, log, newFaults, kill).faults());
     add(uninterruptedThreads, changes, random -> random.nextInt(REST_MILLIS_MAX), seed + 2);
     if (network != null) {
       add(

@@ -158,6 +158,12 @@ final class RetryingAdmin {
   ///
   /// @param what such as "the removal of node-1"
   void change(String what, LongFunction<Object> change) throws InterruptedException {
+    change(what, Set.of(), change);
+  }
+
+  /// @param alsoPassing further reasons for which this change is refused only for now
+  void change(String what, Set<String> alsoPassing, LongFunction<Object> change)
+      throws InterruptedException {
     var doubt = new AtomicBoolean();
     waiter.until(
         what,
@@ -170,7 +176,9 @@ final class RetryingAdmin {
             if (e.kind() == KvException.Kind.INDETERMINATE) {
               doubt.set(true);
             }
-            if (e.kind() != KvException.Kind.REFUSED || PASSING.contains(e.reason())) {
+            if (e.kind() != KvException.Kind.REFUSED
+                || PASSING.contains(e.reason())
+                || alsoPassing.contains(e.reason())) {
               return new NotYet<>(WaitReasons.refusal(e));
             }
             if (!doubt.get()) {

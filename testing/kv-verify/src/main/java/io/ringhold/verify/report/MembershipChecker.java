@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class MembershipChecker {
   /// For these faults replicas move.
   private static final Set<String> MOVING =
-      Set.of("membership", "wipe", "setback", "disk", "split", "grow");
+      Set.of("membership", "wipe", "setback", "disk", "split", "grow", "replicas");
 
   /// A damaged replica is made anew by itself, on the same disk. Such moves say so.
   private static final String REBUILDING = "rebuild ";

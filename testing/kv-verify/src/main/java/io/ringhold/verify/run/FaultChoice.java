@@ -35,7 +35,10 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVa
     for (String word : words) {
       switch (word) {
         case "none" -> {}
-        case "all" -> possible.addAll(EnumSet.complementOf(EnumSet.copyOf(FaultKind.SPLITTING)));
+        case "all" ->
+            EnumSet.allOf(FaultKind.class).stream()
+                .filter(FaultKind::isPartOfAll)
+                .forEach(possible::add);
         default -> named.add(kind(word));
       }
     }

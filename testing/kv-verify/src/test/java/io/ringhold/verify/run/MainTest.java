@@ -64,7 +64,8 @@ class MainTest {
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("line 1");
     assertThat(run("--nemesis", "kill,earthquake")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString(StandardCharsets.UTF_8))
-        .contains("earthquake", "disk, clock, sessions, overload, split, grow, all and none");
+        .contains(
+            "earthquake", "disk, clock, sessions, overload, split, grow, replicas, all and none");
     assertThat(run("--nodes", "many")).isEqualTo(ExitCode.USAGE);
   }
 
