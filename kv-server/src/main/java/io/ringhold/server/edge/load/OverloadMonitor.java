@@ -82,7 +82,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
         timer.scheduleWithFixedDelay(this::measure, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
   }
 
-  /// Quarkus calls this on each event loop that is going to read calls.
+  /// Quarkus calls this on the event loop that is going to read the calls.
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
     var tracers =
@@ -98,6 +98,10 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
           }
         };
     builder.nettyBuilder().addStreamTracerFactory(tracers);
+    probeThisEventLoop();
+  }
+
+  void probeThisEventLoop() {
     var loop = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
     probes.add(
         new QueueDelayProbe(
