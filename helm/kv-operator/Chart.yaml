@@ -25,6 +25,7 @@ annotations:
       description: A strongly consistent, sharded key-value store of so many replicas
     - {kind: KvBackup, version: v1alpha1, name: kvbackups.ringhold.io, displayName: Ringhold backup, description: One backup of a cluster}
     - {kind: KvBackupSchedule, version: v1alpha1, name: kvbackupschedules.ringhold.io, displayName: Ringhold backup schedule, description: Regular backups of a cluster}
+    - {kind: KvKeyspace, version: v1alpha1, name: kvkeyspaces.ringhold.io, displayName: Ringhold keyspace, description: A keyspace of a cluster}
     - {kind: KvRole, version: v1alpha1, name: kvroles.ringhold.io, displayName: Ringhold role, description: A role of a cluster}
     - {kind: KvUser, version: v1alpha1, name: kvusers.ringhold.io, displayName: Ringhold user, description: A user of a cluster}
   artifacthub.io/crdsExamples: |

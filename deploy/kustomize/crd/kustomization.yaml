@@ -4,5 +4,6 @@ resources:
 - kvclusters.ringhold.io-v1.yml
 - kvbackups.ringhold.io-v1.yml
 - kvbackupschedules.ringhold.io-v1.yml
+- kvkeyspaces.ringhold.io-v1.yml
 - kvroles.ringhold.io-v1.yml
 - kvusers.ringhold.io-v1.yml

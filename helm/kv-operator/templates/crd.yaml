@@ -1,5 +1,5 @@
 {{- if .Values.crds.install }}
-{{- range $kind := list "kvclusters" "kvroles" "kvusers" "kvbackups" "kvbackupschedules" }}
+{{- range $kind := list "kvclusters" "kvkeyspaces" "kvroles" "kvusers" "kvbackups" "kvbackupschedules" }}
 {{- $file := printf "files/%s.ringhold.io-v1.yml" $kind }}
 {{- $crd := $.Files.Get $file | fromYaml }}
 {{- if not (hasKey $crd "spec") }}

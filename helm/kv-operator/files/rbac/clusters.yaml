@@ -4,10 +4,10 @@
   verbs: [get, list, watch]
 # They get a finalizer.
 - apiGroups: [ringhold.io]
-  resources: [kvroles, kvusers]
+  resources: [kvkeyspaces, kvroles, kvusers]
   verbs: [get, list, watch, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
+  resources: [kvclusters/status, kvkeyspaces/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
   verbs: [get, patch, update]
 # OpenShift lets only him name an owner whose deletion waits for what is owned.
 - apiGroups: [ringhold.io]

@@ -1,5 +1,5 @@
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvroles, kvusers, kvbackups, kvbackupschedules]
+  resources: [kvclusters, kvkeyspaces, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/scale]

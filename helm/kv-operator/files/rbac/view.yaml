@@ -1,3 +1,3 @@
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers, kvbackups, kvbackupschedules]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvkeyspaces, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]

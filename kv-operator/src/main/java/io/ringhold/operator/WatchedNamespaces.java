@@ -7,6 +7,7 @@ import io.javaoperatorsdk.operator.health.InformerWrappingEventSourceHealthIndic
 import io.javaoperatorsdk.operator.health.Status;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ringhold.operator.api.KvKeyspace;
 import jakarta.inject.Singleton;
 import java.util.Map;
 import java.util.Set;
@@ -62,6 +63,10 @@ final class WatchedNamespaces implements HealthCheck {
   private Map<String, Boolean> watched() {
     Map<String, Boolean> watched = new TreeMap<>();
     for (RegisteredController<?> controller : operator.getRegisteredControllers()) {
+      // An installation from before KvKeyspace may lack its definition, and needs no such informer.
+      if (controller.getConfiguration().getResourceClass().equals(KvKeyspace.class)) {
+        continue;
+      }
       for (InformerWrappingEventSourceHealthIndicator<?> source :
           controller.getControllerHealthInfo().informerEventSourceHealthIndicators().values()) {
         source

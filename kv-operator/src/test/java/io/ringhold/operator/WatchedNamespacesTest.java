@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.javaoperatorsdk.operator.Operator;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringhold.operator.access.KvKeyspaceReconciler;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +73,16 @@ final class WatchedNamespacesTest {
     assertThat(readiness.call().getStatus()).isEqualTo(Status.DOWN);
     start("JOSDK_ALL_NAMESPACES");
     until(() -> readiness.call().getStatus() == Status.UP);
+  }
+
+  @Test
+  void clustersAreReconciledWithoutTheDefinitionOfKeyspaces() throws IOException {
+    kubernetes.refuse("/kvkeyspaces", 404, "the server could not find the requested resource");
+    kubernetes.put("kvclusters", Converged.of("shop", "orders").cluster());
+    operator.register(new KvKeyspaceReconciler(kubernetes.client()));
+    start("JOSDK_ALL_NAMESPACES");
+
+    until(() -> !kubernetes.applied.isEmpty() && readiness.call().getStatus() == Status.UP);
   }
 
   private void start(String... namespaces) {

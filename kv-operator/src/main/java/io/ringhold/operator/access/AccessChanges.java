@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.ringhold.operator.admin.AccessClient;
@@ -25,7 +26,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Applies a KvUser's or KvRole's change to its cluster, and sets the resource's Ready condition.
+/// Applies the change of a KvUser, KvRole or KvKeyspace to its cluster, and sets the resource's
+/// Ready condition.
 ///
 /// @param address `host:port` of a cluster
 record AccessChanges(KubernetesClient client, Function<KvCluster, String> address) {
@@ -43,8 +45,9 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
   }
 
   /// @param patch a new, empty resource of the same kind
-  <R extends CustomResource<?, AccessStatus>> UpdateControl<R> apply(
-      R resource, R patch, String clusterName, Change change) {
+  /// @param status the next status, which gets the condition
+  <S extends AccessStatus, R extends CustomResource<?, S>> UpdateControl<R> apply(
+      R resource, R patch, S status, String clusterName, Change change) {
     KvCluster cluster = cluster(resource, clusterName);
     String problem =
         cluster == null
@@ -52,7 +55,6 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
             : problem(cluster, change);
     List<Condition> before =
         resource.getStatus() == null ? List.of() : resource.getStatus().conditions;
-    AccessStatus status = new AccessStatus();
     status.conditions =
         List.of(
             ReadyCondition.of(
@@ -65,7 +67,7 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
     patch.getMetadata().setName(resource.getMetadata().getName());
     patch.setStatus(status);
     UpdateControl<R> update =
-        status.conditions.equals(before)
+        Serialization.asJson(status).equals(Serialization.asJson(resource.getStatus()))
             ? UpdateControl.noUpdate()
             : UpdateControl.patchStatus(patch);
     return update.rescheduleAfter(problem == null ? CaBundleCopy.PERIOD : AFTER_FAILURE);

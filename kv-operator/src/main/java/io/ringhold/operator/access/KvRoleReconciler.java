@@ -8,6 +8,7 @@ import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+import io.ringhold.operator.api.AccessStatus;
 import io.ringhold.operator.api.KvRole;
 import jakarta.inject.Inject;
 
@@ -31,6 +32,7 @@ public final class KvRoleReconciler implements Reconciler<KvRole>, Cleaner<KvRol
     return changes.apply(
         role,
         new KvRole(),
+        new AccessStatus(),
         role.getSpec().cluster,
         (_, access) -> {
           var problems = access.setRole(role.getMetadata().getName(), role.getSpec().grants);

@@ -9,6 +9,7 @@ import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+import io.ringhold.operator.api.AccessStatus;
 import io.ringhold.operator.api.KvUser;
 import jakarta.inject.Inject;
 import java.time.InstantSource;
@@ -43,6 +44,7 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
     return changes.apply(
         user,
         new KvUser(),
+        new AccessStatus(),
         user.getSpec().cluster,
         (cluster, access) -> {
           Optional<String> older =

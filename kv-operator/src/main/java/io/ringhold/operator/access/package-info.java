@@ -1,4 +1,4 @@
-/// Keeps the users and roles of clusters as their KvUser and KvRole resources describe them.
+/// Keeps the users, roles and keyspaces of clusters as their resources describe them.
 @NullMarked
 package io.ringhold.operator.access;
 

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import java.util.List;
 
 /// Whether the cluster has the user or the role as this resource describes it.
-public final class AccessStatus {
+public sealed class AccessStatus permits KeyspaceStatus {
   /// One condition, Ready. If it is false, its message says why.
   public List<Condition> conditions = List.of();
 }

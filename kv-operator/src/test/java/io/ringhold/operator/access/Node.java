@@ -3,10 +3,12 @@ package io.ringhold.operator.access;
 import static io.ringhold.operator.observe.Resources.named;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -17,10 +19,16 @@ import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ChangeResponse;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
+import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropRoleRequest;
 import io.ringhold.api.admin.v1.DropUserRequest;
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.admin.v1.KeyspaceResponse;
 import io.ringhold.api.admin.v1.LimitUserRequest;
 import io.ringhold.api.admin.v1.Role;
+import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
+import io.ringhold.api.admin.v1.SetQuorumsRequest;
 import io.ringhold.api.admin.v1.SetRoleRequest;
 import io.ringhold.api.admin.v1.SetUserRequest;
 import io.ringhold.api.admin.v1.User;
@@ -39,14 +47,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/// A node that keeps users and roles, with TLS as the operator sets it up.
+/// A node that keeps users, roles and keyspaces, with TLS as the operator sets it up.
 final class Node extends AdminGrpc.AdminImplBase implements AutoCloseable {
   final KvCluster cluster = named(new KvCluster(), "orders");
   final Map<String, Role> roles = new ConcurrentHashMap<>();
   final Map<String, User> users = new ConcurrentHashMap<>();
   final Map<String, AddPasswordRequest> passwords = new ConcurrentHashMap<>();
   final Map<String, LimitUserRequest> limits = new ConcurrentHashMap<>();
+  final Map<String, Keyspace> keyspaces = new ConcurrentHashMap<>();
+  final AtomicInteger epoch = new AtomicInteger(1);
+  volatile String clusterId = "c";
+  volatile boolean refusesQuotas;
   final AccessChanges changes;
 
   private final Server server;
@@ -86,7 +99,12 @@ final class Node extends AdminGrpc.AdminImplBase implements AutoCloseable {
 
   @Override
   public void cluster(ClusterRequest request, StreamObserver<ClusterResponse> out) {
-    out.onNext(ClusterResponse.getDefaultInstance());
+    out.onNext(
+        ClusterResponse.newBuilder()
+            .setClusterId(clusterId)
+            .setEpoch(epoch.get())
+            .addAllKeyspaces(keyspaces.values())
+            .build());
     out.onCompleted();
   }
 
@@ -136,6 +154,50 @@ final class Node extends AdminGrpc.AdminImplBase implements AutoCloseable {
   public void limitUser(LimitUserRequest request, StreamObserver<ChangeResponse> out) {
     limits.put(request.getUser(), request);
     changed(out);
+  }
+
+  @Override
+  public void createKeyspace(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> out) {
+    var keyspace = Keyspace.newBuilder().setName(request.getName()).setId(epoch.get());
+    store(
+        request.hasAvailable() ? keyspace.setAvailable(request.getAvailable()) : keyspace,
+        request.getEpoch(),
+        out);
+  }
+
+  @Override
+  public void setKeyspaceQuota(
+      SetKeyspaceQuotaRequest request, StreamObserver<KeyspaceResponse> out) {
+    if (refusesQuotas) {
+      out.onError(Status.FAILED_PRECONDITION.withDescription("no quotas").asException());
+    } else {
+      store(keyspace(request.getName()).setQuota(request.getQuota()), request.getEpoch(), out);
+    }
+  }
+
+  @Override
+  public void setQuorums(SetQuorumsRequest request, StreamObserver<KeyspaceResponse> out) {
+    var keyspace = keyspace(request.getName());
+    keyspace.getAvailableBuilder().setQuorums(request.getQuorums());
+    store(keyspace, request.getEpoch(), out);
+  }
+
+  @Override
+  public void dropKeyspace(DropKeyspaceRequest request, StreamObserver<ChangeResponse> out) {
+    assertThat(request.getEpoch()).isEqualTo(epoch.getAndIncrement());
+    keyspaces.remove(request.getName());
+    changed(out);
+  }
+
+  Keyspace.Builder keyspace(String name) {
+    return requireNonNull(keyspaces.get(name)).toBuilder();
+  }
+
+  private void store(Keyspace.Builder keyspace, long readAt, StreamObserver<KeyspaceResponse> out) {
+    assertThat(readAt).isEqualTo(epoch.getAndIncrement());
+    keyspaces.put(keyspace.getName(), keyspace.build());
+    out.onNext(KeyspaceResponse.newBuilder().setEpoch(epoch.get()).setKeyspace(keyspace).build());
+    out.onCompleted();
   }
 
   private static void changed(StreamObserver<ChangeResponse> out) {

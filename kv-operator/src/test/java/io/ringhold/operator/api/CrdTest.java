@@ -44,6 +44,7 @@ final class CrdTest {
   @ValueSource(
       classes = {
         KvCluster.class,
+        KvKeyspace.class,
         KvRole.class,
         KvUser.class,
         KvBackup.class,

@@ -90,9 +90,11 @@ final class Descriptions {
 
   private void describeFields(Class<?> type, JsonNode schema) throws NoSuchFieldException {
     for (var property : schema.path("properties").properties()) {
-      Class<?> held = held(type.getField(property.getKey()));
+      Field declared = type.getField(property.getKey());
+      Class<?> held = held(declared);
       ObjectNode field = (ObjectNode) property.getValue();
-      String comment = comment(type.getSimpleName() + "." + property.getKey(), held);
+      String comment =
+          comment(declared.getDeclaringClass().getSimpleName() + "." + property.getKey(), held);
       // `kubectl explain` does not show it by itself.
       JsonNode preset = field.path("default");
       putFirst(field, preset.isValueNode() ? comment + "\nDefault: " + preset.asText() : comment);

@@ -127,6 +127,7 @@ final class ChartsTest {
   @CsvSource({
     "kvusers, cluster",
     "kvusers, serviceAccount",
+    "kvkeyspaces, cluster",
     "kvroles, cluster",
     "kvbackups, cluster",
     "kvbackups, repository.secretName",
