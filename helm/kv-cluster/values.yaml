@@ -32,6 +32,7 @@ spec:
   # -- Encrypts everything and asks callers who they are: docs/operate/security.md. Can be added later, but not removed. null: everybody who reaches a pod may do
   # everything.
   tls: {}
+  # external: {type: LoadBalancer}       gRPC from outside of Kubernetes. Put its DNS name into tls.additionalHosts
   # -- Whether the replicas of a shard must be in different zones, and the pods on different machines: Required, Preferred or Ignored.
   topology: {zones: Preferred, hosts: Required}
   # rollout: {readyTimeoutSeconds: 600, onOperatorUpgrade: Defer}
@@ -52,6 +53,8 @@ networkPolicy:
   # -- Who can use the cluster (ports 7400 and 7600). Same format as `from` of a NetworkPolicy. Default: the pods of the same namespace.
   clients:
   - podSelector: {}
+  # -- With spec.external, who else can reach port 7400. Empty: everybody, also all pods.
+  external: []
   # -- Who can read metrics (7700). Default: everybody.
   monitoring:
   - namespaceSelector: {}

@@ -6,7 +6,8 @@ spec:
   replicas: 5
   shards: 5
   storage: {size: 100Gi, storageClassName: fast}
-  tls: {}
+  tls: {additionalHosts: [kv.example.org]}
+  external: {type: LoadBalancer, externalTrafficPolicy: Local}
   topology: {zones: Required, hosts: Required}
   rollout: {readyTimeoutSeconds: 900, onOperatorUpgrade: Auto}
   failover: {mode: Auto, afterSeconds: 300}
@@ -17,6 +18,7 @@ spec:
     env: [{name: TZ, value: UTC}]
     terminationGracePeriodSeconds: 90
 networkPolicy:
+  external: [{ipBlock: {cidr: 192.0.2.0/24}}]
   clients:
   - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: shop}}
     podSelector: {matchLabels: {ringhold-client: "true"}}

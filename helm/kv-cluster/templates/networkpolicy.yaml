@@ -28,6 +28,13 @@ spec:
     {{- toYaml . | nindent 4 }}
     {{- end }}
     ports: [{port: 7400, protocol: TCP}, {port: 7600, protocol: TCP}]
+  {{- if .Values.spec.external }}
+  # clients outside of Kubernetes
+  - ports: [{port: 7400, protocol: TCP}]
+    {{- with .Values.networkPolicy.external }}
+    from: {{- toYaml . | nindent 4 }}
+    {{- end }}
+  {{- end }}
   {{- with .Values.networkPolicy.monitoring }}
   - from: {{- toYaml . | nindent 4 }}
     ports: [{port: 7700, protocol: TCP}]

@@ -66,6 +66,8 @@ public final class Actuator {
       case Action.Shrink(var set) -> apply(seen, set);
       case Action.DeletePod(var name, var uid) ->
           delete("/api/v1/namespaces/%s/pods/%s".formatted(namespace, name), only(uid));
+      case Action.DeleteService(var name, var uid) ->
+          delete("/api/v1/namespaces/%s/services/%s".formatted(namespace, name), only(uid));
       case Action.EvictPod(var name, var uid) -> evict(namespace, name, uid);
       case Action.FreeVolume(var pod, var uid) -> evict(namespace, pod, uid);
       case Action.DeleteVolume(var name, var uid) ->

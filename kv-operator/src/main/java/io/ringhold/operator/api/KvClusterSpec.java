@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
     message =
         "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS")
 @ValidationRule(
+    value = "!has(self.external) || (has(self.tls) && !self.tls.allowPlaintext)",
+    message = "external needs tls without allowPlaintext, or everybody outside could read and change all data")
+@ValidationRule(
     value = "has(oldSelf.restoreFrom) || !has(self.restoreFrom)",
     message = "restoreFrom is only for a new cluster; for a running one use kv backup restore")
 public final class KvClusterSpec {
@@ -104,6 +107,8 @@ public final class KvClusterSpec {
   /// reaches a member can read and change everything. To add it to a running cluster, see
   /// allowPlaintext. You cannot remove it.
   public @Nullable Tls tls;
+
+  public @Nullable ExternalAccess external;
 
   @Default("{}")
   public Topology topology = new Topology();
@@ -193,6 +198,9 @@ public final class KvClusterSpec {
   @ValidationRule(
       value = "!(has(self.secretName) && has(self.rotateTime))",
       message = "rotateTime is for the operator's certificates; replace your own in their Secret")
+  @ValidationRule(
+      value = "!has(self.secretName) || size(self.additionalHosts) == 0",
+      message = "additionalHosts is for the operator's certificates; add the names to your own, with cert-manager in dnsNames or ipAddresses")
   public static final class Tls {
     /// Name of a Secret with ca.crt, tls.crt and tls.key, for example from cert-manager. The
     /// certificate needs the URI ringhold://NAMESPACE.NAME/node and the host names of the cluster's
@@ -200,6 +208,12 @@ public final class KvClusterSpec {
     @Pattern(ObjectName.PATTERN)
     @Size(max = 253)
     public @Nullable String secretName;
+
+    /// More DNS names and IPv4 addresses for the members' certificate, such as that of a load
+    /// balancer. The members use the new certificate within two minutes, without a restart.
+    @Default("[]")
+    @Size(max = 32)
+    public List<@Pattern(ObjectName.HOST) @Size(max = 253) String> additionalHosts = List.of();
 
     /// If true, members also accept connections without TLS, and these can read and change
     /// everything. Use it to add TLS to a running cluster, and set it to false when all

@@ -11,5 +11,17 @@ final class ObjectName {
   /// For fields to which Kubernetes gives a meaning when they are empty.
   static final String OR_EMPTY = "^(" + NAME + ")?$";
 
+  private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
+
+  /// A name in a certificate: a DNS name, which may begin with a wildcard, or an IPv4 address.
+  static final String HOST =
+      "^((\\*\\.)?("
+          + LABEL
+          + "\\.)*[a-z]([-a-z0-9]*[a-z0-9])?|("
+          + OCTET
+          + "\\.){3}"
+          + OCTET
+          + ")$";
+
   private ObjectName() {}
 }

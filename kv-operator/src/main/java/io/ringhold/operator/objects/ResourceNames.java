@@ -16,7 +16,7 @@ public final class ResourceNames {
   public static final String OPERATOR = "kv-operator";
   public static final String INSTANCE = "app.kubernetes.io/instance";
 
-  /// On a pod template and its pods: from which wish it was made.
+  /// On a pod template, its pods and the external Service: from which wish it was made.
   public static final String REVISION = "ringhold.io/revision";
 
   /// On a stateful set: who founded the cluster, for ever.
@@ -48,6 +48,10 @@ public final class ResourceNames {
 
   public static String peers(KvCluster cluster) {
     return cluster.getMetadata().getName() + "-peers";
+  }
+
+  public static String external(KvCluster cluster) {
+    return cluster.getMetadata().getName() + "-external";
   }
 
   /// The number that a member, its pod and its volume claim end with; -1 for a name without one.

@@ -6,13 +6,14 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServicePortBuilder;
+import io.ringhold.operator.api.ExternalAccess;
 import io.ringhold.operator.api.KvCluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Builds a cluster's Kubernetes Services: one for peers and two for clients.
+/// Builds a cluster's Kubernetes Services: one for peers, and the others for clients.
 public final class Services {
   private static final String NAME = "app.kubernetes.io/name";
 
@@ -48,6 +49,35 @@ public final class Services {
             port("http", ResourceNames.HTTP, cluster.getSpec().tls == null ? null : "https"))
         .endSpec()
         .build();
+  }
+
+  /// One address for the clients outside of Kubernetes.
+  public static Service external(KvCluster cluster, ExternalAccess access) {
+    return new ServiceBuilder()
+        .withMetadata(ResourceNames.owned(cluster, ResourceNames.external(cluster)))
+        .editMetadata()
+        .addToAnnotations(access.annotations)
+        // Without it, ObjectDiff would miss that a field is no longer wanted.
+        .addToAnnotations(ResourceNames.REVISION, StatefulSets.hash(access))
+        .endMetadata()
+        .withNewSpec()
+        .withType(access.type.name())
+        .withSelector(forClients(cluster))
+        .withPorts(grpc(cluster).edit().withNodePort(access.nodePort).build())
+        .withExternalTrafficPolicy(access.externalTrafficPolicy.name())
+        .withLoadBalancerClass(access.loadBalancerClass)
+        .withLoadBalancerSourceRanges(access.loadBalancerSourceRanges)
+        .endSpec()
+        .build();
+  }
+
+  /// Whether [#external] has made it. A person may have copied another Service of the cluster to
+  /// that name, with its labels and its owner.
+  public static boolean isExternal(KvCluster cluster, HasMetadata object) {
+    return object instanceof Service
+        && object.getMetadata().getName().equals(ResourceNames.external(cluster))
+        && object.getMetadata().getAnnotations().containsKey(ResourceNames.REVISION)
+        && ObjectOwner.of(cluster, object) == ObjectOwner.CLUSTER;
   }
 
   /// Whether a Service for clients still leads to no pod, as during a restore.

@@ -318,7 +318,7 @@ public final class StatefulSets {
         .build();
   }
 
-  private static String hash(Object value) {
+  static String hash(Object value) {
     return Hashing.sha256()
         .hashString(Serialization.asJson(value), UTF_8)
         .toString()

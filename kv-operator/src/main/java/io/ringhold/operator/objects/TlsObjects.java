@@ -1,5 +1,7 @@
 package io.ringhold.operator.objects;
 
+import static java.util.Objects.requireNonNull;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -142,10 +145,18 @@ public final class TlsObjects {
               copy -> copy.hasSpread(authority.own().certificate(), kube.tls().spread(), now));
     }
 
+    /// New names wait while a certificate of this authority would not be trusted everywhere.
+    private boolean needsOtherHosts(TlsKeyPair issued, List<String> hosts) {
+      return !issued.hosts().equals(Set.copyOf(hosts))
+          && (issued.isFrom(authority.own().certificate())
+              || (isCopied() && ClusterCa.hasSpread(authority.own(), kube.tls().spread(), now)));
+    }
+
     /// @param role `node` or `admin`
     Secret secret(String name, String role, List<String> hosts) {
       TlsKeyPair issued = keyPair(kube.objects(), name);
       if (issued == null
+          || needsOtherHosts(issued, hosts)
           || !authority.isGood(
               issued, authorities, isCopied(), rotated(cluster, now), kube.tls().spread(), now)) {
         String uri = "ringhold://" + ResourceNames.clusterName(cluster) + "/" + role;
@@ -166,15 +177,18 @@ public final class TlsObjects {
   private static List<String> hosts(KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     String name = cluster.getMetadata().getName();
-    return List.of(
-        "*.%s.%s.svc".formatted(ResourceNames.peers(cluster), namespace),
-        ResourceNames.host(cluster),
-        ResourceNames.host(cluster) + ".cluster.local",
-        "%s.%s".formatted(name, namespace),
-        name,
-        "%s-ready.%s.svc".formatted(name, namespace),
-        "localhost",
-        "127.0.0.1");
+    var tls = requireNonNull(cluster.getSpec().tls);
+    Stream<String> inside =
+        Stream.of(
+            "*.%s.%s.svc".formatted(ResourceNames.peers(cluster), namespace),
+            ResourceNames.host(cluster),
+            ResourceNames.host(cluster) + ".cluster.local",
+            "%s.%s".formatted(name, namespace),
+            name,
+            "%s-ready.%s.svc".formatted(name, namespace),
+            "localhost",
+            "127.0.0.1");
+    return Stream.concat(inside, tls.additionalHosts.stream()).distinct().toList();
   }
 
   private static Map<String, String> trusted(@Nullable Secret nodes, KubeView kube) {

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.CaBundleCopy;
 import io.ringhold.operator.objects.KubeView;
@@ -77,6 +78,11 @@ final class CachedKubeReader implements KubeReader {
             Stream.of(ResourceNames.certificate(cluster)),
             TlsObjects.empty(cluster).stream().map(object -> object.getMetadata().getName()))
         .forEach(name -> objects.invalidate(new Key(Secret.class, namespace, name)));
+  }
+
+  @Override
+  public @Nullable Service labelledService(String namespace, String name) {
+    return (Service) informers.get(Service.class, namespace, name);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ringhold.operator.observe;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.CaBundleCopy;
 import io.ringhold.operator.objects.KubeView;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 sealed interface KubeReader permits LiveKubeReader, CachedKubeReader {
   /// @param namespace null for a kind that has none
   <R extends HasMetadata> @Nullable R get(Class<R> kind, @Nullable String namespace, String name);
+
+  /// Like [#get], but it may miss a Service without the operator's label. In return, a cache needs
+  /// no call to say that there is none.
+  @Nullable Service labelledService(String namespace, String name);
 
   /// The pods with the cluster's labels, ordered by name.
   List<Pod> pods(KvCluster cluster);

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringhold.operator.api.KvCluster;
@@ -32,6 +33,11 @@ record LiveKubeReader(KubernetesClient client) implements KubeReader {
     return namespace == null
         ? client.resources(kind).withName(name).get()
         : client.resources(kind).inNamespace(namespace).withName(name).get();
+  }
+
+  @Override
+  public @Nullable Service labelledService(String namespace, String name) {
+    return get(Service.class, namespace, name);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.net.HostAndPort;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
@@ -14,6 +15,7 @@ import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.ObjectOwner;
 import io.ringhold.operator.objects.ResourceNames;
+import io.ringhold.operator.objects.Services;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.SupportObjects;
 import io.ringhold.operator.objects.TlsObjects;
@@ -107,7 +109,9 @@ public final class Observer {
   }
 
   private KubeView kube(KubeReader reader, KvCluster cluster) {
-    List<HasMetadata> there = objects(reader, cluster);
+    List<HasMetadata> there =
+        Stream.concat(objects(reader, cluster).stream(), external(reader, cluster).stream())
+            .toList();
     List<HasMetadata> ours =
         there.stream()
             .filter(object -> ObjectOwner.of(cluster, object) == ObjectOwner.CLUSTER)
@@ -142,6 +146,16 @@ public final class Observer {
                 reader.get(wanted.getClass(), namespace, wanted.getMetadata().getName())))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /// Without `spec.external` the cluster does not need the name, and only its own Service matters.
+  private static Optional<Service> external(KubeReader reader, KvCluster cluster) {
+    String namespace = cluster.getMetadata().getNamespace();
+    String name = ResourceNames.external(cluster);
+    return cluster.getSpec().external == null
+        ? Optional.ofNullable(reader.labelledService(namespace, name))
+            .filter(there -> Services.isExternal(cluster, there))
+        : Optional.ofNullable(reader.get(Service.class, namespace, name));
   }
 
   /// A copy that somebody looks into has the labels, too. A set adopts pods that have no

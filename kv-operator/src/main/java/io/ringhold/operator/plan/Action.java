@@ -10,7 +10,13 @@ public sealed interface Action {
   /// after the other, lead to it.
   default boolean isFinal() {
     return switch (this) {
-      case DeleteVolume _, FreeVolume _, RemoveMember _, ReplaceMember _, Shrink _ -> true;
+      case DeleteService _,
+          DeleteVolume _,
+          FreeVolume _,
+          RemoveMember _,
+          ReplaceMember _,
+          Shrink _ ->
+          true;
       case Nothing _,
           Apply _,
           DeletePod _,
@@ -45,6 +51,9 @@ public sealed interface Action {
 
   /// Evicts the pod that a deleted volume still waits for: with it goes what is on the volume.
   record FreeVolume(String pod, String uid) implements Action {}
+
+  /// The address of its load balancer is lost with it.
+  record DeleteService(String name, String uid) implements Action {}
 
   record DeleteVolume(String name, String uid) implements Action {}
 

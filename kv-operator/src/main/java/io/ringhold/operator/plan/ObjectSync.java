@@ -69,16 +69,17 @@ public final class ObjectSync {
     List<HasMetadata> all = new ArrayList<>(TlsObjects.of(seen.cluster(), seen.kube(), seen.now()));
     all.addAll(
         SupportObjects.around(seen.cluster(), seen.kube().machines(), seen.status().clusterId));
-    for (HasMetadata wanted : all) {
-      Optional<HasMetadata> actual = seen.kube().object(wanted);
-      if (actual.filter(HasMetadata::isMarkedForDeletion).isPresent()) {
-        return Optional.of(awaitGone(wanted));
-      }
-      if (actual.filter(there -> isAsWanted(seen, wanted, there)).isEmpty()) {
-        return Optional.of(apply(seen, wanted));
-      }
+    return all.stream().flatMap(wanted -> sync(seen, wanted).stream()).findFirst();
+  }
+
+  static Optional<Plan> sync(ObservedState seen, HasMetadata wanted) {
+    Optional<HasMetadata> actual = seen.kube().object(wanted);
+    if (actual.filter(HasMetadata::isMarkedForDeletion).isPresent()) {
+      return Optional.of(awaitGone(wanted));
     }
-    return Optional.empty();
+    return actual.filter(there -> isAsWanted(seen, wanted, there)).isPresent()
+        ? Optional.empty()
+        : Optional.of(apply(seen, wanted));
   }
 
   private static Optional<Plan> set(ObservedState seen) {
@@ -118,7 +119,7 @@ public final class ObjectSync {
         || Services.wouldClose(wanted, there);
   }
 
-  private static Plan awaitGone(HasMetadata old) {
+  static Plan awaitGone(HasMetadata old) {
     return Plan.await(
         Operation.Type.Repair,
         "",

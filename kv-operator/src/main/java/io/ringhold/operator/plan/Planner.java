@@ -16,6 +16,7 @@ public final class Planner {
   static {
     STEPS.put("leave alone what is paused or being deleted", Preconditions::notPaused);
     STEPS.put("protect volumes from Argo CD", ObjectSync::protectVolumes);
+    STEPS.put("delete the external Service", ExternalService::close);
     STEPS.put("hibernate and wake", Hibernation::next);
     STEPS.put("make the objects what they should be", ObjectSync::objects);
     STEPS.put("make new volumes as large as they should be", VolumeExpansion::template);
@@ -31,6 +32,7 @@ public final class Planner {
     STEPS.put("take members away", ScaleIn::begin);
     STEPS.put("add members", ScaleOut::next);
     STEPS.put("set the limits of moves", Rebalancing::limits);
+    STEPS.put("write the external Service", ExternalService::open);
     STEPS.put("even out the load", Rebalancing::shards);
     STEPS.put("tell which deleted volumes are still needed", DiskReplacement::kept);
     STEPS.put("tell what volumes still lack", VolumeExpansion::unfinished);

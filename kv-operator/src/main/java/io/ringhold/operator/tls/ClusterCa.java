@@ -140,7 +140,7 @@ public record ClusterCa(TlsKeyPair own) {
     return nodes.isFrom(own.certificate()) && hasSpread(nodes, spread, now);
   }
 
-  private static boolean hasSpread(TlsKeyPair keyPair, Duration spread, Instant now) {
+  public static boolean hasSpread(TlsKeyPair keyPair, Duration spread, Instant now) {
     return !now.isBefore(madeAt(keyPair.certificate()).plus(spread));
   }
 

@@ -12,7 +12,12 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.GeneralName;
 
 /// An X.509 certificate and its private key, with conversion to and from PEM.
 public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
@@ -38,6 +43,19 @@ public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
 
   boolean isValidFor(Duration time, Instant now) {
     return certificate.getNotAfter().toInstant().isAfter(now.plus(time));
+  }
+
+  /// The DNS names and IP addresses that the certificate is for.
+  public Set<String> hosts() {
+    try {
+      return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .filter(name -> !name.getFirst().equals(GeneralName.uniformResourceIdentifier))
+          .map(name -> String.valueOf(name.get(1)))
+          .collect(Collectors.toSet());
+    } catch (GeneralSecurityException _) {
+      return Set.of();
+    }
   }
 
   public boolean isFrom(X509Certificate authority) {

@@ -100,6 +100,29 @@ final class TlsObjectsTest {
   }
 
   @Test
+  void additionalHostsGetIntoTheCertificateOnce() throws Exception {
+    List<HasMetadata> made = next(List.of(), now);
+    List<String> hosts = List.of("*.example.org", "1kv.example.org", "192.0.2.1", "orders");
+    requireNonNull(cluster.getSpec().tls).additionalHosts = hosts;
+
+    List<HasMetadata> named = next(made, now);
+    assertThat(identity(named.get(1)).hosts()).containsAll(hosts);
+    assertThat(named.get(2)).isEqualTo(made.get(2));
+    assertThat(next(named, now)).isEqualTo(named);
+  }
+
+  @Test
+  void additionalHostsWaitUntilANewAuthorityIsTrusted() throws Exception {
+    List<HasMetadata> withoutAuthority = next(List.of(), now).subList(1, 4);
+    requireNonNull(cluster.getSpec().tls).additionalHosts = List.of("kv.example.org");
+
+    List<HasMetadata> early = next(withoutAuthority, now.plus(DAY));
+    assertThat(identity(early.get(1)).hosts()).doesNotContain("kv.example.org");
+    assertThat(identity(next(early, now.plus(DAY).plus(spread)).get(1)).hosts())
+        .contains("kv.example.org");
+  }
+
+  @Test
   void whatIsGoodStaysAndWhatEndsWithinAMonthIsRenewed() throws Exception {
     List<HasMetadata> made = next(List.of(), now);
     assertThat(next(made, now.plus(DAY.multipliedBy(59)))).isEqualTo(made);

@@ -172,6 +172,7 @@ final class World {
           disk.bytes = bytes(new Quantity(size));
         }
       }
+      case Action.DeleteService(var name, _) -> objects.remove("Service" + name);
       case Action.ForgetSet _ -> objects.remove("StatefulSetorders");
       case Action.DrainMember(var name, var at) -> {
         long others =
