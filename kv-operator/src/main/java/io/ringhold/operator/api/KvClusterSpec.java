@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
         "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS")
 @ValidationRule(
     value = "!has(self.external) || (has(self.tls) && !self.tls.allowPlaintext)",
-    message = "external needs tls without allowPlaintext, or everybody outside could read and change all data")
+    message =
+        "external needs tls without allowPlaintext, or everybody outside could read and change all data")
 @ValidationRule(
     value = "has(oldSelf.restoreFrom) || !has(self.restoreFrom)",
     message = "restoreFrom is only for a new cluster; for a running one use kv backup restore")
@@ -125,6 +126,8 @@ public final class KvClusterSpec {
   @Default("{}")
   public PodSettings pod = new PodSettings();
 
+  public @Nullable ServerSettings settings;
+
   /// Ids of disks to replace, from `status.members[].storeId`. The operator deletes their volumes
   /// one after the other, only when no shard loses its majority. Each member gets a new volume and
   /// copies its data from the other members. You can leave ids of replaced disks in the list.
@@ -200,7 +203,8 @@ public final class KvClusterSpec {
       message = "rotateTime is for the operator's certificates; replace your own in their Secret")
   @ValidationRule(
       value = "!has(self.secretName) || size(self.additionalHosts) == 0",
-      message = "additionalHosts is for the operator's certificates; add the names to your own, with cert-manager in dnsNames or ipAddresses")
+      message =
+          "additionalHosts is for the operator's certificates; add the names to your own, with cert-manager in dnsNames or ipAddresses")
   public static final class Tls {
     /// Name of a Secret with ca.crt, tls.crt and tls.key, for example from cert-manager. The
     /// certificate needs the URI ringhold://NAMESPACE.NAME/node and the host names of the cluster's

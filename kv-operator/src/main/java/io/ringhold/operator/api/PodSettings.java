@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
     message = "labels under app.kubernetes.io/ and ringhold.io/ belong to the operator")
 @ValidationRule(
     value = "self.env.all(e, !e.name.startsWith('RINGHOLD_'))",
-    message = "RINGHOLD_ variables are set by the operator")
+    message = "RINGHOLD_ variables are set by the operator; see spec.settings")
 public final class PodSettings {
   /// Additional labels. You cannot use the prefixes app.kubernetes.io/ and ringhold.io/.
   @Default("{}")

@@ -1,5 +1,8 @@
 package io.ringhold.operator.objects;
 
+import io.ringhold.operator.api.ServerSettings;
+import java.util.Optional;
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -114,6 +117,8 @@ public final class StatefulSets {
     podSettings.put("resources", spec.resources);
     podSettings.put("topology", spec.topology);
     podSettings.put("pod", spec.pod);
+    // Without settings, the hash stays the one that an operator without this field has written.
+    settings(spec).forEach(variable -> podSettings.put(variable.getName(), variable.getValue()));
     return podSettings;
   }
 
@@ -253,11 +258,30 @@ public final class StatefulSets {
       environment.add(value("RINGHOLD_CERT", TLS_DIR + "/" + TlsObjects.CERTIFICATE));
       environment.add(value("RINGHOLD_CERT_KEY", TLS_DIR + "/" + TlsObjects.KEY));
     }
+    environment.addAll(settings(spec));
     environment.addAll(spec.pod.env);
     // Kubernetes refuses a list that has a name twice; in a pod the last one would count.
     SequencedMap<String, EnvVar> byName = new LinkedHashMap<>();
     environment.forEach(variable -> byName.putLast(variable.getName(), variable));
     return List.copyOf(byName.values());
+  }
+
+  private static List<EnvVar> settings(KvClusterSpec spec) {
+    if (!(spec.settings instanceof ServerSettings set)) {
+      return List.of();
+    }
+    return Stream.of(
+            ifSet("RINGHOLD_HISTORY_MINUTES", set.historyMinutes),
+            ifSet("RINGHOLD_HISTORY_MIB", set.historyMib),
+            ifSet("RINGHOLD_DISK_FREE_MIB_MIN", set.diskFreeMibMin),
+            ifSet("RINGHOLD_COMPACTION_MIB_PER_SECOND", set.compactionMibPerSecond),
+            ifSet("RINGHOLD_HTTP_HOSTS", set.httpHosts == null ? null : String.join(",", set.httpHosts)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<EnvVar> ifSet(String name, @Nullable Object setting) {
+    return Optional.ofNullable(setting).map(set -> value(name, set.toString()));
   }
 
   /// Names, never addresses: a pod that comes back has another one.

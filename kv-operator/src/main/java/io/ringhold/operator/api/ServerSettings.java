@@ -1,0 +1,36 @@
+package io.ringhold.operator.api;
+
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Size;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Settings of the server. One that is not set has the server's default. A change restarts the
+/// members one by one.
+public final class ServerSettings {
+  /// Minutes for which a shard keeps its changes for watchers and backups.
+  @Min(1)
+  @Max(1_000_000)
+  public @Nullable Integer historyMinutes;
+
+  /// MiB of these changes that each shard keeps.
+  @Min(1)
+  @Max(1_000_000)
+  public @Nullable Integer historyMib;
+
+  /// A member takes no writes when fewer MiB of its volume are free.
+  @Min(0)
+  @Max(1_000_000)
+  public @Nullable Integer diskFreeMibMin;
+
+  /// MiB per second that the flushes and compactions of a member may write. 0 means no limit.
+  @Min(0)
+  @Max(1_000_000)
+  public @Nullable Integer compactionMibPerSecond;
+
+  /// The only names, besides localhost and IP addresses, that the HTTP API answers to.
+  @Size(min = 1, max = 32)
+  public @Nullable List<@Pattern(ObjectName.PATTERN) @Size(max = 253) String> httpHosts;
+}
