@@ -40,6 +40,7 @@ spec:
   # rebalance: {mode: Auto, movesAtOnce: 2, bytesPerSecond: 0}
   # settings: {historyMinutes: 60, historyMib: 256, diskFreeMibMin: 256, compactionMibPerSecond: 256, httpHosts: [kv.example.org]}
   # pod: {labels: {}, annotations: {}, nodeSelector: {}, tolerations: [], priorityClassName: "", env: [], terminationGracePeriodSeconds: 60}
+  # pod: {affinity: {}, volumes: [], volumeMounts: [], sidecars: []}
   # pod: {assignedUser: true}            on OpenShift: the pods name no user and no group
   # replaceDisks: ["5d0c81f2a6b94e37"]   replace these disks by new ones; the ids are in status.members[].storeId
   # maintenance: [orders-2]              takes these members out of service while you work on them

@@ -78,7 +78,9 @@ def fields(schema: Schema, parent: str = "") -> Iterator[tuple[str, Schema, bool
     for name, field in schema.get("properties", {}).items():
         path = f"{parent}.{name}" if parent else name
         yield path, field, name in schema.get("required", [])
-        yield from fields(field, path)
+        # Kubernetes describes its own types, which have hundreds of fields.
+        if "as in kubectl explain" not in field.get("description", ""):
+            yield from fields(field, path)
 
 
 def type_of(field: Schema) -> str:

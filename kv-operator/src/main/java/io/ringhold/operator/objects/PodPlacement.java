@@ -37,7 +37,9 @@ final class PodPlacement {
         .build();
   }
 
-  static @Nullable Affinity hosts(KvCluster cluster) {
+  /// The rules of `pod.affinity`, and that of `topology.hosts`.
+  static @Nullable Affinity affinity(KvCluster cluster) {
+    Affinity own = cluster.getSpec().pod.affinity;
     var term =
         new PodAffinityTermBuilder()
             .withTopologyKey(HOST)
@@ -46,18 +48,18 @@ final class PodPlacement {
             .endLabelSelector()
             .build();
     return switch (cluster.getSpec().topology.hosts) {
-      case Ignored -> null;
+      case Ignored -> own;
       case Preferred ->
-          new AffinityBuilder()
-              .withNewPodAntiAffinity()
-              .withPreferredDuringSchedulingIgnoredDuringExecution(
+          new AffinityBuilder(own)
+              .editOrNewPodAntiAffinity()
+              .addToPreferredDuringSchedulingIgnoredDuringExecution(
                   new WeightedPodAffinityTerm(term, 100))
               .endPodAntiAffinity()
               .build();
       case Required ->
-          new AffinityBuilder()
-              .withNewPodAntiAffinity()
-              .withRequiredDuringSchedulingIgnoredDuringExecution(term)
+          new AffinityBuilder(own)
+              .editOrNewPodAntiAffinity()
+              .addToRequiredDuringSchedulingIgnoredDuringExecution(term)
               .endPodAntiAffinity()
               .build();
     };

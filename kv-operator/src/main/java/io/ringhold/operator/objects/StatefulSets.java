@@ -1,8 +1,5 @@
 package io.ringhold.operator.objects;
 
-import io.ringhold.operator.api.ServerSettings;
-import java.util.Optional;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -28,13 +25,16 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.ServerSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a cluster's StatefulSet. Pods start in parallel because they need each other. Updates are
@@ -147,6 +147,7 @@ public final class StatefulSets {
             .withTerminationGracePeriodSeconds((long) spec.pod.terminationGracePeriodSeconds)
             .withSecurityContext(SecurityContexts.ofPod(spec.pod))
             .withContainers(container(cluster, founders, tls))
+            .addAllToContainers(spec.pod.sidecars.stream().map(StatefulSets::sidecar).toList())
             .addNewVolume()
             .withName("cluster-info")
             .withNewConfigMap()
@@ -158,8 +159,9 @@ public final class StatefulSets {
             .withNewEmptyDir()
             .endEmptyDir()
             .endVolume()
+            .addAllToVolumes(spec.pod.volumes)
             .withTopologySpreadConstraints(PodPlacement.zones(cluster))
-            .withAffinity(PodPlacement.hosts(cluster))
+            .withAffinity(PodPlacement.affinity(cluster))
             .withTolerations(spec.pod.tolerations)
             .withNodeSelector(spec.pod.nodeSelector)
             .withPriorityClassName(spec.pod.priorityClassName)
@@ -222,8 +224,16 @@ public final class StatefulSets {
         .addToVolumeMounts(mount(ResourceNames.VOLUME, "/data"))
         .addToVolumeMounts(readOnlyMount("cluster-info", "/etc/ringhold"))
         .addToVolumeMounts(mount("tmp", "/tmp"))
+        .addAllToVolumeMounts(spec.pod.volumeMounts)
         .withSecurityContext(SecurityContexts.ofContainer())
         .build();
+  }
+
+  /// A namespace with the Pod Security level "restricted" refuses a container without a context.
+  private static Container sidecar(Container given) {
+    return given.getSecurityContext() == null
+        ? given.edit().withSecurityContext(SecurityContexts.ofContainer()).build()
+        : given;
   }
 
   private static List<EnvVar> environment(KvCluster cluster, int founders, TlsStage tls) {
@@ -275,7 +285,9 @@ public final class StatefulSets {
             ifSet("RINGHOLD_HISTORY_MIB", set.historyMib),
             ifSet("RINGHOLD_DISK_FREE_MIB_MIN", set.diskFreeMibMin),
             ifSet("RINGHOLD_COMPACTION_MIB_PER_SECOND", set.compactionMibPerSecond),
-            ifSet("RINGHOLD_HTTP_HOSTS", set.httpHosts == null ? null : String.join(",", set.httpHosts)))
+            ifSet(
+                "RINGHOLD_HTTP_HOSTS",
+                set.httpHosts == null ? null : String.join(",", set.httpHosts)))
         .flatMap(Optional::stream)
         .toList();
   }

@@ -67,6 +67,7 @@ final class CrdTest {
     byKey(status, "conditions", "type");
     if (kind == KvCluster.class) {
       byKey(status, "replacing", "name");
+      boundKubernetesTypes(schema.withObject("/properties/spec/properties/pod"));
       isTime(schema.at("/properties/spec"), "restartTime");
       isTime(schema.at("/properties/spec/properties/restoreFrom"), "time");
       isTime(schema.at("/properties/spec/properties/tls"), "rotateTime");
@@ -89,6 +90,40 @@ final class CrdTest {
     assertThat(checkedIn).as("run `make crds`").hasContent(text);
   }
 
+  /// We cannot annotate these classes. The API server needs lengths to estimate the cost of rules.
+  private static void boundKubernetesTypes(ObjectNode pod) {
+    for (String list : List.of("volumes", "sidecars")) {
+      byKey(pod, list, "name");
+      isName(pod.withObject("/properties/" + list));
+    }
+    for (ObjectNode container : List.of(pod, pod.withObject("/properties/sidecars/items"))) {
+      byKey(container, "volumeMounts", "mountPath");
+      ObjectNode mounts = container.withObject("/properties/volumeMounts").put("maxItems", 16);
+      isName(mounts);
+      mounts.withArray("/items/required").add("name");
+      mounts.withObject("/items/properties/mountPath").put("maxLength", 1024);
+    }
+    List.of("affinity", "volumes", "sidecars")
+        .forEach(field -> isParsable(pod.at("/properties/" + field)));
+  }
+
+  private static void isName(ObjectNode list) {
+    list.withObject("/items/properties/name")
+        .put("maxLength", 63)
+        .put("pattern", "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$");
+  }
+
+  /// One resource that Jackson cannot read would stop the informer of all clusters.
+  private static void isParsable(JsonNode schema) {
+    if (schema.path("type").asText().equals("integer")) {
+      ((ObjectNode) schema).put("minimum", 0).put("maximum", Integer.MAX_VALUE);
+    } else if (schema.has("x-kubernetes-int-or-string")) {
+      ((ObjectNode) schema).put("minLength", 1);
+    } else {
+      schema.forEach(CrdTest::isParsable);
+    }
+  }
+
   /// The generator sorts them by their paths.
   private static void inReadingOrder(ArrayNode columns) {
     List<JsonNode> sorted =
@@ -102,8 +137,8 @@ final class CrdTest {
     ((ObjectNode) schema.at("/properties/" + field)).put("format", "date-time");
   }
 
-  private static void byKey(ObjectNode status, String list, String key) {
-    ObjectNode schema = (ObjectNode) status.at("/properties/" + list);
+  private static void byKey(ObjectNode parent, String list, String key) {
+    ObjectNode schema = (ObjectNode) parent.at("/properties/" + list);
     schema.put("x-kubernetes-list-type", "map");
     ArrayNode keys = schema.putArray("x-kubernetes-list-map-keys");
     keys.add(key);

@@ -1,13 +1,14 @@
 package io.ringhold.operator.objects;
 
-import org.junit.jupiter.api.Test;
-import io.ringhold.operator.api.KvClusterSpec;
-import io.ringhold.operator.api.KvCluster;
-import io.fabric8.kubernetes.client.utils.Serialization;
-import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.EnvVar;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.ringhold.operator.observe.Resources.named;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterSpec;
+import org.junit.jupiter.api.Test;
 
 final class StatefulSetsTest {
   private static KvCluster cluster(String spec) {
@@ -28,7 +29,8 @@ final class StatefulSetsTest {
   @Test
   void theRevisionIsTheOneThatAnOperatorWithoutSettingsWrote() {
     var template = StatefulSets.of(cluster("tls: {}"), 3, 3).getSpec().getTemplate();
-    assertThat(template.getMetadata().getAnnotations()).containsEntry(ResourceNames.REVISION, "BASEREV");
+    assertThat(template.getMetadata().getAnnotations())
+        .containsEntry(ResourceNames.REVISION, "df08f1788dccb96a");
   }
 
   @Test
@@ -37,8 +39,41 @@ final class StatefulSetsTest {
 
     assertThat(pod(cluster).getContainers().getFirst().getEnv())
         .filteredOn(variable -> variable.getName().startsWith("RINGHOLD_H"))
-        .containsExactly(new EnvVar("RINGHOLD_HISTORY_MIB", "512", null), new EnvVar("RINGHOLD_HTTP_HOSTS", "a,b", null));
+        .containsExactly(
+            new EnvVar("RINGHOLD_HISTORY_MIB", "512", null),
+            new EnvVar("RINGHOLD_HTTP_HOSTS", "a,b", null));
     assertThat(restarts(cluster)).isTrue();
     assertThat(restarts(cluster("settings: {}"))).isFalse();
+  }
+
+  @Test
+  void ownAffinityVolumesAndSidecarsAreAddedToThoseOfTheOperator() {
+    KvCluster cluster =
+        cluster(
+            """
+            tls: {}
+            pod:
+              affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: rack}]}}
+              volumes: [{name: logs, emptyDir: {}}]
+              volumeMounts: [{name: logs, mountPath: /logs}]
+              sidecars: [{name: agent, image: agent}]
+            """);
+    PodSpec pod = pod(cluster);
+
+    assertThat(
+            pod.getAffinity()
+                .getPodAntiAffinity()
+                .getRequiredDuringSchedulingIgnoredDuringExecution())
+        .extracting("topologyKey")
+        .containsExactly("rack", "kubernetes.io/hostname");
+    assertThat(pod.getVolumes()).extracting("name").contains("logs", "tls");
+    assertThat(pod.getContainers().getFirst().getVolumeMounts())
+        .extracting("name")
+        .contains("data", "logs", "tls");
+    assertThat(pod.getContainers().get(1).getVolumeMounts()).isEmpty();
+    assertThat(pod.getContainers().get(1).getSecurityContext())
+        .isEqualTo(SecurityContexts.ofContainer());
+    assertThat(pod(cluster)).isEqualTo(pod);
+    assertThat(restarts(cluster)).isTrue();
   }
 }
