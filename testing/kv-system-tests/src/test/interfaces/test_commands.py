@@ -92,7 +92,10 @@ def test_a_holder_that_was_paused_past_its_lease_cannot_write(cluster):
 def test_a_mistake_is_undone_from_a_backup(cluster, tmp_path):
     cluster.run(f"openssl rand -base64 32 >{tmp_path}/key && kv put user/1 right")
     repository = f"{tmp_path}/backups --key-file {tmp_path}/key"
-    backup = json.loads(cluster.run(f"kv backup create {repository} --keep 1 --json"))["backup"]
+    create = f"RINGHOLD_BACKUP_PERIOD_FILE={tmp_path}/period kv backup create {repository}"
+    backup = json.loads(cluster.run(f"{create} --keep 1 --keep-for 30d --json"))["backup"]
+    oldest, newest = (tmp_path / "period").read_text().split("/")
+    assert oldest == newest
     assert backup in cluster.run(f"kv backup list {repository}")
     cluster.run("kv put user/1 wrong && kv put user/2 wrong")
     cluster.run(f"kv backup restore {repository} --keyspace default --prefix user/ --replace")

@@ -1,7 +1,10 @@
 package io.ringhold.cli.backup;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ringhold.backup.Backup;
 import io.ringhold.backup.BackupRate;
+import io.ringhold.backup.Repository;
 import io.ringhold.backup.Retention;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.options.ClientCommand;
@@ -11,6 +14,11 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +40,13 @@ final class BackupCreateCommand extends ClientCommand {
       paramLabel = "N",
       description = "Afterwards delete all but the newest N backups, and the log before them.")
   private @Nullable Integer keep;
+
+  @Option(
+      names = "--keep-for",
+      paramLabel = "TIME",
+      description =
+          "Afterwards delete what is not needed to restore the last TIME, such as 30d. With --keep, both are kept.")
+  private @Nullable Duration keepFor;
 
   @Mixin private final RepositoryOption location = new RepositoryOption();
 
@@ -71,13 +86,37 @@ final class BackupCreateCommand extends ClientCommand {
                 .formatted(String.join(", ", backup.leftOut())));
         return BackupExitCodes.of(console).incomplete();
       }
-      if (keep != null) {
+      if (keep != null || keepFor != null) {
         BackupDeleteCommand.print(
             console,
             connection.json(),
-            Retention.keep(repository, keep, BackupCommand.warnings(console)));
+            Retention.keep(
+                repository,
+                requireNonNullElse(keep, 1),
+                requireNonNullElse(keepFor, Duration.ZERO),
+                BackupCommand.warnings(console)));
+      }
+      // This is a variable, because an older kv would refuse an option that it does not know.
+      if (console.environment().get("RINGHOLD_BACKUP_PERIOD_FILE") instanceof String file) {
+        writePeriod(repository, Path.of(file));
       }
     }
     return ExitCode.OK;
+  }
+
+  /// Writes the times of the oldest and the newest complete backup, as an interval of ISO 8601.
+  private void writePeriod(Repository repository, Path file) {
+    try {
+      List<Instant> times =
+          repository.list().stream()
+              .filter(backup -> backup.leftOut().isEmpty())
+              .map(Repository.Summary::takenAt)
+              .toList();
+      Files.writeString(file, times.isEmpty() ? "" : times.getFirst() + "/" + times.getLast());
+    } catch (IOException e) {
+      console.say(
+          "kv: the backup is complete, but the restorable period was not written to %s: %s"
+              .formatted(file, e.getMessage()));
+    }
   }
 }

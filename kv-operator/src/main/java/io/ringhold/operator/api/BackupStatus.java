@@ -12,6 +12,14 @@ public final class BackupStatus {
   /// When the last test restore succeeded. Only a KvBackupSchedule has it.
   public @Nullable String lastVerifiedRestore;
 
+  /// The earliest moment that can be restored, as the last scheduled backup has found it. Only a
+  /// KvBackupSchedule has it.
+  public @Nullable String restorableFrom;
+
+  /// The moment of the last scheduled backup. With the log you can also restore the moments between
+  /// the backups, and later ones.
+  public @Nullable String restorableUntil;
+
   /// One condition, Ready. If it is false, its message says why.
   public List<Condition> conditions = List.of();
 }

@@ -1,6 +1,7 @@
 package io.ringhold.operator.api;
 
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
@@ -35,6 +36,17 @@ public final class KvBackupScheduleSpec {
   @Default("7")
   @Min(1)
   public int keep = 7;
+
+  /// The backups and the log also stay that are needed to restore this many days. Upgrade the
+  /// cluster first: the jobs run its image, and fail if its kv does not know --keep-for.
+  @Min(1)
+  @Max(36500)
+  public @Nullable Integer keepDays;
+
+  /// If true, no backup and no test restore starts, and nothing is deleted. The log is still
+  /// uploaded, unless continuous is false.
+  @Default("false")
+  public boolean suspend;
 
   /// If true, a pod uploads all changes every 5 seconds, so you can restore any moment.
   @Default("true")

@@ -1,5 +1,8 @@
 package io.ringhold.operator.backup;
 
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import java.util.Comparator;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -42,6 +45,8 @@ record BackupWorkloads(KubernetesClient client) {
     BackupStatus status = new BackupStatus();
     status.lastBackup = before.lastBackup;
     status.lastVerifiedRestore = before.lastVerifiedRestore;
+    status.restorableFrom = before.restorableFrom;
+    status.restorableUntil = before.restorableUntil;
     try {
       status.conditions =
           List.of(
@@ -100,6 +105,19 @@ record BackupWorkloads(KubernetesClient client) {
         (failed ? "the job has failed. " + advice : "the job is running")
             + ". See: kubectl logs job/"
             + job.getMetadata().getName());
+  }
+
+  /// The termination message of the last pod that has succeeded. It is empty if the pod is gone.
+  String lastMessage(CronJob job) {
+    return client.pods().inNamespace(job.getMetadata().getNamespace())
+        .withLabels(job.getSpec().getJobTemplate().getSpec().getTemplate().getMetadata().getLabels())
+        .list().getItems().stream()
+        .filter(pod -> "Succeeded".equals(pod.getStatus().getPhase()))
+        .max(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()))
+        .flatMap(pod -> pod.getStatus().getContainerStatuses().stream().filter(container -> container.getName().equals("kv")).findAny())
+        .map(container -> container.getState().getTerminated())
+        .map(ContainerStateTerminated::getMessage)
+        .orElse("");
   }
 
   /// Writes only if the wish or the object has changed since the last write. A comparison of the

@@ -78,25 +78,45 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         workloads.apply(
             objects.cronJob(
                 "create",
-                BackupObjects.withRate(spec.mibPerSecond, "--keep=" + spec.keep),
+                createOptions(spec),
                 spec.schedule,
-                hibernated),
+                hibernated || spec.suspend),
             unchanged);
-    lastSuccess(create).ifPresent(time -> status.lastBackup = time);
+    lastSuccess(create).filter(time -> !time.equals(status.lastBackup)).ifPresent(time -> noteBackup(create, time, status));
     CronJob verify =
         workloads.apply(
             new BackupObjects(schedule, cluster, spec.repository, spec.scratch)
-                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null),
+                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null || spec.suspend),
             unchanged);
     lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
+    if (!spec.suspend) {
     requireNoFailure(create);
     requireNoFailure(verify);
+}
     if (lacksShipper) {
       throw new BackupWorkloads.Unfinished(
           "no pod uploads the log, so the changes since the last backup may be in no repository. See: kubectl describe deployments,pods -l app.kubernetes.io/component=%s-follow"
               .formatted(schedule.getMetadata().getName()));
     }
+    if (spec.suspend) {
+ return "suspended: no backup is made";
+}
     return status.lastBackup == null ? "scheduled, but there is no backup yet" : "scheduled";
+  }
+
+  private static List<String> createOptions(KvBackupScheduleSpec spec) {
+    String keep = "--keep=" + spec.keep;
+    return spec.keepDays == null
+        ? BackupObjects.withRate(spec.mibPerSecond, keep)
+        : BackupObjects.withRate(spec.mibPerSecond, keep, "--keep-for=" + spec.keepDays + "d");
+  }
+
+  /// If the job names no period, the earlier one is removed: its backups may have been deleted.
+  private void noteBackup(CronJob create, String time, BackupStatus status) {
+    String[] period = workloads.lastMessage(create).split("/", -1);
+    status.restorableFrom = period.length == 2 ? period[0] : null;
+    status.restorableUntil = period.length == 2 ? period[1] : null;
+    status.lastBackup = time;
   }
 
   /// Returns false if a pod should upload the log, and none is available.

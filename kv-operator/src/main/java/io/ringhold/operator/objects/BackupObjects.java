@@ -109,11 +109,11 @@ public record BackupObjects(
 
   private JobSpec jobSpec(String command, List<String> options) {
     PodTemplateSpec pod = pod(command, options, "Never");
-    pod.getSpec()
-        .getContainers()
-        .getFirst()
-        .getEnv()
-        .add(new EnvVar("RINGHOLD_BACKUP_DETAILED_EXIT_CODES", "true", null));
+    List<EnvVar> environment = pod.getSpec().getContainers().getFirst().getEnv();
+    environment.add(new EnvVar("RINGHOLD_BACKUP_DETAILED_EXIT_CODES", "true", null));
+    if (command.equals("create")) {
+      environment.add(new EnvVar("RINGHOLD_BACKUP_PERIOD_FILE", "/dev/termination-log", null));
+    }
     return new JobSpecBuilder()
         .withBackoffLimit(RETRIES)
         .withPodFailurePolicy(failurePolicy(command))

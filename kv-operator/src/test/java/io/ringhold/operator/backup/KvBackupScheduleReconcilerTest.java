@@ -1,5 +1,7 @@
 package io.ringhold.operator.backup;
 
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.fabric8.kubernetes.api.model.Pod;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -113,6 +115,44 @@ final class KvBackupScheduleReconcilerTest {
     assertThat(reconcile()).isEqualTo("True: scheduled");
     assertThat(spec("verify").path("suspend").asBoolean()).isFalse();
     assertThat(published()).hasToString(MONDAY);
+  }
+
+  @Test
+  void aSuspendedScheduleStartsNoJobButKeepsTheLog() throws IOException {
+    reconcile();
+    shippersAvailable(1);
+    backedUp(TUESDAY, MONDAY);
+    schedule.getSpec().suspend = true;
+
+    assertThat(reconcile()).startsWith("True: suspended");
+    assertThat(spec("create").path("suspend").asBoolean()).isTrue();
+    assertThat(spec("verify").path("suspend").asBoolean()).isTrue();
+    assertThat(spec("follow").path("replicas").asInt()).isOne();
+  }
+
+  @Test
+  void theRestorablePeriodIsWhatTheLastJobHasSaid() throws IOException {
+    schedule.getSpec().keepDays = 30;
+    reconcile();
+    assertThat(spec("create").toString()).contains("--keep=7", "--keep-for=30d");
+    Pod pod = Serialization.unmarshal(
+            """
+            metadata: %s
+            status:
+              phase: Succeeded
+              containerStatuses: [{name: kv, state: {terminated: {message: "2026-11-21T02:00:00Z/%s"}}}]
+            """.formatted(spec("create").at("/jobTemplate/spec/template/metadata"), MONDAY), Pod.class);
+    kubernetes.put("pods", named(pod, "nightly-create-1"));
+    backedUp(MONDAY, MONDAY);
+    reconcile();
+    kubernetes.delete(pod);
+    reconcile();
+    assertThat(schedule.getStatus().restorableFrom).isEqualTo("2026-11-21T02:00:00Z");
+    assertThat(schedule.getStatus().restorableUntil).isEqualTo(MONDAY);
+
+    backedUp(TUESDAY, TUESDAY);
+    reconcile();
+    assertThat(schedule.getStatus().restorableFrom).isNull();
   }
 
   @Test

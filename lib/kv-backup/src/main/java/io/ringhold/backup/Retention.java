@@ -43,19 +43,29 @@ public final class Retention {
   /// Deletes all backups but the newest ones and those that an unfinished restore needs. Returns
   /// the ids of those that it has deleted. A backup that lacks a keyspace does not count among the
   /// newest.
-  public static List<String> keep(Repository repository, int newest, Consumer<String> warnings)
+  ///
+  /// @param window the backups also stay that are needed to restore this period before the latest
+  ///   backup. That includes the last one from before the period
+  public static List<String> keep(
+      Repository repository, int newest, Duration window, Consumer<String> warnings)
       throws IOException, InterruptedException {
-    return prune(repository, () -> old(repository, newest, warnings), warnings);
+    return prune(repository, () -> old(repository, newest, window, warnings), warnings);
   }
 
-  private static List<String> old(Repository repository, int newest, Consumer<String> warnings)
+  private static List<String> old(
+      Repository repository, int newest, Duration window, Consumer<String> warnings)
       throws IOException {
     Set<String> restoring = RestoreMarker.neededBackups(repository);
     List<String> old = new ArrayList<>();
     int complete = 0;
-    for (Repository.Summary backup : repository.list().reversed()) {
-      if (complete < newest) {
-        complete += backup.leftOut().isEmpty() ? 1 : 0;
+    Duration covered = Duration.ZERO;
+    List<Repository.Summary> backups = repository.list();
+    for (Repository.Summary backup : backups.reversed()) {
+      if (complete < newest || covered.compareTo(window) < 0) {
+        if (backup.leftOut().isEmpty()) {
+          complete++;
+          covered = Duration.between(backup.takenAt(), backups.getLast().takenAt());
+        }
       } else if (restoring.contains(backup.id())) {
         warnings.accept(kept(backup.id()));
       } else {

@@ -120,7 +120,7 @@ class RestoreTest extends WithFakeCluster {
     interrupt(of(backup), selection, cluster);
     nowMs.addAndGet(Duration.ofDays(30).toMillis());
     String half = backUp();
-    assertThat(Retention.keep(repository, 1, warnings::add)).isEmpty();
+    assertThat(Retention.keep(repository, 1, Duration.ZERO, warnings::add)).isEmpty();
     assertThat(warnings).singleElement().asString().contains(backup + " is kept");
     assertThatThrownBy(
             () -> Retention.delete(repository, List.of(half, backup), false, warnings::add))
@@ -129,7 +129,8 @@ class RestoreTest extends WithFakeCluster {
     restore(of(backup), selection, cluster);
     assertThat(cluster.content("default")).containsOnlyKeys("a", "b");
     backUp();
-    assertThat(Retention.keep(repository, 1, warnings::add)).containsExactly(half, backup);
+    assertThat(Retention.keep(repository, 1, Duration.ZERO, warnings::add))
+        .containsExactly(half, backup);
   }
 
   @Test
@@ -139,9 +140,9 @@ class RestoreTest extends WithFakeCluster {
     }
     backUp();
     nowMs.addAndGet(Duration.ofDays(6).toMillis());
-    assertThat(Retention.keep(repository, 1, warnings::add)).isEmpty();
+    assertThat(Retention.keep(repository, 1, Duration.ZERO, warnings::add)).isEmpty();
     nowMs.addAndGet(Duration.ofDays(1).toMillis());
-    assertThat(Retention.keep(repository, 1, warnings::add)).containsExactly(backup);
+    assertThat(Retention.keep(repository, 1, Duration.ZERO, warnings::add)).containsExactly(backup);
     assertThat(bucket.list("restoring/")).isEmpty();
   }
 
@@ -149,7 +150,7 @@ class RestoreTest extends WithFakeCluster {
   void aRestoreWhoseBackupWasDeletedDuringTheDownloadChangesNothing() throws Exception {
     put("c", "new");
     backUp();
-    bucket.once("LIST log/", () -> Retention.keep(repository, 1, warnings::add));
+    bucket.once("LIST log/", () -> Retention.keep(repository, 1, Duration.ZERO, warnings::add));
     assertThatThrownBy(() -> restore(of(backup), REPLACE, cluster))
         .hasMessageContaining("has just been deleted");
     assertThat(cluster.content("default")).containsKey("c");

@@ -28,7 +28,7 @@ class RetentionTest {
   }
 
   private List<String> keep(int newest) throws Exception {
-    return Retention.keep(repository, newest, warnings::add);
+    return Retention.keep(repository, newest, Duration.ZERO, warnings::add);
   }
 
   @Test
@@ -58,6 +58,22 @@ class RetentionTest {
     incomplete.addKeyspaces(FakeCluster.available("carts"));
     repository.write(Repository.BACKUPS + id(30), incomplete.build().toByteArray());
     assertThat(keep(1)).containsExactly(id(10));
+  }
+
+  @Test
+  void aWindowKeepsTheLastCompleteBackupBeforeIt() throws Exception {
+    for (long atMs : List.of(10L, 20L, 40L, 50L)) {
+      backup(Repository.BACKUPS, atMs);
+    }
+    var incomplete = Manifest.newBuilder().setId(id(30)).setTakenAtMs(30);
+    incomplete.addKeyspaces(FakeCluster.available("carts"));
+    repository.write(Repository.BACKUPS + id(30), incomplete.build().toByteArray());
+
+    assertThat(Retention.keep(repository, 4, Duration.ofMillis(15), warnings::add)).isEmpty();
+    assertThat(Retention.keep(repository, 1, Duration.ofMillis(15), warnings::add))
+        .containsExactly(id(10));
+    assertThat(Retention.keep(repository, 1, Duration.ofMillis(10), warnings::add))
+        .containsExactly(id(30), id(20));
   }
 
   @Test

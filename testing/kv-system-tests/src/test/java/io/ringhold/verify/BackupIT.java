@@ -157,7 +157,7 @@ class BackupIT extends WithUsers {
           .isNotNull();
 
       anInterruptedRestoreGoesOnAndOverwritesNothing(repository, client);
-      assertThat(Retention.keep(repository, 1, Assertions::fail)).hasSize(1);
+      assertThat(Retention.keep(repository, 1, Duration.ZERO, Assertions::fail)).hasSize(1);
       Replay.of(repository, Replay.Moment.LATEST, clusters.directory(), _ -> {}).close();
       bucket.delete(bucket.list("log/").reversed().get(1));
       assertThatThrownBy(
@@ -222,7 +222,7 @@ class BackupIT extends WithUsers {
     var impatient = client.options().withDeadline(Duration.ofSeconds(4));
     assertThat(Backup.create(impatient, other, UNLIMITED, _ -> {}).leftOut())
         .containsExactly("fragile");
-    assertThat(Retention.keep(other, 1, Assertions::fail)).doesNotContain(complete);
+    assertThat(Retention.keep(other, 1, Duration.ZERO, Assertions::fail)).doesNotContain(complete);
     try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
       assertThat(replay.isIncomplete()).isTrue();
     }
