@@ -212,3 +212,14 @@ tests:
   promql_expr_test:
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdIntentOld", alertstate="firing"})', eval_time: 1m, exp_samples: []}
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdIntentOld", alertstate="firing"})', eval_time: 5m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}
+
+- name: one node has a certificate for 13 days, all have one for 30 days, or there is no TLS
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_certificate_expiration_timestamp_seconds{namespace="n", cluster="bad", pod="0"}', values: '1123200x20'}
+  - {series: 'ringhold_certificate_expiration_timestamp_seconds{namespace="n", cluster="bad", pod="1"}', values: '2592000x20'}
+  - {series: 'ringhold_certificate_expiration_timestamp_seconds{namespace="n", cluster="good"}', values: '2592000x20'}
+  - {series: 'ringhold_certificate_expiration_timestamp_seconds{namespace="n", cluster="plain"}', values: 'NaN+0x20'}
+  promql_expr_test:
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdCertificateExpiring", alertstate="firing"})', eval_time: 5m, exp_samples: []}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdCertificateExpiring", alertstate="firing"})', eval_time: 15m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -169,6 +170,12 @@ public final class Certificates {
         LOG.log(Level.WARNING, "{0}; the node goes on with the {1}", why, current);
       }
     }
+  }
+
+  /// When the certificate in use expires, or an authority that it depends on.
+  public Instant expiry() {
+    TlsMaterial now = current;
+    return TlsMaterial.expiry(now.chain(), now.authorities());
   }
 
   public boolean acceptsPlaintext() {

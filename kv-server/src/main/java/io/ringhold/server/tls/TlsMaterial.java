@@ -13,7 +13,11 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The parsed certificate and key files of the node's TLS directory, as read at one moment.
 ///
@@ -53,6 +57,21 @@ record TlsMaterial(
   /// valid.
   boolean revokes(X509Certificate certificate) {
     return revoked.stream().anyMatch(one -> one.getPublicKey().equals(certificate.getPublicKey()));
+  }
+
+  /// When the first certificate on the path to an authority expires. Of several authorities with
+  /// the issuer's name the longest valid one counts, because a renewed one may stand beside the old
+  /// one.
+  static Instant expiry(List<X509Certificate> chain, List<X509Certificate> authorities) {
+    Optional<Instant> issuer =
+        authorities.stream()
+            .filter(one ->
+                one.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal()))
+            .map(one -> one.getNotAfter().toInstant())
+            .max(Comparator.naturalOrder());
+    return Stream.concat(chain.stream().map(one -> one.getNotAfter().toInstant()), issuer.stream())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   private static String file(Path directory, String name) throws Unusable {

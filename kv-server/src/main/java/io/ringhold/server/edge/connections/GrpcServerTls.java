@@ -3,6 +3,8 @@ package io.ringhold.server.edge.connections;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -25,9 +27,19 @@ public class GrpcServerTls implements ServerBuilderCustomizer<VertxServerBuilder
 
   private final ConnectionLimiter connections;
 
-  GrpcServerTls(Optional<Certificates> certificates, ConnectionLimiter connections) {
+  GrpcServerTls(
+      Optional<Certificates> certificates, ConnectionLimiter connections, MeterRegistry registry) {
     this.connections = connections;
     this.certificates = certificates;
+    Gauge.builder(
+            "ringhold.certificate.expiration.timestamp",
+            () ->
+                certificates
+                    .map(ours -> (double) ours.expiry().getEpochSecond())
+                    .orElse(Double.NaN))
+        .baseUnit("seconds")
+        .description("When the node's certificate or its authority expires.")
+        .register(registry);
   }
 
   @Override
