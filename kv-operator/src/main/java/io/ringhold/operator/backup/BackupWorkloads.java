@@ -1,11 +1,10 @@
 package io.ringhold.operator.backup;
 
-import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
-import java.util.Comparator;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import static java.util.Objects.requireNonNullElse;
 
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.CustomResource;
@@ -19,16 +18,26 @@ import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.objects.ResourceNames;
 import io.ringhold.operator.observe.NoOpApplyCache;
 import io.ringhold.operator.report.ReadyCondition;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the Jobs, CronJobs and Deployments of backups and restores, and reports their status.
 record BackupWorkloads(KubernetesClient client) {
   /// What a resource waits for, or why it has failed.
-  static final class Unfinished extends Exception {
+  static sealed class Unfinished extends Exception {
     private static final long serialVersionUID = 1L;
 
     Unfinished(String why) {
+      super(why);
+    }
+  }
+
+  /// It has its own reason in the condition, so that a health check can tell it from waiting.
+  static final class JobFailed extends Unfinished {
+    private static final long serialVersionUID = 1L;
+
+    JobFailed(String why) {
       super(why);
     }
   }
@@ -52,8 +61,9 @@ record BackupWorkloads(KubernetesClient client) {
           List.of(
               ReadyCondition.of(resource, before.conditions, true, "Succeeded", work.run(status)));
     } catch (Unfinished | KubernetesClientException e) {
+      String reason = e instanceof JobFailed ? "JobFailed" : "Unfinished";
       status.conditions =
-          List.of(ReadyCondition.of(resource, before.conditions, false, "Unfinished", why(e)));
+          List.of(ReadyCondition.of(resource, before.conditions, false, reason, why(e)));
     }
     patch.getMetadata().setNamespace(resource.getMetadata().getNamespace());
     patch.getMetadata().setName(resource.getMetadata().getName());
@@ -101,20 +111,28 @@ record BackupWorkloads(KubernetesClient client) {
     }
     boolean failed =
         status.getConditions().stream().anyMatch(condition -> condition.getType().equals("Failed"));
-    throw new Unfinished(
-        (failed ? "the job has failed. " + advice : "the job is running")
-            + ". See: kubectl logs job/"
-            + job.getMetadata().getName());
+    String logs = ". See: kubectl logs job/" + job.getMetadata().getName();
+    throw failed
+        ? new JobFailed("the job has failed. " + advice + logs)
+        : new Unfinished("the job is running" + logs);
   }
 
   /// The termination message of the last pod that has succeeded. It is empty if the pod is gone.
   String lastMessage(CronJob job) {
-    return client.pods().inNamespace(job.getMetadata().getNamespace())
-        .withLabels(job.getSpec().getJobTemplate().getSpec().getTemplate().getMetadata().getLabels())
-        .list().getItems().stream()
+    return client
+        .pods()
+        .inNamespace(job.getMetadata().getNamespace())
+        .withLabels(
+            job.getSpec().getJobTemplate().getSpec().getTemplate().getMetadata().getLabels())
+        .list()
+        .getItems()
+        .stream()
         .filter(pod -> "Succeeded".equals(pod.getStatus().getPhase()))
         .max(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()))
-        .flatMap(pod -> pod.getStatus().getContainerStatuses().stream().filter(container -> container.getName().equals("kv")).findAny())
+        .flatMap(pod ->
+            pod.getStatus().getContainerStatuses().stream()
+                .filter(container -> container.getName().equals("kv"))
+                .findAny())
         .map(container -> container.getState().getTerminated())
         .map(ContainerStateTerminated::getMessage)
         .orElse("");

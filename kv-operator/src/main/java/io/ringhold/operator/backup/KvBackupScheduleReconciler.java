@@ -77,30 +77,33 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     CronJob create =
         workloads.apply(
             objects.cronJob(
-                "create",
-                createOptions(spec),
-                spec.schedule,
-                hibernated || spec.suspend),
+                "create", createOptions(spec), spec.schedule, hibernated || spec.suspend),
             unchanged);
-    lastSuccess(create).filter(time -> !time.equals(status.lastBackup)).ifPresent(time -> noteBackup(create, time, status));
+    lastSuccess(create)
+        .filter(time -> !time.equals(status.lastBackup))
+        .ifPresent(time -> noteBackup(create, time, status));
     CronJob verify =
         workloads.apply(
             new BackupObjects(schedule, cluster, spec.repository, spec.scratch)
-                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null || spec.suspend),
+                .cronJob(
+                    "verify",
+                    List.of(),
+                    spec.verifySchedule,
+                    status.lastBackup == null || spec.suspend),
             unchanged);
     lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
     if (!spec.suspend) {
-    requireNoFailure(create);
-    requireNoFailure(verify);
-}
+      requireNoFailure(create);
+      requireNoFailure(verify);
+    }
     if (lacksShipper) {
       throw new BackupWorkloads.Unfinished(
           "no pod uploads the log, so the changes since the last backup may be in no repository. See: kubectl describe deployments,pods -l app.kubernetes.io/component=%s-follow"
               .formatted(schedule.getMetadata().getName()));
     }
     if (spec.suspend) {
- return "suspended: no backup is made";
-}
+      return "suspended: no backup is made";
+    }
     return status.lastBackup == null ? "scheduled, but there is no backup yet" : "scheduled";
   }
 
@@ -172,7 +175,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         && status.getActive().isEmpty()
         && status.getLastScheduleTime() instanceof String began
         && lastSuccess(job).orElse("").compareTo(began) < 0) {
-      throw new BackupWorkloads.Unfinished(
+      throw new BackupWorkloads.JobFailed(
           "the last job has failed. See: kubectl logs -l app.kubernetes.io/component="
               + job.getMetadata().getName());
     }

@@ -1,16 +1,16 @@
 package io.ringhold.operator.backup;
 
-import io.fabric8.kubernetes.client.utils.Serialization;
-import io.fabric8.kubernetes.api.model.Pod;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatusBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringhold.operator.api.KvBackupSchedule;
 import io.ringhold.operator.api.KvBackupScheduleSpec;
@@ -122,6 +122,8 @@ final class KvBackupScheduleReconcilerTest {
     reconcile();
     shippersAvailable(1);
     backedUp(TUESDAY, MONDAY);
+    reconcile();
+    assertThat(schedule.getStatus().conditions.getFirst().getReason()).isEqualTo("JobFailed");
     schedule.getSpec().suspend = true;
 
     assertThat(reconcile()).startsWith("True: suspended");
@@ -135,13 +137,16 @@ final class KvBackupScheduleReconcilerTest {
     schedule.getSpec().keepDays = 30;
     reconcile();
     assertThat(spec("create").toString()).contains("--keep=7", "--keep-for=30d");
-    Pod pod = Serialization.unmarshal(
+    Pod pod =
+        Serialization.unmarshal(
             """
             metadata: %s
             status:
               phase: Succeeded
               containerStatuses: [{name: kv, state: {terminated: {message: "2026-11-21T02:00:00Z/%s"}}}]
-            """.formatted(spec("create").at("/jobTemplate/spec/template/metadata"), MONDAY), Pod.class);
+            """
+                .formatted(spec("create").at("/jobTemplate/spec/template/metadata"), MONDAY),
+            Pod.class);
     kubernetes.put("pods", named(pod, "nightly-create-1"));
     backedUp(MONDAY, MONDAY);
     reconcile();
