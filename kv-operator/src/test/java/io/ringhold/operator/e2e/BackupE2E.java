@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -110,16 +109,7 @@ final class BackupE2E {
 
   private TestCluster namespaceWithSecret(String namespace) {
     var cluster = new TestCluster(client, namespace);
-    var secret =
-        new SecretBuilder()
-            .withNewMetadata()
-            .withName("backup")
-            .endMetadata()
-            .addToStringData("RINGHOLD_BACKUP_KEY", "k".repeat(32));
-    List.of("AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
-        .forEach(name ->
-            secret.addToStringData(name, requireNonNull(System.getenv("E2E_" + name), name)));
-    client.resource(secret.build()).inNamespace(cluster.namespace).create();
+    cluster.createBackupSecret();
     return cluster;
   }
 

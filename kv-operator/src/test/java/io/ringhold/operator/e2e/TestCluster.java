@@ -1,5 +1,6 @@
 package io.ringhold.operator.e2e;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +10,7 @@ import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.ExecWatch;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -104,6 +106,20 @@ final class TestCluster implements AutoCloseable {
     }
     more.accept(spec);
     return client.resource(cluster).create();
+  }
+
+  /// The Secret `backup`, for the store of `E2E_S3`.
+  void createBackupSecret() {
+    var secret =
+        new SecretBuilder()
+            .withNewMetadata()
+            .withName("backup")
+            .endMetadata()
+            .addToStringData("RINGHOLD_BACKUP_KEY", "k".repeat(32));
+    List.of("AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
+        .forEach(name ->
+            secret.addToStringData(name, requireNonNull(System.getenv("E2E_" + name), name)));
+    client.resource(secret.build()).inNamespace(namespace).create();
   }
 
   void edit(Consumer<KvCluster> change) {
