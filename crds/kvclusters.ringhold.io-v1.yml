@@ -63,6 +63,51 @@ spec:
           spec:
             description: "The cluster that you want. The operator changes the cluster step by step until it is like this. The status says what it is doing."
             properties:
+              external:
+                description: "Opens the gRPC port to clients outside of Kubernetes, through the Service NAME-external. It needs tls. Put the address that these clients use into tls.additionalHosts. No member restarts."
+                properties:
+                  annotations:
+                    description: "Annotations of the Service, for example to ask your cloud for an internal load balancer."
+                    additionalProperties:
+                      type: "string"
+                    default: {}
+                    maxProperties: 32
+                    type: "object"
+                  externalTrafficPolicy:
+                    description: "Which machines take connections.\nCluster: All. Members and network policies see the address of a machine, not that of the client.\nLocal: Those with a ready member. The address of the client is kept.\nDefault: Cluster"
+                    default: "Cluster"
+                    enum:
+                    - "Cluster"
+                    - "Local"
+                    type: "string"
+                  loadBalancerClass:
+                    description: "Implementation of the load balancer. If not set, that of your cloud."
+                    maxLength: 253
+                    type: "string"
+                  loadBalancerSourceRanges:
+                    description: "Networks that may connect, for example 192.0.2.0/24. If empty, all may."
+                    default: []
+                    items:
+                      type: "string"
+                    maxItems: 64
+                    type: "array"
+                  nodePort:
+                    description: "Port on the machines. If not set, Kubernetes chooses one."
+                    maximum: 65535.0
+                    minimum: 1.0
+                    type: "integer"
+                  type:
+                    description: "Type of the Service.\nLoadBalancer: Port 7400 of a load balancer.\nNodePort: A port of the machines."
+                    enum:
+                    - "LoadBalancer"
+                    - "NodePort"
+                    type: "string"
+                required:
+                - "type"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "loadBalancerClass and loadBalancerSourceRanges need type: LoadBalancer"
+                  rule: "self.type == 'LoadBalancer' || (!has(self.loadBalancerClass) && size(self.loadBalancerSourceRanges) == 0)"
               failover:
                 description: "What happens when the disk of a member is lost: the member gets a new disk and copies its data from the other members."
                 default:
@@ -141,6 +186,341 @@ spec:
                   env: []
                   terminationGracePeriodSeconds: 60
                 properties:
+                  affinity:
+                    description: "Rules for the scheduler, as in kubectl explain pod.spec.affinity. The rule of topology.hosts is added to them."
+                    properties:
+                      nodeAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                preference:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                  type: "object"
+                                weight:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                              type: "object"
+                            type: "array"
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            properties:
+                              nodeSelectorTerms:
+                                items:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                  type: "object"
+                                type: "array"
+                            type: "object"
+                        type: "object"
+                      podAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    matchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    namespaces:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    topologyKey:
+                                      type: "string"
+                                  type: "object"
+                                weight:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                              type: "object"
+                            type: "array"
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                matchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                mismatchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                namespaces:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                topologyKey:
+                                  type: "string"
+                              type: "object"
+                            type: "array"
+                        type: "object"
+                      podAntiAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    matchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    namespaces:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    topologyKey:
+                                      type: "string"
+                                  type: "object"
+                                weight:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                              type: "object"
+                            type: "array"
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                matchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                mismatchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                namespaces:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                topologyKey:
+                                  type: "string"
+                              type: "object"
+                            type: "array"
+                        type: "object"
+                    type: "object"
                   annotations:
                     description: "Additional annotations."
                     additionalProperties:
@@ -222,6 +602,624 @@ spec:
                     description: "Name of the PriorityClass of the pods. If not set, the default class of Kubernetes."
                     maxLength: 253
                     type: "string"
+                  sidecars:
+                    description: "Additional containers, as in kubectl explain pod.spec.containers. One without a securityContext gets that of the server. A member is ready only while its sidecars are."
+                    items:
+                      properties:
+                        args:
+                          items:
+                            type: "string"
+                          type: "array"
+                        command:
+                          items:
+                            type: "string"
+                          type: "array"
+                        env:
+                          items:
+                            properties:
+                              name:
+                                type: "string"
+                              value:
+                                type: "string"
+                              valueFrom:
+                                properties:
+                                  configMapKeyRef:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                  fieldRef:
+                                    properties:
+                                      apiVersion:
+                                        type: "string"
+                                      fieldPath:
+                                        type: "string"
+                                    type: "object"
+                                  resourceFieldRef:
+                                    properties:
+                                      containerName:
+                                        type: "string"
+                                      divisor:
+                                        anyOf:
+                                        - type: "integer"
+                                        - type: "string"
+                                        x-kubernetes-int-or-string: true
+                                        minLength: 1
+                                      resource:
+                                        type: "string"
+                                    type: "object"
+                                  secretKeyRef:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                type: "object"
+                            type: "object"
+                          type: "array"
+                        envFrom:
+                          items:
+                            properties:
+                              configMapRef:
+                                properties:
+                                  name:
+                                    type: "string"
+                                  optional:
+                                    type: "boolean"
+                                type: "object"
+                              prefix:
+                                type: "string"
+                              secretRef:
+                                properties:
+                                  name:
+                                    type: "string"
+                                  optional:
+                                    type: "boolean"
+                                type: "object"
+                            type: "object"
+                          type: "array"
+                        image:
+                          type: "string"
+                        imagePullPolicy:
+                          type: "string"
+                        lifecycle:
+                          properties:
+                            postStart:
+                              properties:
+                                exec:
+                                  properties:
+                                    command:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                  type: "object"
+                                httpGet:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    httpHeaders:
+                                      items:
+                                        properties:
+                                          name:
+                                            type: "string"
+                                          value:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    path:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                    scheme:
+                                      type: "string"
+                                  type: "object"
+                                sleep:
+                                  properties:
+                                    seconds:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                  type: "object"
+                                tcpSocket:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                  type: "object"
+                              type: "object"
+                            preStop:
+                              properties:
+                                exec:
+                                  properties:
+                                    command:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                  type: "object"
+                                httpGet:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    httpHeaders:
+                                      items:
+                                        properties:
+                                          name:
+                                            type: "string"
+                                          value:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    path:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                    scheme:
+                                      type: "string"
+                                  type: "object"
+                                sleep:
+                                  properties:
+                                    seconds:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                  type: "object"
+                                tcpSocket:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                  type: "object"
+                              type: "object"
+                            stopSignal:
+                              type: "string"
+                          type: "object"
+                        livenessProbe:
+                          properties:
+                            exec:
+                              properties:
+                                command:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            failureThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            grpc:
+                              properties:
+                                port:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                                service:
+                                  type: "string"
+                              type: "object"
+                            httpGet:
+                              properties:
+                                host:
+                                  type: "string"
+                                httpHeaders:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: "string"
+                                      value:
+                                        type: "string"
+                                    type: "object"
+                                  type: "array"
+                                path:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                                scheme:
+                                  type: "string"
+                              type: "object"
+                            initialDelaySeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            periodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            successThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            tcpSocket:
+                              properties:
+                                host:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                              type: "object"
+                            terminationGracePeriodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            timeoutSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                          type: "object"
+                        name:
+                          type: "string"
+                          maxLength: 63
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                        ports:
+                          items:
+                            properties:
+                              containerPort:
+                                type: "integer"
+                                minimum: 0
+                                maximum: 2147483647
+                              hostIP:
+                                type: "string"
+                              hostPort:
+                                type: "integer"
+                                minimum: 0
+                                maximum: 2147483647
+                              name:
+                                type: "string"
+                              protocol:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        readinessProbe:
+                          properties:
+                            exec:
+                              properties:
+                                command:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            failureThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            grpc:
+                              properties:
+                                port:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                                service:
+                                  type: "string"
+                              type: "object"
+                            httpGet:
+                              properties:
+                                host:
+                                  type: "string"
+                                httpHeaders:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: "string"
+                                      value:
+                                        type: "string"
+                                    type: "object"
+                                  type: "array"
+                                path:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                                scheme:
+                                  type: "string"
+                              type: "object"
+                            initialDelaySeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            periodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            successThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            tcpSocket:
+                              properties:
+                                host:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                              type: "object"
+                            terminationGracePeriodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            timeoutSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                          type: "object"
+                        resizePolicy:
+                          items:
+                            properties:
+                              resourceName:
+                                type: "string"
+                              restartPolicy:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        resources:
+                          properties:
+                            claims:
+                              items:
+                                properties:
+                                  name:
+                                    type: "string"
+                                  request:
+                                    type: "string"
+                                type: "object"
+                              type: "array"
+                            limits:
+                              additionalProperties:
+                                anyOf:
+                                - type: "integer"
+                                - type: "string"
+                                x-kubernetes-int-or-string: true
+                                minLength: 1
+                              type: "object"
+                            requests:
+                              additionalProperties:
+                                anyOf:
+                                - type: "integer"
+                                - type: "string"
+                                x-kubernetes-int-or-string: true
+                                minLength: 1
+                              type: "object"
+                          type: "object"
+                        restartPolicy:
+                          type: "string"
+                        securityContext:
+                          properties:
+                            allowPrivilegeEscalation:
+                              type: "boolean"
+                            appArmorProfile:
+                              properties:
+                                localhostProfile:
+                                  type: "string"
+                                type:
+                                  type: "string"
+                              type: "object"
+                            capabilities:
+                              properties:
+                                add:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                drop:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            privileged:
+                              type: "boolean"
+                            procMount:
+                              type: "string"
+                            readOnlyRootFilesystem:
+                              type: "boolean"
+                            runAsGroup:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            runAsNonRoot:
+                              type: "boolean"
+                            runAsUser:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            seLinuxOptions:
+                              properties:
+                                level:
+                                  type: "string"
+                                role:
+                                  type: "string"
+                                type:
+                                  type: "string"
+                                user:
+                                  type: "string"
+                              type: "object"
+                            seccompProfile:
+                              properties:
+                                localhostProfile:
+                                  type: "string"
+                                type:
+                                  type: "string"
+                              type: "object"
+                            windowsOptions:
+                              properties:
+                                gmsaCredentialSpec:
+                                  type: "string"
+                                gmsaCredentialSpecName:
+                                  type: "string"
+                                hostProcess:
+                                  type: "boolean"
+                                runAsUserName:
+                                  type: "string"
+                              type: "object"
+                          type: "object"
+                        startupProbe:
+                          properties:
+                            exec:
+                              properties:
+                                command:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            failureThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            grpc:
+                              properties:
+                                port:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                                service:
+                                  type: "string"
+                              type: "object"
+                            httpGet:
+                              properties:
+                                host:
+                                  type: "string"
+                                httpHeaders:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: "string"
+                                      value:
+                                        type: "string"
+                                    type: "object"
+                                  type: "array"
+                                path:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                                scheme:
+                                  type: "string"
+                              type: "object"
+                            initialDelaySeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            periodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            successThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            tcpSocket:
+                              properties:
+                                host:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                              type: "object"
+                            terminationGracePeriodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            timeoutSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                          type: "object"
+                        stdin:
+                          type: "boolean"
+                        stdinOnce:
+                          type: "boolean"
+                        terminationMessagePath:
+                          type: "string"
+                        terminationMessagePolicy:
+                          type: "string"
+                        tty:
+                          type: "boolean"
+                        volumeDevices:
+                          items:
+                            properties:
+                              devicePath:
+                                type: "string"
+                              name:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        volumeMounts:
+                          items:
+                            properties:
+                              mountPath:
+                                type: "string"
+                                maxLength: 1024
+                              mountPropagation:
+                                type: "string"
+                              name:
+                                type: "string"
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              readOnly:
+                                type: "boolean"
+                              recursiveReadOnly:
+                                type: "string"
+                              subPath:
+                                type: "string"
+                              subPathExpr:
+                                type: "string"
+                            type: "object"
+                            required:
+                            - "mountPath"
+                            - "name"
+                          type: "array"
+                          x-kubernetes-list-type: "map"
+                          x-kubernetes-list-map-keys:
+                          - "mountPath"
+                          maxItems: 16
+                        workingDir:
+                          type: "string"
+                      type: "object"
+                      required:
+                      - "name"
+                    maxItems: 8
+                    type: "array"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-list-map-keys:
+                    - "name"
                   terminationGracePeriodSeconds:
                     description: "Seconds that a pod has to stop before it is killed. It passes its leaderships on and closes its data in this time.\nDefault: 60"
                     default: 60
@@ -246,12 +1244,782 @@ spec:
                       type: "object"
                     maxItems: 32
                     type: "array"
+                  volumeMounts:
+                    description: "Where the server sees these volumes, as in kubectl explain pod.spec.containers.volumeMounts."
+                    items:
+                      properties:
+                        mountPath:
+                          type: "string"
+                          maxLength: 1024
+                        mountPropagation:
+                          type: "string"
+                        name:
+                          type: "string"
+                          maxLength: 63
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                        readOnly:
+                          type: "boolean"
+                        recursiveReadOnly:
+                          type: "string"
+                        subPath:
+                          type: "string"
+                        subPathExpr:
+                          type: "string"
+                      type: "object"
+                      required:
+                      - "mountPath"
+                      - "name"
+                    maxItems: 16
+                    type: "array"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-list-map-keys:
+                    - "mountPath"
+                  volumes:
+                    description: "Additional volumes, as in kubectl explain pod.spec.volumes."
+                    items:
+                      properties:
+                        awsElasticBlockStore:
+                          properties:
+                            fsType:
+                              type: "string"
+                            partition:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            readOnly:
+                              type: "boolean"
+                            volumeID:
+                              type: "string"
+                          type: "object"
+                        azureDisk:
+                          properties:
+                            cachingMode:
+                              type: "string"
+                            diskName:
+                              type: "string"
+                            diskURI:
+                              type: "string"
+                            fsType:
+                              type: "string"
+                            kind:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        azureFile:
+                          properties:
+                            readOnly:
+                              type: "boolean"
+                            secretName:
+                              type: "string"
+                            shareName:
+                              type: "string"
+                          type: "object"
+                        cephfs:
+                          properties:
+                            monitors:
+                              items:
+                                type: "string"
+                              type: "array"
+                            path:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretFile:
+                              type: "string"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            user:
+                              type: "string"
+                          type: "object"
+                        cinder:
+                          properties:
+                            fsType:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            volumeID:
+                              type: "string"
+                          type: "object"
+                        configMap:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            items:
+                              items:
+                                properties:
+                                  key:
+                                    type: "string"
+                                  mode:
+                                    type: "integer"
+                                    minimum: 0
+                                    maximum: 2147483647
+                                  path:
+                                    type: "string"
+                                type: "object"
+                              type: "array"
+                            name:
+                              type: "string"
+                            optional:
+                              type: "boolean"
+                          type: "object"
+                        csi:
+                          properties:
+                            driver:
+                              type: "string"
+                            fsType:
+                              type: "string"
+                            nodePublishSecretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            readOnly:
+                              type: "boolean"
+                            volumeAttributes:
+                              additionalProperties:
+                                type: "string"
+                              type: "object"
+                          type: "object"
+                        downwardAPI:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            items:
+                              items:
+                                properties:
+                                  fieldRef:
+                                    properties:
+                                      apiVersion:
+                                        type: "string"
+                                      fieldPath:
+                                        type: "string"
+                                    type: "object"
+                                  mode:
+                                    type: "integer"
+                                    minimum: 0
+                                    maximum: 2147483647
+                                  path:
+                                    type: "string"
+                                  resourceFieldRef:
+                                    properties:
+                                      containerName:
+                                        type: "string"
+                                      divisor:
+                                        anyOf:
+                                        - type: "integer"
+                                        - type: "string"
+                                        x-kubernetes-int-or-string: true
+                                        minLength: 1
+                                      resource:
+                                        type: "string"
+                                    type: "object"
+                                type: "object"
+                              type: "array"
+                          type: "object"
+                        emptyDir:
+                          properties:
+                            medium:
+                              type: "string"
+                            sizeLimit:
+                              anyOf:
+                              - type: "integer"
+                              - type: "string"
+                              x-kubernetes-int-or-string: true
+                              minLength: 1
+                          type: "object"
+                        ephemeral:
+                          properties:
+                            volumeClaimTemplate:
+                              properties:
+                                metadata:
+                                  properties:
+                                    annotations:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                    creationTimestamp:
+                                      type: "string"
+                                    deletionGracePeriodSeconds:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                    deletionTimestamp:
+                                      type: "string"
+                                    finalizers:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    generateName:
+                                      type: "string"
+                                    generation:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                    labels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                    managedFields:
+                                      items:
+                                        properties:
+                                          apiVersion:
+                                            type: "string"
+                                          fieldsType:
+                                            type: "string"
+                                          fieldsV1:
+                                            type: "object"
+                                          manager:
+                                            type: "string"
+                                          operation:
+                                            type: "string"
+                                          subresource:
+                                            type: "string"
+                                          time:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    name:
+                                      type: "string"
+                                    namespace:
+                                      type: "string"
+                                    ownerReferences:
+                                      items:
+                                        properties:
+                                          apiVersion:
+                                            type: "string"
+                                          blockOwnerDeletion:
+                                            type: "boolean"
+                                          controller:
+                                            type: "boolean"
+                                          kind:
+                                            type: "string"
+                                          name:
+                                            type: "string"
+                                          uid:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    resourceVersion:
+                                      type: "string"
+                                    selfLink:
+                                      type: "string"
+                                    uid:
+                                      type: "string"
+                                  type: "object"
+                                spec:
+                                  properties:
+                                    accessModes:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    dataSource:
+                                      properties:
+                                        apiGroup:
+                                          type: "string"
+                                        kind:
+                                          type: "string"
+                                        name:
+                                          type: "string"
+                                      type: "object"
+                                    dataSourceRef:
+                                      properties:
+                                        apiGroup:
+                                          type: "string"
+                                        kind:
+                                          type: "string"
+                                        name:
+                                          type: "string"
+                                        namespace:
+                                          type: "string"
+                                      type: "object"
+                                    resources:
+                                      properties:
+                                        limits:
+                                          additionalProperties:
+                                            anyOf:
+                                            - type: "integer"
+                                            - type: "string"
+                                            x-kubernetes-int-or-string: true
+                                            minLength: 1
+                                          type: "object"
+                                        requests:
+                                          additionalProperties:
+                                            anyOf:
+                                            - type: "integer"
+                                            - type: "string"
+                                            x-kubernetes-int-or-string: true
+                                            minLength: 1
+                                          type: "object"
+                                      type: "object"
+                                    selector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    storageClassName:
+                                      type: "string"
+                                    volumeAttributesClassName:
+                                      type: "string"
+                                    volumeMode:
+                                      type: "string"
+                                    volumeName:
+                                      type: "string"
+                                  type: "object"
+                              type: "object"
+                          type: "object"
+                        fc:
+                          properties:
+                            fsType:
+                              type: "string"
+                            lun:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            readOnly:
+                              type: "boolean"
+                            targetWWNs:
+                              items:
+                                type: "string"
+                              type: "array"
+                            wwids:
+                              items:
+                                type: "string"
+                              type: "array"
+                          type: "object"
+                        flexVolume:
+                          properties:
+                            driver:
+                              type: "string"
+                            fsType:
+                              type: "string"
+                            options:
+                              additionalProperties:
+                                type: "string"
+                              type: "object"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                          type: "object"
+                        flocker:
+                          properties:
+                            datasetName:
+                              type: "string"
+                            datasetUUID:
+                              type: "string"
+                          type: "object"
+                        gcePersistentDisk:
+                          properties:
+                            fsType:
+                              type: "string"
+                            partition:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            pdName:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        gitRepo:
+                          properties:
+                            directory:
+                              type: "string"
+                            repository:
+                              type: "string"
+                            revision:
+                              type: "string"
+                          type: "object"
+                        glusterfs:
+                          properties:
+                            endpoints:
+                              type: "string"
+                            path:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        hostPath:
+                          properties:
+                            path:
+                              type: "string"
+                            type:
+                              type: "string"
+                          type: "object"
+                        image:
+                          properties:
+                            pullPolicy:
+                              type: "string"
+                            reference:
+                              type: "string"
+                          type: "object"
+                        iscsi:
+                          properties:
+                            chapAuthDiscovery:
+                              type: "boolean"
+                            chapAuthSession:
+                              type: "boolean"
+                            fsType:
+                              type: "string"
+                            initiatorName:
+                              type: "string"
+                            iqn:
+                              type: "string"
+                            iscsiInterface:
+                              type: "string"
+                            lun:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            portals:
+                              items:
+                                type: "string"
+                              type: "array"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            targetPortal:
+                              type: "string"
+                          type: "object"
+                        name:
+                          type: "string"
+                          maxLength: 63
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                        nfs:
+                          properties:
+                            path:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            server:
+                              type: "string"
+                          type: "object"
+                        persistentVolumeClaim:
+                          properties:
+                            claimName:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        photonPersistentDisk:
+                          properties:
+                            fsType:
+                              type: "string"
+                            pdID:
+                              type: "string"
+                          type: "object"
+                        portworxVolume:
+                          properties:
+                            fsType:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            volumeID:
+                              type: "string"
+                          type: "object"
+                        projected:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            sources:
+                              items:
+                                properties:
+                                  clusterTrustBundle:
+                                    properties:
+                                      labelSelector:
+                                        properties:
+                                          matchExpressions:
+                                            items:
+                                              properties:
+                                                key:
+                                                  type: "string"
+                                                operator:
+                                                  type: "string"
+                                                values:
+                                                  items:
+                                                    type: "string"
+                                                  type: "array"
+                                              type: "object"
+                                            type: "array"
+                                          matchLabels:
+                                            additionalProperties:
+                                              type: "string"
+                                            type: "object"
+                                        type: "object"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                      path:
+                                        type: "string"
+                                      signerName:
+                                        type: "string"
+                                    type: "object"
+                                  configMap:
+                                    properties:
+                                      items:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: "string"
+                                            mode:
+                                              type: "integer"
+                                              minimum: 0
+                                              maximum: 2147483647
+                                            path:
+                                              type: "string"
+                                          type: "object"
+                                        type: "array"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                  downwardAPI:
+                                    properties:
+                                      items:
+                                        items:
+                                          properties:
+                                            fieldRef:
+                                              properties:
+                                                apiVersion:
+                                                  type: "string"
+                                                fieldPath:
+                                                  type: "string"
+                                              type: "object"
+                                            mode:
+                                              type: "integer"
+                                              minimum: 0
+                                              maximum: 2147483647
+                                            path:
+                                              type: "string"
+                                            resourceFieldRef:
+                                              properties:
+                                                containerName:
+                                                  type: "string"
+                                                divisor:
+                                                  anyOf:
+                                                  - type: "integer"
+                                                  - type: "string"
+                                                  x-kubernetes-int-or-string: true
+                                                  minLength: 1
+                                                resource:
+                                                  type: "string"
+                                              type: "object"
+                                          type: "object"
+                                        type: "array"
+                                    type: "object"
+                                  secret:
+                                    properties:
+                                      items:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: "string"
+                                            mode:
+                                              type: "integer"
+                                              minimum: 0
+                                              maximum: 2147483647
+                                            path:
+                                              type: "string"
+                                          type: "object"
+                                        type: "array"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                  serviceAccountToken:
+                                    properties:
+                                      audience:
+                                        type: "string"
+                                      expirationSeconds:
+                                        type: "integer"
+                                        minimum: 0
+                                        maximum: 2147483647
+                                      path:
+                                        type: "string"
+                                    type: "object"
+                                type: "object"
+                              type: "array"
+                          type: "object"
+                        quobyte:
+                          properties:
+                            group:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            registry:
+                              type: "string"
+                            tenant:
+                              type: "string"
+                            user:
+                              type: "string"
+                            volume:
+                              type: "string"
+                          type: "object"
+                        rbd:
+                          properties:
+                            fsType:
+                              type: "string"
+                            image:
+                              type: "string"
+                            keyring:
+                              type: "string"
+                            monitors:
+                              items:
+                                type: "string"
+                              type: "array"
+                            pool:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            user:
+                              type: "string"
+                          type: "object"
+                        scaleIO:
+                          properties:
+                            fsType:
+                              type: "string"
+                            gateway:
+                              type: "string"
+                            protectionDomain:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            sslEnabled:
+                              type: "boolean"
+                            storageMode:
+                              type: "string"
+                            storagePool:
+                              type: "string"
+                            system:
+                              type: "string"
+                            volumeName:
+                              type: "string"
+                          type: "object"
+                        secret:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            items:
+                              items:
+                                properties:
+                                  key:
+                                    type: "string"
+                                  mode:
+                                    type: "integer"
+                                    minimum: 0
+                                    maximum: 2147483647
+                                  path:
+                                    type: "string"
+                                type: "object"
+                              type: "array"
+                            optional:
+                              type: "boolean"
+                            secretName:
+                              type: "string"
+                          type: "object"
+                        storageos:
+                          properties:
+                            fsType:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            volumeName:
+                              type: "string"
+                            volumeNamespace:
+                              type: "string"
+                          type: "object"
+                        vsphereVolume:
+                          properties:
+                            fsType:
+                              type: "string"
+                            storagePolicyID:
+                              type: "string"
+                            storagePolicyName:
+                              type: "string"
+                            volumePath:
+                              type: "string"
+                          type: "object"
+                      type: "object"
+                      required:
+                      - "name"
+                    maxItems: 16
+                    type: "array"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-list-map-keys:
+                    - "name"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "labels under app.kubernetes.io/ and ringhold.io/ belong to the operator"
                   rule: "self.labels.all(k, !k.startsWith('app.kubernetes.io/') && !k.startsWith('ringhold.io/'))"
-                - message: "RINGHOLD_ variables are set by the operator"
+                - message: "RINGHOLD_ variables are set by the operator; see spec.settings"
                   rule: "self.env.all(e, !e.name.startsWith('RINGHOLD_'))"
+                - message: "the volumes data, cluster-info, tmp and tls belong to the operator"
+                  rule: "!has(self.volumes) || self.volumes.all(v, !(v.name in ['data', 'cluster-info', 'tmp', 'tls']))"
+                - message: "each of volumeMounts needs the name of one of volumes"
+                  rule: "!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name))"
+                - message: "a mount in /data, /tmp, /opt/ringhold, /etc/ringhold or /etc/ringhold-tls would hide the server's files"
+                  rule: "!has(self.volumeMounts) || self.volumeMounts.all(m, !m.mountPath.matches('^/*(data|tmp|opt/ringhold|etc/ringhold(-tls)?)(/|$)'))"
+                - message: "a sidecar needs an image, and another name than kv-server"
+                  rule: "!has(self.sidecars) || self.sidecars.all(c, c.name != 'kv-server' && has(c.image))"
+                - message: "a sidecar can mount your volumes, tmp, and data with readOnly: true"
+                  rule: "!has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts) || c.volumeMounts.all(m, m.name == 'tmp' || (m.name == 'data' && has(m.readOnly) && m.readOnly) || (has(self.volumes) && self.volumes.exists(v, v.name == m.name))))"
               rebalance:
                 description: "How shards move from member to member."
                 default:
@@ -441,6 +2209,39 @@ spec:
                     minimum: 1.0
                     type: "integer"
                 type: "object"
+              settings:
+                description: "Settings of the server. One that is not set has the server's default. A change restarts the members one by one."
+                properties:
+                  compactionMibPerSecond:
+                    description: "MiB per second that the flushes and compactions of a member may write. 0 means no limit."
+                    maximum: 1000000.0
+                    minimum: 0.0
+                    type: "integer"
+                  diskFreeMibMin:
+                    description: "A member takes no writes when fewer MiB of its volume are free."
+                    maximum: 1000000.0
+                    minimum: 0.0
+                    type: "integer"
+                  historyMib:
+                    description: "MiB of these changes that each shard keeps."
+                    maximum: 1000000.0
+                    minimum: 1.0
+                    type: "integer"
+                  historyMinutes:
+                    description: "Minutes for which a shard keeps its changes for watchers and backups."
+                    maximum: 1000000.0
+                    minimum: 1.0
+                    type: "integer"
+                  httpHosts:
+                    description: "The only names, besides localhost and IP addresses, that the HTTP API answers to."
+                    items:
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      type: "string"
+                    maxItems: 32
+                    minItems: 1
+                    type: "array"
+                type: "object"
               shards:
                 description: "Number of shards of a new cluster. Shards are the parts that the keys are divided into. Each has one leader, which takes its writes. With more members than copies of each key, a rebalance splits shards until every member holds data. More shards make writes slower. You cannot change this field later.\nDefault: 1"
                 default: 1
@@ -477,6 +2278,15 @@ spec:
               tls:
                 description: "Encrypts everything that the members send and receive, and asks callers who they are. tls: {} is enough: the operator then makes and renews the certificates. If not set, whoever reaches a member can read and change everything. To add it to a running cluster, see allowPlaintext. You cannot remove it."
                 properties:
+                  additionalHosts:
+                    description: "More DNS names and IPv4 addresses for the members' certificate, such as that of a load balancer. The members use the new certificate within two minutes, without a restart."
+                    default: []
+                    items:
+                      maxLength: 253
+                      pattern: "^((\\*\\.)?([a-z0-9]([-a-z0-9]*[a-z0-9])?\\.)*[a-z]([-a-z0-9]*[a-z0-9])?|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\.){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9]))$"
+                      type: "string"
+                    maxItems: 32
+                    type: "array"
                   allowPlaintext:
                     description: "If true, members also accept connections without TLS, and these can read and change everything. Use it to add TLS to a running cluster, and set it to false when all applications use TLS. A change restarts the members one by one.\nDefault: false"
                     default: false
@@ -495,6 +2305,8 @@ spec:
                 x-kubernetes-validations:
                 - message: "rotateTime is for the operator's certificates; replace your own in their Secret"
                   rule: "!(has(self.secretName) && has(self.rotateTime))"
+                - message: "additionalHosts is for the operator's certificates; add the names to your own, with cert-manager in dnsNames or ipAddresses"
+                  rule: "!has(self.secretName) || size(self.additionalHosts) == 0"
               topology:
                 description: "How the members are spread over zones and machines. A change restarts them one by one."
                 default:
@@ -544,6 +2356,8 @@ spec:
               rule: "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))"
             - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
               rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
+            - message: "external needs tls without allowPlaintext, or everybody outside could read and change all data"
+              rule: "!has(self.external) || (has(self.tls) && !self.tls.allowPlaintext)"
             - message: "restoreFrom is only for a new cluster; for a running one use kv backup restore"
               rule: "has(oldSelf.restoreFrom) || !has(self.restoreFrom)"
           status:

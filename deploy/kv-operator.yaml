@@ -71,6 +71,51 @@ spec:
           spec:
             description: "The cluster that you want. The operator changes the cluster step by step until it is like this. The status says what it is doing."
             properties:
+              external:
+                description: "Opens the gRPC port to clients outside of Kubernetes, through the Service NAME-external. It needs tls. Put the address that these clients use into tls.additionalHosts. No member restarts."
+                properties:
+                  annotations:
+                    description: "Annotations of the Service, for example to ask your cloud for an internal load balancer."
+                    additionalProperties:
+                      type: "string"
+                    default: {}
+                    maxProperties: 32
+                    type: "object"
+                  externalTrafficPolicy:
+                    description: "Which machines take connections.\nCluster: All. Members and network policies see the address of a machine, not that of the client.\nLocal: Those with a ready member. The address of the client is kept.\nDefault: Cluster"
+                    default: "Cluster"
+                    enum:
+                    - "Cluster"
+                    - "Local"
+                    type: "string"
+                  loadBalancerClass:
+                    description: "Implementation of the load balancer. If not set, that of your cloud."
+                    maxLength: 253
+                    type: "string"
+                  loadBalancerSourceRanges:
+                    description: "Networks that may connect, for example 192.0.2.0/24. If empty, all may."
+                    default: []
+                    items:
+                      type: "string"
+                    maxItems: 64
+                    type: "array"
+                  nodePort:
+                    description: "Port on the machines. If not set, Kubernetes chooses one."
+                    maximum: 65535.0
+                    minimum: 1.0
+                    type: "integer"
+                  type:
+                    description: "Type of the Service.\nLoadBalancer: Port 7400 of a load balancer.\nNodePort: A port of the machines."
+                    enum:
+                    - "LoadBalancer"
+                    - "NodePort"
+                    type: "string"
+                required:
+                - "type"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "loadBalancerClass and loadBalancerSourceRanges need type: LoadBalancer"
+                  rule: "self.type == 'LoadBalancer' || (!has(self.loadBalancerClass) && size(self.loadBalancerSourceRanges) == 0)"
               failover:
                 description: "What happens when the disk of a member is lost: the member gets a new disk and copies its data from the other members."
                 default:
@@ -149,6 +194,341 @@ spec:
                   env: []
                   terminationGracePeriodSeconds: 60
                 properties:
+                  affinity:
+                    description: "Rules for the scheduler, as in kubectl explain pod.spec.affinity. The rule of topology.hosts is added to them."
+                    properties:
+                      nodeAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                preference:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                  type: "object"
+                                weight:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                              type: "object"
+                            type: "array"
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            properties:
+                              nodeSelectorTerms:
+                                items:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                  type: "object"
+                                type: "array"
+                            type: "object"
+                        type: "object"
+                      podAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    matchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    namespaces:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    topologyKey:
+                                      type: "string"
+                                  type: "object"
+                                weight:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                              type: "object"
+                            type: "array"
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                matchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                mismatchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                namespaces:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                topologyKey:
+                                  type: "string"
+                              type: "object"
+                            type: "array"
+                        type: "object"
+                      podAntiAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    matchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    namespaces:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    topologyKey:
+                                      type: "string"
+                                  type: "object"
+                                weight:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                              type: "object"
+                            type: "array"
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                matchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                mismatchLabelKeys:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: "string"
+                                          operator:
+                                            type: "string"
+                                          values:
+                                            items:
+                                              type: "string"
+                                            type: "array"
+                                        type: "object"
+                                      type: "array"
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                  type: "object"
+                                namespaces:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                topologyKey:
+                                  type: "string"
+                              type: "object"
+                            type: "array"
+                        type: "object"
+                    type: "object"
                   annotations:
                     description: "Additional annotations."
                     additionalProperties:
@@ -230,6 +610,624 @@ spec:
                     description: "Name of the PriorityClass of the pods. If not set, the default class of Kubernetes."
                     maxLength: 253
                     type: "string"
+                  sidecars:
+                    description: "Additional containers, as in kubectl explain pod.spec.containers. One without a securityContext gets that of the server. A member is ready only while its sidecars are."
+                    items:
+                      properties:
+                        args:
+                          items:
+                            type: "string"
+                          type: "array"
+                        command:
+                          items:
+                            type: "string"
+                          type: "array"
+                        env:
+                          items:
+                            properties:
+                              name:
+                                type: "string"
+                              value:
+                                type: "string"
+                              valueFrom:
+                                properties:
+                                  configMapKeyRef:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                  fieldRef:
+                                    properties:
+                                      apiVersion:
+                                        type: "string"
+                                      fieldPath:
+                                        type: "string"
+                                    type: "object"
+                                  resourceFieldRef:
+                                    properties:
+                                      containerName:
+                                        type: "string"
+                                      divisor:
+                                        anyOf:
+                                        - type: "integer"
+                                        - type: "string"
+                                        x-kubernetes-int-or-string: true
+                                        minLength: 1
+                                      resource:
+                                        type: "string"
+                                    type: "object"
+                                  secretKeyRef:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                type: "object"
+                            type: "object"
+                          type: "array"
+                        envFrom:
+                          items:
+                            properties:
+                              configMapRef:
+                                properties:
+                                  name:
+                                    type: "string"
+                                  optional:
+                                    type: "boolean"
+                                type: "object"
+                              prefix:
+                                type: "string"
+                              secretRef:
+                                properties:
+                                  name:
+                                    type: "string"
+                                  optional:
+                                    type: "boolean"
+                                type: "object"
+                            type: "object"
+                          type: "array"
+                        image:
+                          type: "string"
+                        imagePullPolicy:
+                          type: "string"
+                        lifecycle:
+                          properties:
+                            postStart:
+                              properties:
+                                exec:
+                                  properties:
+                                    command:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                  type: "object"
+                                httpGet:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    httpHeaders:
+                                      items:
+                                        properties:
+                                          name:
+                                            type: "string"
+                                          value:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    path:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                    scheme:
+                                      type: "string"
+                                  type: "object"
+                                sleep:
+                                  properties:
+                                    seconds:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                  type: "object"
+                                tcpSocket:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                  type: "object"
+                              type: "object"
+                            preStop:
+                              properties:
+                                exec:
+                                  properties:
+                                    command:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                  type: "object"
+                                httpGet:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    httpHeaders:
+                                      items:
+                                        properties:
+                                          name:
+                                            type: "string"
+                                          value:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    path:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                    scheme:
+                                      type: "string"
+                                  type: "object"
+                                sleep:
+                                  properties:
+                                    seconds:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                  type: "object"
+                                tcpSocket:
+                                  properties:
+                                    host:
+                                      type: "string"
+                                    port:
+                                      anyOf:
+                                      - type: "integer"
+                                      - type: "string"
+                                      x-kubernetes-int-or-string: true
+                                      minLength: 1
+                                  type: "object"
+                              type: "object"
+                            stopSignal:
+                              type: "string"
+                          type: "object"
+                        livenessProbe:
+                          properties:
+                            exec:
+                              properties:
+                                command:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            failureThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            grpc:
+                              properties:
+                                port:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                                service:
+                                  type: "string"
+                              type: "object"
+                            httpGet:
+                              properties:
+                                host:
+                                  type: "string"
+                                httpHeaders:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: "string"
+                                      value:
+                                        type: "string"
+                                    type: "object"
+                                  type: "array"
+                                path:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                                scheme:
+                                  type: "string"
+                              type: "object"
+                            initialDelaySeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            periodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            successThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            tcpSocket:
+                              properties:
+                                host:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                              type: "object"
+                            terminationGracePeriodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            timeoutSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                          type: "object"
+                        name:
+                          type: "string"
+                          maxLength: 63
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                        ports:
+                          items:
+                            properties:
+                              containerPort:
+                                type: "integer"
+                                minimum: 0
+                                maximum: 2147483647
+                              hostIP:
+                                type: "string"
+                              hostPort:
+                                type: "integer"
+                                minimum: 0
+                                maximum: 2147483647
+                              name:
+                                type: "string"
+                              protocol:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        readinessProbe:
+                          properties:
+                            exec:
+                              properties:
+                                command:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            failureThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            grpc:
+                              properties:
+                                port:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                                service:
+                                  type: "string"
+                              type: "object"
+                            httpGet:
+                              properties:
+                                host:
+                                  type: "string"
+                                httpHeaders:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: "string"
+                                      value:
+                                        type: "string"
+                                    type: "object"
+                                  type: "array"
+                                path:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                                scheme:
+                                  type: "string"
+                              type: "object"
+                            initialDelaySeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            periodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            successThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            tcpSocket:
+                              properties:
+                                host:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                              type: "object"
+                            terminationGracePeriodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            timeoutSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                          type: "object"
+                        resizePolicy:
+                          items:
+                            properties:
+                              resourceName:
+                                type: "string"
+                              restartPolicy:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        resources:
+                          properties:
+                            claims:
+                              items:
+                                properties:
+                                  name:
+                                    type: "string"
+                                  request:
+                                    type: "string"
+                                type: "object"
+                              type: "array"
+                            limits:
+                              additionalProperties:
+                                anyOf:
+                                - type: "integer"
+                                - type: "string"
+                                x-kubernetes-int-or-string: true
+                                minLength: 1
+                              type: "object"
+                            requests:
+                              additionalProperties:
+                                anyOf:
+                                - type: "integer"
+                                - type: "string"
+                                x-kubernetes-int-or-string: true
+                                minLength: 1
+                              type: "object"
+                          type: "object"
+                        restartPolicy:
+                          type: "string"
+                        securityContext:
+                          properties:
+                            allowPrivilegeEscalation:
+                              type: "boolean"
+                            appArmorProfile:
+                              properties:
+                                localhostProfile:
+                                  type: "string"
+                                type:
+                                  type: "string"
+                              type: "object"
+                            capabilities:
+                              properties:
+                                add:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                                drop:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            privileged:
+                              type: "boolean"
+                            procMount:
+                              type: "string"
+                            readOnlyRootFilesystem:
+                              type: "boolean"
+                            runAsGroup:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            runAsNonRoot:
+                              type: "boolean"
+                            runAsUser:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            seLinuxOptions:
+                              properties:
+                                level:
+                                  type: "string"
+                                role:
+                                  type: "string"
+                                type:
+                                  type: "string"
+                                user:
+                                  type: "string"
+                              type: "object"
+                            seccompProfile:
+                              properties:
+                                localhostProfile:
+                                  type: "string"
+                                type:
+                                  type: "string"
+                              type: "object"
+                            windowsOptions:
+                              properties:
+                                gmsaCredentialSpec:
+                                  type: "string"
+                                gmsaCredentialSpecName:
+                                  type: "string"
+                                hostProcess:
+                                  type: "boolean"
+                                runAsUserName:
+                                  type: "string"
+                              type: "object"
+                          type: "object"
+                        startupProbe:
+                          properties:
+                            exec:
+                              properties:
+                                command:
+                                  items:
+                                    type: "string"
+                                  type: "array"
+                              type: "object"
+                            failureThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            grpc:
+                              properties:
+                                port:
+                                  type: "integer"
+                                  minimum: 0
+                                  maximum: 2147483647
+                                service:
+                                  type: "string"
+                              type: "object"
+                            httpGet:
+                              properties:
+                                host:
+                                  type: "string"
+                                httpHeaders:
+                                  items:
+                                    properties:
+                                      name:
+                                        type: "string"
+                                      value:
+                                        type: "string"
+                                    type: "object"
+                                  type: "array"
+                                path:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                                scheme:
+                                  type: "string"
+                              type: "object"
+                            initialDelaySeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            periodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            successThreshold:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            tcpSocket:
+                              properties:
+                                host:
+                                  type: "string"
+                                port:
+                                  anyOf:
+                                  - type: "integer"
+                                  - type: "string"
+                                  x-kubernetes-int-or-string: true
+                                  minLength: 1
+                              type: "object"
+                            terminationGracePeriodSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            timeoutSeconds:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                          type: "object"
+                        stdin:
+                          type: "boolean"
+                        stdinOnce:
+                          type: "boolean"
+                        terminationMessagePath:
+                          type: "string"
+                        terminationMessagePolicy:
+                          type: "string"
+                        tty:
+                          type: "boolean"
+                        volumeDevices:
+                          items:
+                            properties:
+                              devicePath:
+                                type: "string"
+                              name:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        volumeMounts:
+                          items:
+                            properties:
+                              mountPath:
+                                type: "string"
+                                maxLength: 1024
+                              mountPropagation:
+                                type: "string"
+                              name:
+                                type: "string"
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              readOnly:
+                                type: "boolean"
+                              recursiveReadOnly:
+                                type: "string"
+                              subPath:
+                                type: "string"
+                              subPathExpr:
+                                type: "string"
+                            type: "object"
+                            required:
+                            - "mountPath"
+                            - "name"
+                          type: "array"
+                          x-kubernetes-list-type: "map"
+                          x-kubernetes-list-map-keys:
+                          - "mountPath"
+                          maxItems: 16
+                        workingDir:
+                          type: "string"
+                      type: "object"
+                      required:
+                      - "name"
+                    maxItems: 8
+                    type: "array"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-list-map-keys:
+                    - "name"
                   terminationGracePeriodSeconds:
                     description: "Seconds that a pod has to stop before it is killed. It passes its leaderships on and closes its data in this time.\nDefault: 60"
                     default: 60
@@ -254,12 +1252,782 @@ spec:
                       type: "object"
                     maxItems: 32
                     type: "array"
+                  volumeMounts:
+                    description: "Where the server sees these volumes, as in kubectl explain pod.spec.containers.volumeMounts."
+                    items:
+                      properties:
+                        mountPath:
+                          type: "string"
+                          maxLength: 1024
+                        mountPropagation:
+                          type: "string"
+                        name:
+                          type: "string"
+                          maxLength: 63
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                        readOnly:
+                          type: "boolean"
+                        recursiveReadOnly:
+                          type: "string"
+                        subPath:
+                          type: "string"
+                        subPathExpr:
+                          type: "string"
+                      type: "object"
+                      required:
+                      - "mountPath"
+                      - "name"
+                    maxItems: 16
+                    type: "array"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-list-map-keys:
+                    - "mountPath"
+                  volumes:
+                    description: "Additional volumes, as in kubectl explain pod.spec.volumes."
+                    items:
+                      properties:
+                        awsElasticBlockStore:
+                          properties:
+                            fsType:
+                              type: "string"
+                            partition:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            readOnly:
+                              type: "boolean"
+                            volumeID:
+                              type: "string"
+                          type: "object"
+                        azureDisk:
+                          properties:
+                            cachingMode:
+                              type: "string"
+                            diskName:
+                              type: "string"
+                            diskURI:
+                              type: "string"
+                            fsType:
+                              type: "string"
+                            kind:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        azureFile:
+                          properties:
+                            readOnly:
+                              type: "boolean"
+                            secretName:
+                              type: "string"
+                            shareName:
+                              type: "string"
+                          type: "object"
+                        cephfs:
+                          properties:
+                            monitors:
+                              items:
+                                type: "string"
+                              type: "array"
+                            path:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretFile:
+                              type: "string"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            user:
+                              type: "string"
+                          type: "object"
+                        cinder:
+                          properties:
+                            fsType:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            volumeID:
+                              type: "string"
+                          type: "object"
+                        configMap:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            items:
+                              items:
+                                properties:
+                                  key:
+                                    type: "string"
+                                  mode:
+                                    type: "integer"
+                                    minimum: 0
+                                    maximum: 2147483647
+                                  path:
+                                    type: "string"
+                                type: "object"
+                              type: "array"
+                            name:
+                              type: "string"
+                            optional:
+                              type: "boolean"
+                          type: "object"
+                        csi:
+                          properties:
+                            driver:
+                              type: "string"
+                            fsType:
+                              type: "string"
+                            nodePublishSecretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            readOnly:
+                              type: "boolean"
+                            volumeAttributes:
+                              additionalProperties:
+                                type: "string"
+                              type: "object"
+                          type: "object"
+                        downwardAPI:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            items:
+                              items:
+                                properties:
+                                  fieldRef:
+                                    properties:
+                                      apiVersion:
+                                        type: "string"
+                                      fieldPath:
+                                        type: "string"
+                                    type: "object"
+                                  mode:
+                                    type: "integer"
+                                    minimum: 0
+                                    maximum: 2147483647
+                                  path:
+                                    type: "string"
+                                  resourceFieldRef:
+                                    properties:
+                                      containerName:
+                                        type: "string"
+                                      divisor:
+                                        anyOf:
+                                        - type: "integer"
+                                        - type: "string"
+                                        x-kubernetes-int-or-string: true
+                                        minLength: 1
+                                      resource:
+                                        type: "string"
+                                    type: "object"
+                                type: "object"
+                              type: "array"
+                          type: "object"
+                        emptyDir:
+                          properties:
+                            medium:
+                              type: "string"
+                            sizeLimit:
+                              anyOf:
+                              - type: "integer"
+                              - type: "string"
+                              x-kubernetes-int-or-string: true
+                              minLength: 1
+                          type: "object"
+                        ephemeral:
+                          properties:
+                            volumeClaimTemplate:
+                              properties:
+                                metadata:
+                                  properties:
+                                    annotations:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                    creationTimestamp:
+                                      type: "string"
+                                    deletionGracePeriodSeconds:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                    deletionTimestamp:
+                                      type: "string"
+                                    finalizers:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    generateName:
+                                      type: "string"
+                                    generation:
+                                      type: "integer"
+                                      minimum: 0
+                                      maximum: 2147483647
+                                    labels:
+                                      additionalProperties:
+                                        type: "string"
+                                      type: "object"
+                                    managedFields:
+                                      items:
+                                        properties:
+                                          apiVersion:
+                                            type: "string"
+                                          fieldsType:
+                                            type: "string"
+                                          fieldsV1:
+                                            type: "object"
+                                          manager:
+                                            type: "string"
+                                          operation:
+                                            type: "string"
+                                          subresource:
+                                            type: "string"
+                                          time:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    name:
+                                      type: "string"
+                                    namespace:
+                                      type: "string"
+                                    ownerReferences:
+                                      items:
+                                        properties:
+                                          apiVersion:
+                                            type: "string"
+                                          blockOwnerDeletion:
+                                            type: "boolean"
+                                          controller:
+                                            type: "boolean"
+                                          kind:
+                                            type: "string"
+                                          name:
+                                            type: "string"
+                                          uid:
+                                            type: "string"
+                                        type: "object"
+                                      type: "array"
+                                    resourceVersion:
+                                      type: "string"
+                                    selfLink:
+                                      type: "string"
+                                    uid:
+                                      type: "string"
+                                  type: "object"
+                                spec:
+                                  properties:
+                                    accessModes:
+                                      items:
+                                        type: "string"
+                                      type: "array"
+                                    dataSource:
+                                      properties:
+                                        apiGroup:
+                                          type: "string"
+                                        kind:
+                                          type: "string"
+                                        name:
+                                          type: "string"
+                                      type: "object"
+                                    dataSourceRef:
+                                      properties:
+                                        apiGroup:
+                                          type: "string"
+                                        kind:
+                                          type: "string"
+                                        name:
+                                          type: "string"
+                                        namespace:
+                                          type: "string"
+                                      type: "object"
+                                    resources:
+                                      properties:
+                                        limits:
+                                          additionalProperties:
+                                            anyOf:
+                                            - type: "integer"
+                                            - type: "string"
+                                            x-kubernetes-int-or-string: true
+                                            minLength: 1
+                                          type: "object"
+                                        requests:
+                                          additionalProperties:
+                                            anyOf:
+                                            - type: "integer"
+                                            - type: "string"
+                                            x-kubernetes-int-or-string: true
+                                            minLength: 1
+                                          type: "object"
+                                      type: "object"
+                                    selector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: "string"
+                                              operator:
+                                                type: "string"
+                                              values:
+                                                items:
+                                                  type: "string"
+                                                type: "array"
+                                            type: "object"
+                                          type: "array"
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: "string"
+                                          type: "object"
+                                      type: "object"
+                                    storageClassName:
+                                      type: "string"
+                                    volumeAttributesClassName:
+                                      type: "string"
+                                    volumeMode:
+                                      type: "string"
+                                    volumeName:
+                                      type: "string"
+                                  type: "object"
+                              type: "object"
+                          type: "object"
+                        fc:
+                          properties:
+                            fsType:
+                              type: "string"
+                            lun:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            readOnly:
+                              type: "boolean"
+                            targetWWNs:
+                              items:
+                                type: "string"
+                              type: "array"
+                            wwids:
+                              items:
+                                type: "string"
+                              type: "array"
+                          type: "object"
+                        flexVolume:
+                          properties:
+                            driver:
+                              type: "string"
+                            fsType:
+                              type: "string"
+                            options:
+                              additionalProperties:
+                                type: "string"
+                              type: "object"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                          type: "object"
+                        flocker:
+                          properties:
+                            datasetName:
+                              type: "string"
+                            datasetUUID:
+                              type: "string"
+                          type: "object"
+                        gcePersistentDisk:
+                          properties:
+                            fsType:
+                              type: "string"
+                            partition:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            pdName:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        gitRepo:
+                          properties:
+                            directory:
+                              type: "string"
+                            repository:
+                              type: "string"
+                            revision:
+                              type: "string"
+                          type: "object"
+                        glusterfs:
+                          properties:
+                            endpoints:
+                              type: "string"
+                            path:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        hostPath:
+                          properties:
+                            path:
+                              type: "string"
+                            type:
+                              type: "string"
+                          type: "object"
+                        image:
+                          properties:
+                            pullPolicy:
+                              type: "string"
+                            reference:
+                              type: "string"
+                          type: "object"
+                        iscsi:
+                          properties:
+                            chapAuthDiscovery:
+                              type: "boolean"
+                            chapAuthSession:
+                              type: "boolean"
+                            fsType:
+                              type: "string"
+                            initiatorName:
+                              type: "string"
+                            iqn:
+                              type: "string"
+                            iscsiInterface:
+                              type: "string"
+                            lun:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            portals:
+                              items:
+                                type: "string"
+                              type: "array"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            targetPortal:
+                              type: "string"
+                          type: "object"
+                        name:
+                          type: "string"
+                          maxLength: 63
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                        nfs:
+                          properties:
+                            path:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            server:
+                              type: "string"
+                          type: "object"
+                        persistentVolumeClaim:
+                          properties:
+                            claimName:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                          type: "object"
+                        photonPersistentDisk:
+                          properties:
+                            fsType:
+                              type: "string"
+                            pdID:
+                              type: "string"
+                          type: "object"
+                        portworxVolume:
+                          properties:
+                            fsType:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            volumeID:
+                              type: "string"
+                          type: "object"
+                        projected:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            sources:
+                              items:
+                                properties:
+                                  clusterTrustBundle:
+                                    properties:
+                                      labelSelector:
+                                        properties:
+                                          matchExpressions:
+                                            items:
+                                              properties:
+                                                key:
+                                                  type: "string"
+                                                operator:
+                                                  type: "string"
+                                                values:
+                                                  items:
+                                                    type: "string"
+                                                  type: "array"
+                                              type: "object"
+                                            type: "array"
+                                          matchLabels:
+                                            additionalProperties:
+                                              type: "string"
+                                            type: "object"
+                                        type: "object"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                      path:
+                                        type: "string"
+                                      signerName:
+                                        type: "string"
+                                    type: "object"
+                                  configMap:
+                                    properties:
+                                      items:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: "string"
+                                            mode:
+                                              type: "integer"
+                                              minimum: 0
+                                              maximum: 2147483647
+                                            path:
+                                              type: "string"
+                                          type: "object"
+                                        type: "array"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                  downwardAPI:
+                                    properties:
+                                      items:
+                                        items:
+                                          properties:
+                                            fieldRef:
+                                              properties:
+                                                apiVersion:
+                                                  type: "string"
+                                                fieldPath:
+                                                  type: "string"
+                                              type: "object"
+                                            mode:
+                                              type: "integer"
+                                              minimum: 0
+                                              maximum: 2147483647
+                                            path:
+                                              type: "string"
+                                            resourceFieldRef:
+                                              properties:
+                                                containerName:
+                                                  type: "string"
+                                                divisor:
+                                                  anyOf:
+                                                  - type: "integer"
+                                                  - type: "string"
+                                                  x-kubernetes-int-or-string: true
+                                                  minLength: 1
+                                                resource:
+                                                  type: "string"
+                                              type: "object"
+                                          type: "object"
+                                        type: "array"
+                                    type: "object"
+                                  secret:
+                                    properties:
+                                      items:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: "string"
+                                            mode:
+                                              type: "integer"
+                                              minimum: 0
+                                              maximum: 2147483647
+                                            path:
+                                              type: "string"
+                                          type: "object"
+                                        type: "array"
+                                      name:
+                                        type: "string"
+                                      optional:
+                                        type: "boolean"
+                                    type: "object"
+                                  serviceAccountToken:
+                                    properties:
+                                      audience:
+                                        type: "string"
+                                      expirationSeconds:
+                                        type: "integer"
+                                        minimum: 0
+                                        maximum: 2147483647
+                                      path:
+                                        type: "string"
+                                    type: "object"
+                                type: "object"
+                              type: "array"
+                          type: "object"
+                        quobyte:
+                          properties:
+                            group:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            registry:
+                              type: "string"
+                            tenant:
+                              type: "string"
+                            user:
+                              type: "string"
+                            volume:
+                              type: "string"
+                          type: "object"
+                        rbd:
+                          properties:
+                            fsType:
+                              type: "string"
+                            image:
+                              type: "string"
+                            keyring:
+                              type: "string"
+                            monitors:
+                              items:
+                                type: "string"
+                              type: "array"
+                            pool:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            user:
+                              type: "string"
+                          type: "object"
+                        scaleIO:
+                          properties:
+                            fsType:
+                              type: "string"
+                            gateway:
+                              type: "string"
+                            protectionDomain:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            sslEnabled:
+                              type: "boolean"
+                            storageMode:
+                              type: "string"
+                            storagePool:
+                              type: "string"
+                            system:
+                              type: "string"
+                            volumeName:
+                              type: "string"
+                          type: "object"
+                        secret:
+                          properties:
+                            defaultMode:
+                              type: "integer"
+                              minimum: 0
+                              maximum: 2147483647
+                            items:
+                              items:
+                                properties:
+                                  key:
+                                    type: "string"
+                                  mode:
+                                    type: "integer"
+                                    minimum: 0
+                                    maximum: 2147483647
+                                  path:
+                                    type: "string"
+                                type: "object"
+                              type: "array"
+                            optional:
+                              type: "boolean"
+                            secretName:
+                              type: "string"
+                          type: "object"
+                        storageos:
+                          properties:
+                            fsType:
+                              type: "string"
+                            readOnly:
+                              type: "boolean"
+                            secretRef:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            volumeName:
+                              type: "string"
+                            volumeNamespace:
+                              type: "string"
+                          type: "object"
+                        vsphereVolume:
+                          properties:
+                            fsType:
+                              type: "string"
+                            storagePolicyID:
+                              type: "string"
+                            storagePolicyName:
+                              type: "string"
+                            volumePath:
+                              type: "string"
+                          type: "object"
+                      type: "object"
+                      required:
+                      - "name"
+                    maxItems: 16
+                    type: "array"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-list-map-keys:
+                    - "name"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "labels under app.kubernetes.io/ and ringhold.io/ belong to the operator"
                   rule: "self.labels.all(k, !k.startsWith('app.kubernetes.io/') && !k.startsWith('ringhold.io/'))"
-                - message: "RINGHOLD_ variables are set by the operator"
+                - message: "RINGHOLD_ variables are set by the operator; see spec.settings"
                   rule: "self.env.all(e, !e.name.startsWith('RINGHOLD_'))"
+                - message: "the volumes data, cluster-info, tmp and tls belong to the operator"
+                  rule: "!has(self.volumes) || self.volumes.all(v, !(v.name in ['data', 'cluster-info', 'tmp', 'tls']))"
+                - message: "each of volumeMounts needs the name of one of volumes"
+                  rule: "!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name))"
+                - message: "a mount in /data, /tmp, /opt/ringhold, /etc/ringhold or /etc/ringhold-tls would hide the server's files"
+                  rule: "!has(self.volumeMounts) || self.volumeMounts.all(m, !m.mountPath.matches('^/*(data|tmp|opt/ringhold|etc/ringhold(-tls)?)(/|$)'))"
+                - message: "a sidecar needs an image, and another name than kv-server"
+                  rule: "!has(self.sidecars) || self.sidecars.all(c, c.name != 'kv-server' && has(c.image))"
+                - message: "a sidecar can mount your volumes, tmp, and data with readOnly: true"
+                  rule: "!has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts) || c.volumeMounts.all(m, m.name == 'tmp' || (m.name == 'data' && has(m.readOnly) && m.readOnly) || (has(self.volumes) && self.volumes.exists(v, v.name == m.name))))"
               rebalance:
                 description: "How shards move from member to member."
                 default:
@@ -449,6 +2217,39 @@ spec:
                     minimum: 1.0
                     type: "integer"
                 type: "object"
+              settings:
+                description: "Settings of the server. One that is not set has the server's default. A change restarts the members one by one."
+                properties:
+                  compactionMibPerSecond:
+                    description: "MiB per second that the flushes and compactions of a member may write. 0 means no limit."
+                    maximum: 1000000.0
+                    minimum: 0.0
+                    type: "integer"
+                  diskFreeMibMin:
+                    description: "A member takes no writes when fewer MiB of its volume are free."
+                    maximum: 1000000.0
+                    minimum: 0.0
+                    type: "integer"
+                  historyMib:
+                    description: "MiB of these changes that each shard keeps."
+                    maximum: 1000000.0
+                    minimum: 1.0
+                    type: "integer"
+                  historyMinutes:
+                    description: "Minutes for which a shard keeps its changes for watchers and backups."
+                    maximum: 1000000.0
+                    minimum: 1.0
+                    type: "integer"
+                  httpHosts:
+                    description: "The only names, besides localhost and IP addresses, that the HTTP API answers to."
+                    items:
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      type: "string"
+                    maxItems: 32
+                    minItems: 1
+                    type: "array"
+                type: "object"
               shards:
                 description: "Number of shards of a new cluster. Shards are the parts that the keys are divided into. Each has one leader, which takes its writes. With more members than copies of each key, a rebalance splits shards until every member holds data. More shards make writes slower. You cannot change this field later.\nDefault: 1"
                 default: 1
@@ -485,6 +2286,15 @@ spec:
               tls:
                 description: "Encrypts everything that the members send and receive, and asks callers who they are. tls: {} is enough: the operator then makes and renews the certificates. If not set, whoever reaches a member can read and change everything. To add it to a running cluster, see allowPlaintext. You cannot remove it."
                 properties:
+                  additionalHosts:
+                    description: "More DNS names and IPv4 addresses for the members' certificate, such as that of a load balancer. The members use the new certificate within two minutes, without a restart."
+                    default: []
+                    items:
+                      maxLength: 253
+                      pattern: "^((\\*\\.)?([a-z0-9]([-a-z0-9]*[a-z0-9])?\\.)*[a-z]([-a-z0-9]*[a-z0-9])?|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\.){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9]))$"
+                      type: "string"
+                    maxItems: 32
+                    type: "array"
                   allowPlaintext:
                     description: "If true, members also accept connections without TLS, and these can read and change everything. Use it to add TLS to a running cluster, and set it to false when all applications use TLS. A change restarts the members one by one.\nDefault: false"
                     default: false
@@ -503,6 +2313,8 @@ spec:
                 x-kubernetes-validations:
                 - message: "rotateTime is for the operator's certificates; replace your own in their Secret"
                   rule: "!(has(self.secretName) && has(self.rotateTime))"
+                - message: "additionalHosts is for the operator's certificates; add the names to your own, with cert-manager in dnsNames or ipAddresses"
+                  rule: "!has(self.secretName) || size(self.additionalHosts) == 0"
               topology:
                 description: "How the members are spread over zones and machines. A change restarts them one by one."
                 default:
@@ -552,6 +2364,8 @@ spec:
               rule: "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))"
             - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
               rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
+            - message: "external needs tls without allowPlaintext, or everybody outside could read and change all data"
+              rule: "!has(self.external) || (has(self.tls) && !self.tls.allowPlaintext)"
             - message: "restoreFrom is only for a new cluster; for a running one use kv backup restore"
               rule: "has(oldSelf.restoreFrom) || !has(self.restoreFrom)"
           status:
@@ -764,6 +2578,165 @@ spec:
         labelSelectorPath: ".status.labelSelector"
         specReplicasPath: ".spec.replicas"
         statusReplicasPath: ".status.replicas"
+      status: {}
+---
+apiVersion: "apiextensions.k8s.io/v1"
+kind: "CustomResourceDefinition"
+metadata:
+  name: "kvkeyspaces.ringhold.io"
+spec:
+  group: "ringhold.io"
+  names:
+    kind: "KvKeyspace"
+    plural: "kvkeyspaces"
+    singular: "kvkeyspace"
+  scope: "Namespaced"
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: ".spec.cluster"
+      name: "Cluster"
+      priority: 0
+      type: "string"
+      description: "Name of the KvCluster. You cannot change it later."
+    - jsonPath: ".status.conditions[0].status"
+      name: "Ready"
+      priority: 0
+      type: "string"
+    - jsonPath: ".status.conditions[0].message"
+      name: "Status"
+      priority: 0
+      type: "string"
+    name: "v1alpha1"
+    schema:
+      openAPIV3Schema:
+        description: "A keyspace in a KvCluster of the same namespace. The keyspace has the name of this resource."
+        properties:
+          spec:
+            description: "The keyspace that you want. The operator undoes changes that you make to its quota and quorums with kv keyspace."
+            properties:
+              cluster:
+                description: "Name of the KvCluster. You cannot change it later."
+                maxLength: 40
+                minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                type: "string"
+              mode:
+                description: "How writes are replicated. You cannot change it later.\nStrong: Linearizable. Each write needs a majority.\nAvailable: Takes writes without a majority.\nDefault: Strong"
+                default: "Strong"
+                enum:
+                - "Available"
+                - "Strong"
+                type: "string"
+              policy:
+                description: "What becomes of concurrent writes in an Available keyspace. If not set, Siblings. You cannot change it later.\nSiblings: A read returns all of them.\nLastWriteWinsMayLoseData: The latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
+                enum:
+                - "AddWinsSet"
+                - "Counter"
+                - "LastWriteWinsMayLoseData"
+                - "Siblings"
+                type: "string"
+              quorums:
+                description: "N, R and W of an Available keyspace. If not set, a new keyspace gets the replicationFactor of the cluster and majorities, and an existing one keeps what it has."
+                properties:
+                  read:
+                    description: "R, the number of replicas that must answer a read."
+                    maximum: 200.0
+                    minimum: 1.0
+                    type: "integer"
+                  replicas:
+                    description: "N, the number of members that store each key."
+                    maximum: 200.0
+                    minimum: 1.0
+                    type: "integer"
+                  write:
+                    description: "W, the number of replicas that must store a write."
+                    maximum: 200.0
+                    minimum: 1.0
+                    type: "integer"
+                required:
+                - "read"
+                - "replicas"
+                - "write"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "read and write cannot be more than replicas"
+                  rule: "self.read <= self.replicas && self.write <= self.replicas"
+              quota:
+                description: "A Strong keyspace that has reached its quota refuses puts. If not set, there is no limit."
+                properties:
+                  bytes:
+                    description: "Size of all keys and values, for example 10Gi: one copy, not compressed. 0 means no limit."
+                    anyOf:
+                    - type: "integer"
+                    - type: "string"
+                    x-kubernetes-int-or-string: true
+                  keys:
+                    description: "Number of keys. 0 means no limit.\nDefault: 0"
+                    default: 0
+                    minimum: 0.0
+                    type: "integer"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "quota.bytes is an amount of bytes, for example 10Gi"
+                  rule: "!has(self.bytes) || string(self.bytes).matches('^[0-9]{1,15}$|^[0-9]{1,6}([.][0-9]{1,3})?([kMGT]|[KMGT]i)$')"
+              whenDeleted:
+                description: "What happens to the keyspace when this resource is deleted.\nRetain: The keyspace and its keys stay.\nDelete: The keyspace is dropped with all its keys, but only if this resource has created it.\nDefault: Retain"
+                default: "Retain"
+                enum:
+                - "Delete"
+                - "Retain"
+                type: "string"
+            required:
+            - "cluster"
+            type: "object"
+            x-kubernetes-validations:
+            - message: "you cannot change cluster; make a new KvKeyspace"
+              rule: "self.cluster == oldSelf.cluster"
+            - message: "mode and policy are fixed when the keyspace is created"
+              rule: "self.mode == oldSelf.mode && (has(self.policy) ? self.policy : 'Siblings') == (has(oldSelf.policy) ? oldSelf.policy : 'Siblings')"
+            - message: "policy and quorums need mode: Available"
+              rule: "self.mode == 'Available' || !(has(self.policy) || has(self.quorums))"
+            - message: "quota needs mode: Strong"
+              rule: "self.mode == 'Strong' || !has(self.quota)"
+          status:
+            description: "Whether the cluster has the keyspace as this resource describes it."
+            properties:
+              conditions:
+                description: "One condition, Ready. If it is false, its message says why."
+                items:
+                  properties:
+                    lastTransitionTime:
+                      type: "string"
+                    message:
+                      type: "string"
+                    observedGeneration:
+                      type: "integer"
+                    reason:
+                      type: "string"
+                    status:
+                      type: "string"
+                    type:
+                      type: "string"
+                  type: "object"
+                  required:
+                  - "type"
+                type: "array"
+                x-kubernetes-list-type: "map"
+                x-kubernetes-list-map-keys:
+                - "type"
+              createdId:
+                description: "The id of the cluster and of the keyspace that this resource has created. whenDeleted: Delete drops no other keyspace."
+                type: "string"
+            type: "object"
+        type: "object"
+        x-kubernetes-validations:
+        - message: "the name of a keyspace has at most 63 characters, and no dot"
+          rule: "size(self.metadata.name) <= 63 && !self.metadata.name.contains('.')"
+        required:
+        - "spec"
+    served: true
+    storage: true
+    subresources:
       status: {}
 ---
 apiVersion: "apiextensions.k8s.io/v1"
@@ -1117,6 +3090,12 @@ spec:
               lastVerifiedRestore:
                 description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
                 type: "string"
+              restorableFrom:
+                description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
+                type: "string"
+              restorableUntil:
+                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
+                type: "string"
             type: "object"
         type: "object"
         x-kubernetes-validations:
@@ -1184,6 +3163,11 @@ spec:
                 default: 7
                 minimum: 1.0
                 type: "integer"
+              keepDays:
+                description: "The backups and the log also stay that are needed to restore this many days. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
+                maximum: 36500.0
+                minimum: 1.0
+                type: "integer"
               mibPerSecond:
                 description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
@@ -1246,6 +3230,10 @@ spec:
                 x-kubernetes-validations:
                 - message: "scratch.size is an amount of bytes, for example 10Gi"
                   rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
+              suspend:
+                description: "If true, no backup and no test restore starts, and nothing is deleted. The log is still uploaded, unless continuous is false.\nDefault: false"
+                default: false
+                type: "boolean"
               verifySchedule:
                 description: "When to restore into a scratch directory and compare digests.\nDefault: 0 5 * * *"
                 default: "0 5 * * *"
@@ -1286,6 +3274,12 @@ spec:
               lastVerifiedRestore:
                 description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
                 type: "string"
+              restorableFrom:
+                description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
+                type: "string"
+              restorableUntil:
+                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
+                type: "string"
             type: "object"
         type: "object"
         x-kubernetes-validations:
@@ -1314,10 +3308,10 @@ rules:
   resources: [kvclusters, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 - apiGroups: [ringhold.io]
-  resources: [kvroles, kvusers]
+  resources: [kvkeyspaces, kvroles, kvusers]
   verbs: [get, list, watch, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
+  resources: [kvclusters/status, kvkeyspaces/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
   verbs: [get, patch, update]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/finalizers, kvbackups/finalizers, kvbackupschedules/finalizers]
@@ -1335,7 +3329,10 @@ rules:
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]
 - apiGroups: [""]
-  resources: [services, configmaps, serviceaccounts]
+  resources: [services]
+  verbs: [get, list, watch, create, patch, delete]
+- apiGroups: [""]
+  resources: [configmaps, serviceaccounts]
   verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [secrets]
@@ -1386,7 +3383,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true", rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers, kvbackups, kvbackupschedules]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvkeyspaces, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1396,7 +3393,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvroles, kvusers, kvbackups, kvbackupschedules]
+  resources: [kvclusters, kvkeyspaces, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/scale]

@@ -55,6 +55,11 @@ spec:
                 default: 7
                 minimum: 1.0
                 type: "integer"
+              keepDays:
+                description: "The backups and the log also stay that are needed to restore this many days. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
+                maximum: 36500.0
+                minimum: 1.0
+                type: "integer"
               mibPerSecond:
                 description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
@@ -117,6 +122,10 @@ spec:
                 x-kubernetes-validations:
                 - message: "scratch.size is an amount of bytes, for example 10Gi"
                   rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
+              suspend:
+                description: "If true, no backup and no test restore starts, and nothing is deleted. The log is still uploaded, unless continuous is false.\nDefault: false"
+                default: false
+                type: "boolean"
               verifySchedule:
                 description: "When to restore into a scratch directory and compare digests.\nDefault: 0 5 * * *"
                 default: "0 5 * * *"
@@ -156,6 +165,12 @@ spec:
                 type: "string"
               lastVerifiedRestore:
                 description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
+                type: "string"
+              restorableFrom:
+                description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
+                type: "string"
+              restorableUntil:
+                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
                 type: "string"
             type: "object"
         type: "object"

@@ -9,10 +9,10 @@ rules:
   resources: [kvclusters, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 - apiGroups: [ringhold.io]
-  resources: [kvroles, kvusers]
+  resources: [kvkeyspaces, kvroles, kvusers]
   verbs: [get, list, watch, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
+  resources: [kvclusters/status, kvkeyspaces/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
   verbs: [get, patch, update]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/finalizers, kvbackups/finalizers, kvbackupschedules/finalizers]
@@ -30,7 +30,10 @@ rules:
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]
 - apiGroups: [""]
-  resources: [services, configmaps, serviceaccounts]
+  resources: [services]
+  verbs: [get, list, watch, create, patch, delete]
+- apiGroups: [""]
+  resources: [configmaps, serviceaccounts]
   verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [secrets]
@@ -81,7 +84,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true", rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers, kvbackups, kvbackupschedules]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvkeyspaces, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -91,7 +94,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvroles, kvusers, kvbackups, kvbackupschedules]
+  resources: [kvclusters, kvkeyspaces, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/scale]

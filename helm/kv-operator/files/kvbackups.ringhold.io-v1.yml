@@ -118,6 +118,12 @@ spec:
               lastVerifiedRestore:
                 description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
                 type: "string"
+              restorableFrom:
+                description: "The earliest moment that can be restored, as the last scheduled backup has found it. Only a KvBackupSchedule has it."
+                type: "string"
+              restorableUntil:
+                description: "The moment of the last scheduled backup. With the log you can also restore the moments between the backups, and later ones."
+                type: "string"
             type: "object"
         type: "object"
         x-kubernetes-validations:

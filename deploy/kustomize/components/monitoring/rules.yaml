@@ -377,3 +377,13 @@ spec:
           Requests for its keys fail with LOCKED. Nothing is lost: the transaction is applied whole or not at all. The
           nodes end it by themselves as soon as the shard that decides it answers. `kv health` shows which shard does not.
         runbook: docs/operations.md#ringholdintentold
+    - alert: RingholdCertificateExpiring
+      expr: min by (namespace, cluster) (ringhold_certificate_expiration_timestamp_seconds{cluster!=""}) - time() < 14 * 86400
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: a certificate expires in {{ $value | humanizeDuration }}"
+        description: >-
+          The certificate of a node, or its CA, has not been renewed. When it expires, clients and nodes can no longer
+          connect, and the node cannot start. No data is lost.
+        runbook: docs/operations.md#ringholdcertificateexpiring
