@@ -90,6 +90,7 @@ class TypingTest {
     "put a 1 --ttl 1s --keep-ttl, either --ttl or --keep-ttl",
     "ttl a 1s --clear, either a TIME or --clear",
     "ttl a 0, not a duration above 0",
+    "backup create target/unused --keep-for 30, 1h or more",
     "ttl a --if-version 1, needs a TIME",
     "count a --prefix a, either keys or a range",
     "completion fish, bash and zsh"

@@ -59,6 +59,10 @@ final class BackupCreateCommand extends ClientCommand {
     if (keep != null && keep < 1) {
       throw Failure.usage("--keep must be 1 or more");
     }
+    if (keepFor != null && keepFor.toHours() < 1) {
+      throw Failure.usage(
+          "--keep-for must be 1h or more; 30 means seconds, 30m minutes and 30d days");
+    }
     BackupRate rateLimit =
         rate == null ? new BackupRate.Adaptive() : new BackupRate.Fixed(Sizes.bytes(rate));
     try (var repository = location.open(console);
