@@ -73,6 +73,7 @@ final class Rollout {
     return Planner.known(seen)
         .member(pod.name())
         .filter(KvView.Member::answers)
+        .filter(_ -> !isWholeWithOneReplica(seen))
         .flatMap(member -> MemberLoss.danger(seen, member.name()))
         .map(danger ->
             awaitReady(
@@ -86,6 +87,16 @@ final class Rollout {
                 pod.name(),
                 "Restart",
                 "%s; restarts %s, which is not ready".formatted(progress, pod.name())));
+  }
+
+  /// Then every restart stops shards, and no better moment will come. Waiting would keep a pod with
+  /// a broken sidecar from ever getting the corrected one.
+  private static boolean isWholeWithOneReplica(ObservedState seen) {
+    KvView.Known kv = Planner.known(seen);
+    return kv.replication() == 1
+        && kv.level() == Level.WHOLE
+        && kv.moves() == 0
+        && seen.kube().pods().stream().noneMatch(KubeView.Pod::terminating);
   }
 
   private static Plan awaitReady(KubeView.Pod pod, String message) {
