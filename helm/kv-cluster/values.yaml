@@ -15,7 +15,7 @@ spec:
     # pullSecrets: [registry]
   # -- Number of nodes, at least replicationFactor.
   replicas: 3
-  # -- Copies of each key: 1, 3, 5 or 7. Cannot be changed later.
+  # -- Copies of each key: 1, 3, 5 or 7.
   replicationFactor: 3
   # -- Number of shards of a new cluster. This value cannot be changed later. With more nodes than copies of each key, a rebalance splits shards
   # until every node holds data.

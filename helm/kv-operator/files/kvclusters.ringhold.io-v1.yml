@@ -2069,7 +2069,7 @@ spec:
                 minimum: 1.0
                 type: "integer"
               replicationFactor:
-                description: "Number of members that store each key: 1, 3, 5 or 7. With 3 the cluster works while one member is lost, with 5 while two are lost. You cannot change it later.\nDefault: 3"
+                description: "Number of members that store each key: 1, 3, 5 or 7. With 3 the cluster works while one member is lost, with 5 while two are lost. If you change it, replicas are added or removed while the cluster serves. With 1, a lost disk loses its data.\nDefault: 3"
                 default: 3
                 maximum: 7.0
                 minimum: 1.0
@@ -2348,8 +2348,6 @@ spec:
               rule: "!(self.paused && self.hibernated)"
             - message: "shards only says how many shards a new cluster gets; it cannot be changed later"
               rule: "self.shards == oldSelf.shards"
-            - message: "replicationFactor is fixed when the cluster is founded"
-              rule: "self.replicationFactor == oldSelf.replicationFactor"
             - message: "storage.storageClassName is fixed when the cluster is made"
               rule: "has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)"
             - message: "you cannot remove tls or change its secretName; you can change what is in the Secret"
@@ -2367,7 +2365,7 @@ spec:
                 description: "Id of the cluster, set when it was created. If the pods belong to a cluster with another id, the operator changes nothing."
                 type: "string"
               conditions:
-                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. UpdatePending: the pods use older settings until their next restart. TlsDegraded: the operator cannot use the certificate, or read the keys of tokens. ReplaceIgnored, only while spec.replace is set: a disk that it asks for is not in spec.replaceDisks."
+                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. ReplicationBlocked: the number of replicas cannot be changed now. UpdatePending: the pods use older settings until their next restart. TlsDegraded: the operator cannot use the certificate, or read the keys of tokens. ReplaceIgnored, only while spec.replace is set: a disk that it asks for is not in spec.replaceDisks."
                 items:
                   properties:
                     lastTransitionTime:
@@ -2399,6 +2397,12 @@ spec:
                 type: "integer"
               founders:
                 description: "Number of members that created the cluster."
+                type: "integer"
+              highestReplicationFactor:
+                description: "The highest spec.replicationFactor so far. If the cluster has more replicas than this, the operator does not lower their number."
+                type: "integer"
+              initialReplicationFactor:
+                description: "The first spec.replicationFactor. It stays in the settings of the pods."
                 type: "integer"
               labelSelector:
                 description: "Label selector of the pods, for autoscalers."
@@ -2519,6 +2523,9 @@ spec:
                 - "name"
               replicas:
                 description: "Number of pods that should exist now. It reaches spec.replicas step by step."
+                type: "integer"
+              replicationFactor:
+                description: "Number of replicas that is set in the cluster. Every shard has that many once Ready is true."
                 type: "integer"
               restoreTime:
                 description: "When the restore of spec.restoreFrom was finished."

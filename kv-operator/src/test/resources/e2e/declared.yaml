@@ -17,7 +17,7 @@ spec: {cluster: orders, quota: {bytes: 1Gi}}
 apiVersion: ringhold.io/v1alpha1
 kind: KvKeyspace
 metadata: {name: carts}
-spec: {cluster: orders, mode: Available, quorums: {replicas: 3, read: 1, write: 1}, whenDeleted: Delete}
+spec: {cluster: orders, mode: Available, quorums: {replicas: 1, read: 1, write: 1}, whenDeleted: Delete}
 ---
 apiVersion: ringhold.io/v1alpha1
 kind: KvCluster
@@ -25,6 +25,8 @@ metadata: {name: orders}
 spec:
   version: "TAG"
   image: {repository: "IMAGE"}
+  replicas: 1
+  replicationFactor: 1
   shards: 3
   storage: {size: 1Gi}
   resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 1Gi}}

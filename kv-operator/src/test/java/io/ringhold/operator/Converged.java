@@ -22,6 +22,7 @@ import io.ringhold.operator.objects.TlsStage;
 import io.ringhold.operator.observe.ApiServer;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
+import io.ringhold.operator.observe.ReplicationCheck;
 import io.ringhold.operator.plan.Operation;
 import io.ringhold.operator.report.StatusReport;
 import java.io.IOException;
@@ -104,7 +105,7 @@ record Converged(KvCluster cluster) {
   }
 
   StatefulSet set() {
-    return StatefulSets.of(cluster, 3, 3, stage());
+    return StatefulSets.of(cluster, 3, 3, 3, stage());
   }
 
   private String member(int ordinal) {
@@ -159,6 +160,7 @@ record Converged(KvCluster cluster) {
         "id",
         1,
         3,
+        new ReplicationCheck.NotNeeded(),
         member(0),
         level,
         names.stream()

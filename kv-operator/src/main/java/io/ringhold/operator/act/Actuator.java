@@ -18,6 +18,7 @@ import io.ringhold.api.admin.v1.LimitMovesRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
+import io.ringhold.api.admin.v1.SetReplicationRequest;
 import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.objects.ArgoCd;
@@ -107,6 +108,13 @@ public final class Actuator {
                   ReplaceNodeRequest.newBuilder()
                       .setNode(name)
                       .setReplacement(with)
+                      .setEpoch(epoch)
+                      .build()));
+      case Action.SetReplication(var replicas, var epoch) ->
+          admin.call(stub ->
+              stub.setReplication(
+                  SetReplicationRequest.newBuilder()
+                      .setReplication(replicas)
                       .setEpoch(epoch)
                       .build()));
       case Action.Rebalance(var epoch) ->

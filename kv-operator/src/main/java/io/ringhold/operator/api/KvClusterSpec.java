@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
     value = "self.shards == oldSelf.shards",
     message = "shards only says how many shards a new cluster gets; it cannot be changed later")
 @ValidationRule(
-    value = "self.replicationFactor == oldSelf.replicationFactor",
-    message = "replicationFactor is fixed when the cluster is founded")
-@ValidationRule(
     value =
         "has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)",
     message = "storage.storageClassName is fixed when the cluster is made")
@@ -80,7 +77,8 @@ public final class KvClusterSpec {
   public int replicas = 3;
 
   /// Number of members that store each key: 1, 3, 5 or 7. With 3 the cluster works while one member
-  /// is lost, with 5 while two are lost. You cannot change it later.
+  /// is lost, with 5 while two are lost. If you change it, replicas are added or removed while the
+  /// cluster serves. With 1, a lost disk loses its data.
   @Default("3")
   @Min(1)
   @Max(7)

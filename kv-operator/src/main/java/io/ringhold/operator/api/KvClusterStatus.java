@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of the cluster when the operator last checked it, and what the operator is doing.
 public final class KvClusterStatus {
   // The operator itself reads back only clusterId, restoreTime, operation, lostMembers, founders,
-  // draining and replacing.
+  // draining, replacing and the replication factors.
 
   /// The metadata.generation that this status is about. If it is lower than that of the KvCluster,
   /// the operator has not read the newest spec yet.
@@ -64,6 +64,16 @@ public final class KvClusterStatus {
   /// Number of members that created the cluster.
   public @Nullable Integer founders;
 
+  /// Number of replicas that is set in the cluster. Every shard has that many once Ready is true.
+  public @Nullable Integer replicationFactor;
+
+  /// The first `spec.replicationFactor`. It stays in the settings of the pods.
+  public @Nullable Integer initialReplicationFactor;
+
+  /// The highest `spec.replicationFactor` so far. If the cluster has more replicas than this, the
+  /// operator does not lower their number.
+  public @Nullable Integer highestReplicationFactor;
+
   /// Ids of the disks that the operator drains. Disks that a person drains are not listed, and the
   /// operator does not change them.
   public List<String> draining = List.of();
@@ -76,9 +86,10 @@ public final class KvClusterStatus {
   /// Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is
   /// as the spec says. Progressing: the operator is changing something. Degraded: something is
   /// wrong. Paused: `spec.paused` is true. ScaleInBlocked: a member cannot be removed now.
-  /// UpdatePending: the pods use older settings until their next restart. TlsDegraded: the operator
-  /// cannot use the certificate, or read the keys of tokens. ReplaceIgnored, only while
-  /// `spec.replace` is set: a disk that it asks for is not in `spec.replaceDisks`.
+  /// ReplicationBlocked: the number of replicas cannot be changed now. UpdatePending: the pods use
+  /// older settings until their next restart. TlsDegraded: the operator cannot use the certificate,
+  /// or read the keys of tokens. ReplaceIgnored, only while `spec.replace` is set: a disk that it
+  /// asks for is not in `spec.replaceDisks`.
   public List<Condition> conditions = List.of();
 
   /// How many shards have all their replicas. The meta group, which stores the configuration of the

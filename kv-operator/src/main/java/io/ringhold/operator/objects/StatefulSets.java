@@ -3,6 +3,7 @@ package io.ringhold.operator.objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import com.google.common.primitives.Ints;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// `OnDelete`, because Kubernetes cannot see which shards a restart would stop.
 public final class StatefulSets {
   private static final String TLS_DIR = "/etc/ringhold-tls";
+  private static final String REPLICATION_VARIABLE = "RINGHOLD_REPLICATION";
 
   /// Time for readiness to be seen to be gone, before requests are refused.
   private static final String SHUTDOWN_DELAY = "5s";
@@ -50,12 +53,14 @@ public final class StatefulSets {
   /// @param replicas members for now
   /// @param founders members that found the cluster, the first `founders` ordinals, for ever
   public static StatefulSet of(KvCluster cluster, int replicas, int founders) {
-    return of(cluster, replicas, founders, TlsStage.goal(cluster));
+    return of(
+        cluster, replicas, founders, cluster.getSpec().replicationFactor, TlsStage.goal(cluster));
   }
 
   /// The set of a cluster that may still be on its way to TLS.
-  public static StatefulSet of(KvCluster cluster, int replicas, int founders, TlsStage tls) {
-    PodTemplateSpec template = template(cluster, founders, tls);
+  public static StatefulSet of(
+      KvCluster cluster, int replicas, int founders, int replication, TlsStage tls) {
+    PodTemplateSpec template = template(cluster, founders, replication, tls);
     String revision = hash(template);
     template.getMetadata().getAnnotations().put(ResourceNames.REVISION, revision);
     var metadata = ResourceNames.owned(cluster, cluster.getMetadata().getName());
@@ -87,6 +92,21 @@ public final class StatefulSets {
         .withVolumeClaimTemplates(volume(cluster))
         .endSpec()
         .build();
+  }
+
+  /// The number of replicas that the pods of a set would found a cluster with.
+  public static Optional<Integer> replication(StatefulSet set) {
+    return variable(set.getSpec().getTemplate().getSpec(), REPLICATION_VARIABLE)
+        .map(Ints::tryParse);
+  }
+
+  static Optional<String> variable(PodSpec pod, String name) {
+    return pod.getContainers().stream()
+        .filter(container -> container.getName().equals(ResourceNames.CONTAINER))
+        .flatMap(container -> container.getEnv().stream())
+        .filter(variable -> variable.getName().equals(name))
+        .findAny()
+        .map(EnvVar::getValue);
   }
 
   /// Of all that a user can say about the pods. While it stays the same, a change of their template
@@ -122,7 +142,8 @@ public final class StatefulSets {
     return podSettings;
   }
 
-  private static PodTemplateSpec template(KvCluster cluster, int founders, TlsStage tls) {
+  private static PodTemplateSpec template(
+      KvCluster cluster, int founders, int replication, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     Map<String, String> labels = new LinkedHashMap<>(spec.pod.labels);
     labels.putAll(ResourceNames.selector(cluster));
@@ -146,7 +167,7 @@ public final class StatefulSets {
             .withEnableServiceLinks(false)
             .withTerminationGracePeriodSeconds((long) spec.pod.terminationGracePeriodSeconds)
             .withSecurityContext(SecurityContexts.ofPod(spec.pod))
-            .withContainers(container(cluster, founders, tls))
+            .withContainers(container(cluster, founders, replication, tls))
             .addAllToContainers(spec.pod.sidecars.stream().map(StatefulSets::sidecar).toList())
             .addNewVolume()
             .withName("cluster-info")
@@ -204,7 +225,8 @@ public final class StatefulSets {
         .build();
   }
 
-  private static Container container(KvCluster cluster, int founders, TlsStage tls) {
+  private static Container container(
+      KvCluster cluster, int founders, int replication, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     return new ContainerBuilder()
         .withName(ResourceNames.CONTAINER)
@@ -215,7 +237,7 @@ public final class StatefulSets {
             port("raft", ResourceNames.RAFT),
             port("http", ResourceNames.HTTP),
             port("management", ResourceNames.MANAGEMENT))
-        .withEnv(environment(cluster, founders, tls))
+        .withEnv(environment(cluster, founders, replication, tls))
         .withResources(spec.resources)
         // Half an hour: it reads logs, and says that it is stuck when it makes no progress.
         .withStartupProbe(probe(spec, "started", 1, 1800))
@@ -236,7 +258,8 @@ public final class StatefulSets {
         : given;
   }
 
-  private static List<EnvVar> environment(KvCluster cluster, int founders, TlsStage tls) {
+  private static List<EnvVar> environment(
+      KvCluster cluster, int founders, int replication, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     String name = cluster.getMetadata().getName();
     List<EnvVar> environment = new ArrayList<>();
@@ -246,7 +269,7 @@ public final class StatefulSets {
     environment.add(value("RINGHOLD_DATA_DIR", "/data/ringhold"));
     environment.add(value("RINGHOLD_CLUSTER_INFO_DIR", "/etc/ringhold"));
     environment.add(value("RINGHOLD_SHARDS", Integer.toString(spec.shards)));
-    environment.add(value("RINGHOLD_REPLICATION", Integer.toString(spec.replicationFactor)));
+    environment.add(value(REPLICATION_VARIABLE, Integer.toString(replication)));
     environment.add(
         value(
             "RINGHOLD_MEMBERS",

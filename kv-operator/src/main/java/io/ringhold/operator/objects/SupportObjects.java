@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a cluster's ServiceAccount, cluster-info ConfigMap, Services and PodDisruptionBudget.
@@ -33,10 +34,19 @@ public final class SupportObjects {
                 Services.peers(cluster),
                 Services.clients(cluster),
                 Services.ready(cluster)));
-    if (cluster.getSpec().replicationFactor > 1) {
+    if (needsBudget(cluster)) {
       objects.add(budget(cluster));
     }
     return List.copyOf(objects);
+  }
+
+  /// The cluster may have more replicas than the spec says. A budget stays after they are given up.
+  private static boolean needsBudget(KvCluster cluster) {
+    var status = cluster.getStatus();
+    return cluster.getSpec().replicationFactor > 1
+        || (status != null
+            && Stream.of(status.replicationFactor, status.highestReplicationFactor)
+                .anyMatch(factor -> factor != null && factor > 1));
   }
 
   /// Without any right: it only keeps the pods off the default account.

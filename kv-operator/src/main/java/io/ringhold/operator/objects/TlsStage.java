@@ -1,11 +1,9 @@
 package io.ringhold.operator.objects;
 
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.ringhold.operator.api.KvCluster;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 
 /// A pod's stage in the rolling migration from plaintext to TLS. Pods that are one stage apart can
 /// talk to each other.
@@ -39,22 +37,13 @@ public enum TlsStage {
   }
 
   public static TlsStage of(PodSpec pod) {
-    if (variable(pod, DIRECTORY_VARIABLE).isEmpty()) {
+    if (StatefulSets.variable(pod, DIRECTORY_VARIABLE).isEmpty()) {
       return OFF;
     }
-    return switch (variable(pod, PLAINTEXT_VARIABLE).orElse("")) {
+    return switch (StatefulSets.variable(pod, PLAINTEXT_VARIABLE).orElse("")) {
       case "SEND" -> SEND;
       case "ACCEPT" -> ACCEPT;
       default -> REFUSE;
     };
-  }
-
-  private static Optional<String> variable(PodSpec pod, String name) {
-    return pod.getContainers().stream()
-        .filter(container -> container.getName().equals(ResourceNames.CONTAINER))
-        .flatMap(container -> container.getEnv().stream())
-        .filter(variable -> variable.getName().equals(name))
-        .findAny()
-        .map(EnvVar::getValue);
   }
 }

@@ -13,6 +13,7 @@ import io.ringhold.api.admin.v1.NodeHealth;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplicaHealth;
+import io.ringhold.api.admin.v1.SetReplicationRequest;
 import io.ringhold.api.admin.v1.ShardHealth;
 import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.admin.AdminClient;
@@ -28,9 +29,12 @@ final class ClusterReader {
 
   private static final int AUTOMATIC_MOVES_LEVEL = 12;
 
+  /// A cluster is founded with at most so many, whatever its replication is.
+  private static final int META_VOTERS = 3;
+
   private ClusterReader() {}
 
-  static KvView read(AdminClient admin) {
+  static KvView read(AdminClient admin, int replicationFactor) {
     try {
       ClusterResponse cluster =
           admin.call(stub -> stub.cluster(ClusterRequest.getDefaultInstance()));
@@ -41,7 +45,11 @@ final class ClusterReader {
       if (cluster.getMembersCount() == 0 || cluster.getClusterId().isEmpty()) {
         return new KvView.Unknown("the cluster answered without members");
       }
-      return known(cluster, health, imbalance(admin, cluster, health));
+      return known(
+          cluster,
+          health,
+          imbalance(admin, cluster, health),
+          check(admin, cluster, replicationFactor));
     } catch (AdminCallException e) {
       return new KvView.Unknown(Objects.toString(e.getMessage()));
     }
@@ -67,6 +75,24 @@ final class ClusterReader {
     }
   }
 
+  private static ReplicationCheck check(AdminClient admin, ClusterResponse cluster, int wanted) {
+    boolean isSet = cluster.getReplication() == wanted;
+    boolean isPlaced =
+        cluster.getMetaVotersCount() >= Math.min(wanted, META_VOTERS)
+            && cluster.getShardsList().stream().allMatch(shard -> shard.getNodesCount() == wanted);
+    if (isSet && (isPlaced || open(cluster) > 0)) {
+      return new ReplicationCheck.NotNeeded();
+    }
+    var request =
+        SetReplicationRequest.newBuilder().setReplication(wanted).setEpoch(cluster.getEpoch());
+    try {
+      admin.call(stub -> stub.setReplication(request.setDryRun(true).build()));
+      return new ReplicationCheck.Accepted();
+    } catch (AdminCallException e) {
+      return new ReplicationCheck.Refused(e.reason(), Objects.toString(e.getMessage()));
+    }
+  }
+
   private static int open(ClusterResponse cluster) {
     long moves =
         cluster.getMovesList().stream()
@@ -76,11 +102,13 @@ final class ClusterReader {
     return cluster.getSplits() + (int) moves;
   }
 
-  private static KvView.Known known(ClusterResponse cluster, HealthResponse health, int imbalance) {
+  private static KvView.Known known(
+      ClusterResponse cluster, HealthResponse health, int imbalance, ReplicationCheck check) {
     return new KvView.Known(
         cluster.getClusterId(),
         cluster.getEpoch(),
         cluster.getReplication(),
+        check,
         cluster.getMetaLeader(),
         level(health.getLevel()),
         cluster.getMembersList().stream().map(member -> member(member, health)).toList(),

@@ -16,6 +16,7 @@ public sealed interface KvView {
       String clusterId,
       long epoch,
       int replication,
+      ReplicationCheck replicationCheck,
       String metaLeader,
       Level level,
       List<Member> members,

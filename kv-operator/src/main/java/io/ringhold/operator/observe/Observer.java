@@ -46,7 +46,8 @@ public final class Observer {
         clock,
         unchanged,
         tlsSpread,
-        (cluster, kube) -> ClusterReader.read(admin(cluster, kube)));
+        (cluster, kube) ->
+            ClusterReader.read(admin(cluster, kube), cluster.getSpec().replicationFactor));
   }
 
   public Observer(

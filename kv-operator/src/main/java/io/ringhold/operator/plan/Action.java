@@ -15,6 +15,7 @@ public sealed interface Action {
           FreeVolume _,
           RemoveMember _,
           ReplaceMember _,
+          SetReplication _,
           Shrink _ ->
           true;
       case Nothing _,
@@ -81,6 +82,8 @@ public sealed interface Action {
   /// @param with the member that stands in for the lost one; empty for the new disk that waits
   ///   under its name
   record ReplaceMember(String name, String with, long epoch) implements Action {}
+
+  record SetReplication(int replicas, long epoch) implements Action {}
 
   record Rebalance(long epoch) implements Action {}
 

@@ -60,6 +60,9 @@ public final class MemberLoss {
     if (kv.level() == KvView.Level.UNKNOWN) {
       return Optional.of("not every shard could be judged");
     }
+    if (kv.replication() == 1 && kv.moves() > 0 && member.get().answers()) {
+      return Optional.of("moves may leave the only replica of a shard on it");
+    }
     // Of those that are lost already, several can be replaced at once.
     List<String> away =
         kv.belonging().stream()

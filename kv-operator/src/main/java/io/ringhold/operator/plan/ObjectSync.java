@@ -106,7 +106,8 @@ public final class ObjectSync {
   }
 
   private static StatefulSet wanted(ObservedState seen, int replicas) {
-    return StatefulSets.of(seen.cluster(), replicas, founders(seen), tls(seen));
+    return StatefulSets.of(
+        seen.cluster(), replicas, founders(seen), initialReplication(seen), tls(seen));
   }
 
   private static TlsStage tls(ObservedState seen) {
@@ -175,6 +176,16 @@ public final class ObjectSync {
         .map(Integer::parseInt)
         .or(() -> Optional.ofNullable(seen.status().founders))
         .orElse(seen.spec().replicas);
+  }
+
+  /// The pods keep their first setting: another one would restart them, and older servers would
+  /// refuse to start with it.
+  public static int initialReplication(ObservedState seen) {
+    return seen.kube()
+        .set()
+        .flatMap(StatefulSets::replication)
+        .or(() -> Optional.ofNullable(seen.status().initialReplicationFactor))
+        .orElse(seen.spec().replicationFactor);
   }
 
   /// A pod that cannot run as it is may go at once: it serves nobody, and whatever is wrong with it

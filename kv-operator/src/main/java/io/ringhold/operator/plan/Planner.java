@@ -27,14 +27,17 @@ public final class Planner {
     STEPS.put("delete the volumes of removed members", VolumeCleanup::remove);
     STEPS.put("finish or take back a drain", ScaleIn::underWay);
     STEPS.put("let a person work on members", Maintenance::next);
+    STEPS.put("finish a change of the number of replicas", Replication::repair);
     STEPS.put("restart members on the newest template", Rollout::next);
     STEPS.put("let volumes grow", VolumeExpansion::next);
     STEPS.put("take members away", ScaleIn::begin);
     STEPS.put("add members", ScaleOut::next);
     STEPS.put("set the limits of moves", Rebalancing::limits);
+    STEPS.put("change the number of replicas", Replication::begin);
     STEPS.put("write the external Service", ExternalService::open);
     STEPS.put("even out the load", Rebalancing::shards);
     STEPS.put("tell which deleted volumes are still needed", DiskReplacement::kept);
+    STEPS.put("tell why the number of replicas stays", Replication::unfinished);
     STEPS.put("tell what volumes still lack", VolumeExpansion::unfinished);
     STEPS.put("tell who was drained by hand", ScaleIn::byHand);
   }

@@ -38,14 +38,6 @@ final class Preconditions {
                   "ForeignCluster",
                   "the pods belong to cluster %s and this resource to %s: nothing is touched. Give it the volumes that belong to it"
                       .formatted(known.clusterId(), seen.status().clusterId)));
-      case KvView.Known known when known.replication() != seen.spec().replicationFactor ->
-          Optional.of(
-              Plan.await(
-                  Operation.Type.Blocked,
-                  "",
-                  "FoundedOtherwise",
-                  "the volumes hold a cluster with replicationFactor %d: nothing is touched. Set storage.whenDeleted: Retain, then make the KvCluster anew with this value"
-                      .formatted(known.replication())));
       case KvView.Known _ -> Optional.empty();
       case KvView.Unknown(var why) ->
           ObjectSync.restore(seen).or(() -> Optional.of(awaitAnswer(seen, why)));

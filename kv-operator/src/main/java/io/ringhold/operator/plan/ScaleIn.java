@@ -24,7 +24,16 @@ final class ScaleIn {
   }
 
   static Optional<Plan> begin(ObservedState seen) {
-    return next(seen).map(ordinal -> take(seen, ordinal));
+    return next(seen)
+        .filter(ordinal -> !awaitsFewerReplicas(seen, ordinal))
+        .map(ordinal -> take(seen, ordinal));
+  }
+
+  /// A drain would copy replicas that are about to be given up, or find no member for them.
+  private static boolean awaitsFewerReplicas(ObservedState seen, int ordinal) {
+    return Replication.isLowering(seen)
+        && Planner.known(seen).member(seen.member(ordinal)).isPresent()
+        && !MemberLoss.isLost(seen, ordinal);
   }
 
   /// Whose turn it is to go.

@@ -9,6 +9,7 @@ import io.ringhold.operator.observe.KvView.Level;
 import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.ObjectSync;
 import io.ringhold.operator.plan.Operation;
+import io.ringhold.operator.plan.Replication;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,8 @@ record Conditions(ObservedState seen) {
         all.paused(),
         all.scaleInBlocked(operation, error),
         all.updatePending(),
-        all.tlsDegraded());
+        all.tlsDegraded(),
+        all.replicationBlocked());
   }
 
   private Condition available(Operation operation) {
@@ -114,6 +116,14 @@ record Conditions(ObservedState seen) {
     return operation.type() == Operation.Type.ScaleIn && error != null
         ? condition("ScaleInBlocked", "True", "Refused", error)
         : condition("ScaleInBlocked", "False", "NotBlocked", "the cluster has refused no removal");
+  }
+
+  private Condition replicationBlocked() {
+    return Replication.obstacle(seen)
+        .map(why -> condition("ReplicationBlocked", "True", why.step(), why.message()))
+        .orElseGet(() ->
+            condition(
+                "ReplicationBlocked", "False", "NotBlocked", "no change of replicas is refused"));
   }
 
   private Condition updatePending() {

@@ -13,6 +13,7 @@ import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.MemberLoss;
 import io.ringhold.operator.plan.ObjectSync;
 import io.ringhold.operator.plan.Operation;
+import io.ringhold.operator.plan.Replication;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -65,6 +66,13 @@ public final class StatusReport {
     status.members = before.members;
     status.lostMembers = lostMembers();
     status.founders = seen.kube().set().map(_ -> ObjectSync.founders(seen)).orElse(before.founders);
+    status.replicationFactor = before.replicationFactor;
+    status.initialReplicationFactor =
+        seen.kube()
+            .set()
+            .map(_ -> ObjectSync.initialReplication(seen))
+            .orElse(before.initialReplicationFactor);
+    status.highestReplicationFactor = Replication.highestAsked(seen);
     status.draining = draining();
     status.operation = operation();
     if (seen.kv() instanceof KvView.Known known && !isForeign()) {
@@ -99,6 +107,7 @@ public final class StatusReport {
       status.clusterId = known.clusterId();
     }
     status.epoch = known.epoch();
+    status.replicationFactor = known.replication();
     status.version =
         known.belonging().stream()
             .map(KvView.Member::version)

@@ -79,11 +79,28 @@ final class DeclaredE2E {
       assertThat(cluster.kv("keyspace list")).doesNotContain("carts");
       assertThat(cluster.kv("get ada --keyspace invoices")).contains("paid");
 
+      growToThreeReplicas(cluster);
+
       if (System.getenv("E2E_S3") != null) {
         cluster.createBackupSecret();
         backUpOnce();
       }
     }
+  }
+
+  private void growToThreeReplicas(TestCluster cluster) {
+    var founder = client.pods().inNamespace(NAMESPACE).withName("orders-0");
+    String uid = founder.require().getMetadata().getUid();
+    cluster
+        .resource()
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            "{\"spec\": {\"replicas\": 3, \"replicationFactor\": 3}}");
+    cluster.awaitReady("three replicas");
+    assertThat(cluster.status().replicationFactor).isEqualTo(3);
+    assertThat(cluster.status().members).hasSize(3).allMatch(member -> member.replicas >= 3);
+    assertThat(cluster.in("orders-2", "kv get ada --keyspace invoices")).contains("paid");
+    assertThat(founder.require().getMetadata().getUid()).isEqualTo(uid);
   }
 
   private void putFromOutside(String endpoint, Path files) throws Exception {

@@ -115,12 +115,12 @@ final class RulesE2E {
             spec -> spec.replicas = 5,
             spec -> spec.shards = 24),
         rule(
-            "replicationFactor is fixed",
-            spec -> spec.version = "2",
+            "every shard needs that many nodes",
             spec -> {
               spec.replicas = 5;
               spec.replicationFactor = 5;
-            }),
+            },
+            spec -> spec.replicationFactor = 5),
         rule(
             "storage.size can grow",
             spec -> spec.storage.size = new Quantity("2Gi"),

@@ -250,7 +250,7 @@ final class TlsObjectsTest {
     UnaryOperator<TlsStage> restarted =
         lowest ->
             TlsStage.of(
-                StatefulSets.of(cluster, 3, 3, TlsStage.next(cluster, lowest))
+                StatefulSets.of(cluster, 3, 3, 3, TlsStage.next(cluster, lowest))
                     .getSpec()
                     .getTemplate()
                     .getSpec());

@@ -15,6 +15,7 @@ import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
+import io.ringhold.api.admin.v1.SetReplicationRequest;
 import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.AdminCredentials;
 import java.net.InetAddress;
@@ -74,6 +75,12 @@ final class ClusterReaderTest {
       answer(plan, out);
     }
 
+    @Override
+    public void setReplication(
+        SetReplicationRequest request, StreamObserver<RebalanceResponse> out) {
+      answer(request.getDryRun() ? plan : null, out);
+    }
+
     private <T> void answer(@Nullable T answer, StreamObserver<T> out) {
       if (answer == null) {
         out.onError(failure.asException());
@@ -101,7 +108,7 @@ final class ClusterReaderTest {
   }
 
   private KvView read() {
-    return ClusterReader.read(client());
+    return ClusterReader.read(client(), 3);
   }
 
   @Test
@@ -176,7 +183,7 @@ final class ClusterReaderTest {
     assertThat(read()).isEqualTo(new KvView.Unknown("orders-0 did not answer within 8 s"));
     AdminClient client = client();
     server.shutdownNow().awaitTermination();
-    assertThat(ClusterReader.read(client))
+    assertThat(ClusterReader.read(client, 3))
         .isEqualTo(new KvView.Unknown("orders-0 cannot be reached (Connection refused)"));
   }
 
@@ -205,7 +212,26 @@ final class ClusterReaderTest {
 
   @Test
   void nobodyIsUnknown() {
-    assertThat(ClusterReader.read(new AdminClient(AdminCredentials.PLAIN, List.of())))
+    assertThat(ClusterReader.read(new AdminClient(AdminCredentials.PLAIN, List.of()), 3))
         .isEqualTo(new KvView.Unknown("no member runs"));
+  }
+
+  @Test
+  void aDryRunIsMadeUntilEveryShardHasTheReplicas() {
+    answers.failure = Status.UNIMPLEMENTED;
+    assertThat(((KvView.Known) read()).replicationCheck())
+        .isEqualTo(new ReplicationCheck.Refused("UNIMPLEMENTED", "orders-0: UNIMPLEMENTED"));
+
+    answers.plan = RebalanceResponse.getDefaultInstance();
+    var cluster = CLUSTER.toBuilder().setReplication(3).addAllMetaVoters(List.of("a", "b", "c"));
+    cluster.addShardsBuilder().addNodes("a").addNodes("b");
+    answers.cluster = cluster.build();
+    assertThat(((KvView.Known) read()).replicationCheck())
+        .isEqualTo(new ReplicationCheck.Accepted());
+
+    cluster.getShardsBuilder(0).addNodes("c");
+    answers.cluster = cluster.build();
+    assertThat(((KvView.Known) read()).replicationCheck())
+        .isEqualTo(new ReplicationCheck.NotNeeded());
   }
 }

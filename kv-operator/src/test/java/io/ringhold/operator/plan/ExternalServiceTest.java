@@ -45,7 +45,7 @@ final class ExternalServiceTest {
   @Test
   void itOpensOnlyWhenPlainTextIsRefused() throws IOException {
     cluster.getSpec().external = access;
-    kubernetes.put("statefulsets", StatefulSets.of(cluster, 3, 3, TlsStage.ACCEPT));
+    kubernetes.put("statefulsets", StatefulSets.of(cluster, 3, 3, 3, TlsStage.ACCEPT));
     assertThat(ExternalService.open(look())).isEmpty();
 
     kubernetes.put("statefulsets", StatefulSets.of(cluster, 3, 3));

@@ -113,6 +113,9 @@ final class PlannerSimulationTest {
       assertThat(world.members.stream().filter(world::belongs).count())
           .as("members after %s", story)
           .isEqualTo(world.cluster.getSpec().replicas);
+      assertThat(world.hasReplicas(world.cluster.getSpec().replicationFactor))
+          .as("replicas after %s", story)
+          .isTrue();
       assertThat(world.disks.tailMap(world.pods.size()).values())
           .as("left volumes after %s", story)
           .noneMatch(disk ->
@@ -123,8 +126,11 @@ final class PlannerSimulationTest {
     private void disturb() {
       switch (random.nextInt(8)) {
         case 0, 1 -> {
-          world.cluster.getSpec().replicas = 3 + random.nextInt(4);
-          story.add("scale to " + world.cluster.getSpec().replicas);
+          var spec = world.cluster.getSpec();
+          spec.replicas = 3 + random.nextInt(4);
+          spec.replicationFactor = spec.replicas >= 5 && random.nextBoolean() ? 5 : 3;
+          story.add(
+              "scale to %d with %d replicas".formatted(spec.replicas, spec.replicationFactor));
         }
         case 2 -> loseMachine();
         case 3 -> {

@@ -12,6 +12,7 @@ import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
 import io.ringhold.operator.observe.KvView.State;
 import io.ringhold.operator.observe.ObservedState;
+import io.ringhold.operator.observe.ReplicationCheck;
 import io.ringhold.operator.report.StatusReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -109,6 +110,13 @@ final class World {
   /// Verbs are answered with an error.
   boolean refusing;
 
+  /// The reason with which another number of replicas is refused.
+  @Nullable String replicationRefusal;
+
+  /// Whether moves that add or remove replicas are open.
+  boolean resizing;
+
+  int replication = COPIES;
   long epoch = 1;
   int moves;
   int uids;
@@ -179,7 +187,7 @@ final class World {
             members.stream()
                 .filter(m -> m.state() == State.ACTIVE && !m.name().equals(name))
                 .count();
-        return others >= COPIES && change(at, () -> turn(name, State.DRAINING));
+        return others >= replication && change(at, () -> turn(name, State.DRAINING));
       }
       case Action.UndrainMember(var name, var at) -> {
         return change(at, () -> turn(name, State.ACTIVE));
@@ -197,6 +205,15 @@ final class World {
       }
       case Action.ReplaceMember(var name, var with, var at) -> {
         return change(at, () -> replace(name, with));
+      }
+      case Action.SetReplication(var replicas, var at) -> {
+        return check(replicas) instanceof ReplicationCheck.Accepted
+            && change(
+                at,
+                () -> {
+                  replication = replicas;
+                  resizing = true;
+                });
       }
       case Action.Rebalance(var at) -> {
         return change(at, () -> moves = imbalance());
@@ -328,6 +345,7 @@ final class World {
 
   private void replace(String name, String with) {
     Store old = member(name);
+    resizing = false;
     carts.lose(old.storeId());
     if (!with.isEmpty()) {
       if (load(old.storeId()) > 0 || runs(old.storeId())) {
@@ -469,7 +487,7 @@ final class World {
     if (placement.isEmpty() && members.size() >= cluster.getSpec().replicas) {
       for (int shard = 0; shard < SHARDS; shard++) {
         List<String> stores = new ArrayList<>();
-        for (int copy = 0; copy < COPIES; copy++) {
+        for (int copy = 0; copy < replication; copy++) {
           stores.add(members.get((shard + copy) % members.size()).storeId());
         }
         placement.add(stores);
@@ -506,6 +524,10 @@ final class World {
             .map(Store::storeId)
             .sorted(Comparator.comparingLong(this::load))
             .toList();
+    if (resizing && resizeOne(active)) {
+      epoch++;
+      return;
+    }
     for (List<String> stores : placement) {
       for (Store member : members) {
         String to = active.stream().filter(s -> !stores.contains(s)).findFirst().orElse(null);
@@ -521,6 +543,41 @@ final class World {
       }
     }
     moves = 0;
+  }
+
+  /// @param active the disks that can take a replica, the emptiest first
+  private boolean resizeOne(List<String> active) {
+    for (List<String> stores : placement.stream().filter(this::quorum).toList()) {
+      if (stores.size() > replication) {
+        return stores.remove(
+            stores.stream().filter(s -> !runs(s)).findFirst().orElse(stores.getLast()));
+      }
+      var free = active.stream().filter(s -> !stores.contains(s)).findFirst();
+      if (stores.size() < replication && free.isPresent()) {
+        return stores.add(free.get());
+      }
+    }
+    resizing = !hasReplicas(replication);
+    return false;
+  }
+
+  boolean hasReplicas(int count) {
+    return placement.stream().allMatch(stores -> stores.size() == count);
+  }
+
+  private ReplicationCheck check(int wanted) {
+    if (wanted == replication && (open() > 0 || hasReplicas(wanted))) {
+      return new ReplicationCheck.NotNeeded();
+    }
+    String reason = replicationRefusal;
+    if (members.stream().filter(m -> m.state() == State.ACTIVE).count() < wanted) {
+      reason = "TOO_FEW_NODES";
+    } else if (open() > 0 && !resizing) {
+      reason = "MOVE_RUNNING";
+    }
+    return reason == null
+        ? new ReplicationCheck.Accepted()
+        : new ReplicationCheck.Refused(reason, "refused");
   }
 
   private long load(String store) {
@@ -615,7 +672,8 @@ final class World {
     return new KvView.Known(
         "cluster-1",
         epoch,
-        COPIES,
+        replication,
+        check(cluster.getSpec().replicationFactor),
         "orders-0",
         worst == Level.WHOLE && !allAnswer ? Level.AT_RISK : worst,
         members.stream()
@@ -653,14 +711,14 @@ final class World {
             .filter(m -> m.state() == State.DRAINING)
             .mapToLong(m -> load(m.storeId()))
             .sum();
-    return moves + (int) draining;
+    return moves + (int) draining + (resizing ? 1 : 0);
   }
 
   private KvView.Shard shard(int number, List<String> stores) {
     List<String> names = stores.stream().map(this::nameOf).toList();
     List<String> answering = stores.stream().filter(this::runs).map(this::nameOf).toList();
     Level level =
-        answering.size() == stores.size()
+        answering.size() == stores.size() && (number < 0 || stores.size() >= replication)
             ? Level.WHOLE
             : answering.size() > stores.size() / 2 ? Level.AT_RISK : Level.UNAVAILABLE;
     return new KvView.Shard(number, level, names, answering, level.toString());

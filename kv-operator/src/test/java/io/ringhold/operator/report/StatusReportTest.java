@@ -8,6 +8,7 @@ import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
+import io.ringhold.operator.observe.ReplicationCheck;
 import io.ringhold.operator.plan.Operation;
 import java.time.Instant;
 import java.util.List;
@@ -98,6 +99,7 @@ final class StatusReportTest {
         "id",
         1,
         1,
+        new ReplicationCheck.NotNeeded(),
         "",
         KvView.Level.WHOLE,
         members,

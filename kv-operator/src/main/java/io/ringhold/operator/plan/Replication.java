@@ -1,0 +1,124 @@
+package io.ringhold.operator.plan;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.ringhold.operator.objects.KubeView;
+import io.ringhold.operator.observe.KvView;
+import io.ringhold.operator.observe.ObservedState;
+import io.ringhold.operator.observe.ReplicationCheck;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// Plans a change of `replicationFactor`. It acts only after a dry run was accepted, so a refusal
+/// holds up no other step. The servers plan and carry out the moves.
+public final class Replication {
+  private Replication() {}
+
+  /// Later steps wait for whole shards. They would wait for ever if moves of a change were
+  /// cancelled, or if a lost member can only be removed with fewer replicas.
+  static Optional<Plan> repair(ObservedState seen) {
+    KvView.Known kv = Planner.known(seen);
+    boolean halfDone = voters(kv).anyMatch(count -> count != kv.replication());
+    boolean lost = IntStream.range(0, seen.kube().size()).anyMatch(i -> MemberLoss.isLost(seen, i));
+    return halfDone || (lost && isLowering(seen)) ? begin(seen) : Optional.empty();
+  }
+
+  static Optional<Plan> begin(ObservedState seen) {
+    KvView.Known kv = Planner.known(seen);
+    int wanted = seen.spec().replicationFactor;
+    // The status gets the number first, so that it can be lowered again whatever happens in
+    // between.
+    Action action =
+        requireNonNullElse(seen.status().highestReplicationFactor, 0) < wanted
+            ? new Action.Nothing()
+            : new Action.SetReplication(wanted, kv.epoch());
+    return kv.replicationCheck() instanceof ReplicationCheck.Accepted && obstacle(seen).isEmpty()
+        ? Optional.of(
+            Plan.act(
+                action,
+                Operation.Type.Rebalance,
+                "",
+                "SetReplication",
+                "sets the number of replicas of each shard to " + wanted))
+        : Optional.empty();
+  }
+
+  static Optional<Plan> unfinished(ObservedState seen) {
+    return obstacle(seen)
+        .map(why -> new Plan(new Action.Nothing(), why, Plan.LATER))
+        .or(() ->
+            Planner.known(seen).replicationCheck() instanceof ReplicationCheck.Refused refused
+                ? Optional.of(
+                    Plan.await(
+                        Operation.Type.Rebalance,
+                        "",
+                        "AwaitReplication",
+                        "waits to change the number of replicas: " + refused.message()))
+                : Optional.empty());
+  }
+
+  /// Whether shards have yet to give up replicas.
+  static boolean isLowering(ObservedState seen) {
+    KvView.Known kv = Planner.known(seen);
+    int wanted = seen.spec().replicationFactor;
+    return kv.replication() > wanted
+        || (kv.moves() > 0 && voters(kv).anyMatch(count -> count > wanted));
+  }
+
+  /// Why the number cannot change. A refusal that passes by itself does not count.
+  public static Optional<Operation> obstacle(ObservedState seen) {
+    if (!(seen.kv() instanceof KvView.Known kv)
+        || kv.replicationCheck() instanceof ReplicationCheck.NotNeeded) {
+      return Optional.empty();
+    }
+    int wanted = seen.spec().replicationFactor;
+    if (kv.replication() > highestAsked(seen)) {
+      return blocked(
+          "LoweringNotConfirmed",
+          "the cluster has %d replicas of each shard, more than this KvCluster has ever asked for, and keeps them. Set replicationFactor: %d. You can lower it afterwards"
+              .formatted(kv.replication(), kv.replication()));
+    }
+    if (voters(kv).anyMatch(count -> count > wanted)
+        && seen.kube().volumes().stream().anyMatch(KubeView.Volume::terminating)) {
+      return blocked(
+          "VolumeDeleted",
+          "a volume claim was deleted, so all replicas are kept until its disk is replaced");
+    }
+    return kv.replicationCheck() instanceof ReplicationCheck.Refused refused
+        ? lasting(seen, refused)
+        : Optional.empty();
+  }
+
+  private static Optional<Operation> lasting(ObservedState seen, ReplicationCheck.Refused refused) {
+    return switch (refused.reason()) {
+      case "TOO_FEW_NODES" ->
+          blocked("TooFewNodes", refused.message())
+              .filter(_ -> Planner.known(seen).belonging().size() >= seen.spec().replicas);
+      case "TOO_FEW_ZONES" -> blocked("TooFewZones", refused.message());
+      case "TOO_LITTLE_DISK" -> blocked("TooLittleDisk", refused.message());
+      case "UNIMPLEMENTED" ->
+          blocked(
+              "ServerTooOld",
+              "servers of this version cannot change the number of replicas, so it stays as it is. Set a newer spec.version");
+      default -> Optional.empty();
+    };
+  }
+
+  /// A KvCluster that is made anew over old volumes may have a lower number by mistake. So only one
+  /// that has asked for replicas may give them up.
+  public static int highestAsked(ObservedState seen) {
+    return Math.max(
+        seen.spec().replicationFactor,
+        requireNonNullElse(seen.status().highestReplicationFactor, 0));
+  }
+
+  private static Optional<Operation> blocked(String reason, String message) {
+    return Optional.of(new Operation(Operation.Type.Blocked, "", reason, message));
+  }
+
+  private static IntStream voters(KvView.Known kv) {
+    return kv.health().stream()
+        .filter(shard -> shard.number() >= 0)
+        .mapToInt(shard -> shard.voters().size());
+  }
+}
