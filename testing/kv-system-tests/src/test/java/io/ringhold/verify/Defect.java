@@ -18,13 +18,18 @@ import javax.tools.ToolProvider;
 /// the server needs no switch for it. [DefectIT] compiles them all.
 public enum Defect {
   CACHED_READS(
-      "raft/replica/ReplicaReader.java",
-      "replica.machine().answerUnlessLocked(get, null)",
+      "shard/ShardMachine.java",
+      "LOCKED) {\n      QueryResult answer = answer(query);",
       """
-      System.getProperties()
-          .computeIfAbsent(
-              java.util.List.of(replica.shard(), get, System.currentTimeMillis() / 500),
-              _ -> answer(get))
+      LOCKED) {
+      QueryResult answer =
+          shard < 0
+              ? answer(query)
+              : (QueryResult)
+                  System.getProperties()
+                      .computeIfAbsent(
+                          java.util.List.of(shard, query, System.currentTimeMillis() / 500),
+                          _ -> answer(query));
       """),
   WRONG_RECEIPT(
       "shard/ShardMachine.java",

@@ -24,6 +24,10 @@ record BatchedUnaryMethod<Q, A>(MessageBatcher batcher, boolean writes, UnaryMet
 
   @Override
   public void invoke(Q request, StreamObserver<A> client) {
+    if (!batcher.isBusy()) {
+      method.invoke(request, client);
+      return;
+    }
     // With a handler, answering a client that has gone is no error. It cannot be set later.
     ((ServerCallStreamObserver<A>) client).setOnCancelHandler(() -> {});
     // The batch may begin during the call of another client.
