@@ -16,6 +16,7 @@ import io.ringhold.server.edge.peer.GrpcDocumentSearch;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.HelloCalls;
 import io.ringhold.server.edge.peer.RaftPortCalls;
+import io.ringhold.server.edge.peer.RecoveryPeerCalls;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.membership.ClusterBootstrap;
 import io.ringhold.server.membership.ClusterController;
@@ -40,6 +41,10 @@ import io.ringhold.server.raft.SpaceRecovery;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
+import io.ringhold.server.recovery.DiskRewrite;
+import io.ringhold.server.recovery.RecoveryCoordinator;
+import io.ringhold.server.recovery.SupersededCheck;
+import io.ringhold.server.recovery.Survivor;
 import io.ringhold.server.request.AvailableBackend;
 import io.ringhold.server.request.ChangeHistoryReader;
 import io.ringhold.server.request.KeyspaceResolver;
@@ -113,11 +118,12 @@ final class NodeBoot {
     }
   }
 
-  /// Returns false if the disk was found set back, or has been recovered from that. The start then
-  /// begins again with what is on the disk.
+  /// Returns false if the disk was found set back, was replaced, or has learned of a recovery. The
+  /// start then begins again with what is on the disk.
   private boolean startOn(DataDirectory data, NodeSettings configured)
       throws IOException, StartRefused, InterruptedException {
     Path root = configured.dataDirectory();
+    DiskRewrite.finish(data);
     ClusterView view = ClusterView.under(root);
     NodeSettings settings = configured.inZone(zone(configured, view, data.storeId()));
     ReplicaManifest manifest = ReplicaManifest.under(root);
@@ -135,18 +141,33 @@ final class NodeBoot {
     boolean isFirstStart = !view.isKnown();
     Optional<InitialCluster> roster = enter(settings, self, data, view, manifest, peerCalls, peers);
     LogShardNames.takeFrom(view::state);
+    // For a survivor that has stopped, the new cluster may be its own.
+    boolean isStopped = Survivor.isStopped(root, view.state());
+    var superseded =
+        new SupersededCheck(root, view, settings.seeds(), new GrpcDocumentSearch(peers));
+    var refusal = isStopped || isFirstStart ? null : superseded.askAll();
     if (!rollback.passes(peers, timing, refused)) {
       return false;
     }
+    if (refusal != null && refusal.join().orElse(null) instanceof String why) {
+      throw new StartRefused(why);
+    }
     DiskGuard disk = new DiskGuard(root, config.diskFreeMibMin() << 20);
     RaftNode raft = raft(settings, data, view, peers, disk);
+    var parts = new Parts(view, manifest, raft, peers, peerCalls, disk);
+    if (isStopped) {
+      serve(settings, self, roster, parts).recovery().awaitDecision();
+      holder.stopServing();
+      holder.starting("the node applies the recovery to its disk");
+      return false;
+    }
     holder.opensShardsOf(raft);
     ShardOpener opener = started(new ShardOpener(raft, held(view.state(), manifest, roster)));
     // Empty shards open quickly, and no other node could serve them meanwhile.
     if (isFirstStart || ShardOpener.needsAllOpen(view.state())) {
       opener.await(holder);
     }
-    serve(settings, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));
+    startBackgroundWork(settings, serve(settings, self, roster, parts), superseded);
     opener.await(holder);
     LOG.log(
         Level.INFO,
@@ -306,7 +327,7 @@ final class NodeBoot {
         .toList();
   }
 
-  private void serve(
+  private ServingNode serve(
       NodeSettings settings, Member self, Optional<InitialCluster> roster, Parts parts)
       throws IOException, StartRefused {
     ClusterView view = parts.view();
@@ -329,11 +350,13 @@ final class NodeBoot {
     AvailableNode available =
         started(
             new AvailableNode(self, settings.dataDirectory(), view, parts.disk(), replicaCalls));
-    available.start();
+    var survivor = new Survivor(settings.dataDirectory(), view, parts.raft(), refused);
+    if (!survivor.isStopped()) {
+      available.start();
+    }
     started(new AvailableMeters(Metrics.globalRegistry, available::report));
     Requests requests = requests(self, parts, meta, available);
-    holder.serve(
-        introduction(self, settings, view, roster),
+    var node =
         new ServingNode(
             self,
             view,
@@ -346,16 +369,30 @@ final class NodeBoot {
             controller,
             reconciler,
             parts.peerCalls(),
-            available));
-    reconciler.start();
-    controller.start();
+            available,
+            new RecoveryCoordinator(
+                survivor, new RecoveryPeerCalls(parts.peers()), InstantSource.system()));
+    holder.serve(introduction(self, settings, view, roster), node);
+    return node;
+  }
+
+  private void startBackgroundWork(
+      NodeSettings settings, ServingNode node, SupersededCheck superseded) throws StartRefused {
+    node.reconciler().start();
+    node.controller().start();
     var search =
-        new ClusterStateDiscovery(view, settings.seeds(), new GrpcDocumentSearch(parts.peers()));
+        new ClusterStateDiscovery(
+            node.view(), settings.seeds(), new GrpcDocumentSearch(node.peers()));
     PeriodicRunner searching =
         started(new PeriodicRunner(Thread.ofVirtual().name("document-search")));
-    searching.every(
-        parts.raft().timing().replicaPeriod(), () -> search.askUnknown(parts.raft().voters()));
-    searching.every(parts.raft().timing().mendPeriod(), search::askNextSeed);
+    searching.every(timing.replicaPeriod(), () -> search.askUnknown(node.raft().voters()));
+    searching.every(timing.mendPeriod(), search::askNextSeed);
+    Path root = settings.dataDirectory();
+    PeriodicRunner recovery =
+        started(new PeriodicRunner(Thread.ofVirtual().name("after-recovery")));
+    recovery.every(timing.mendPeriod(), () -> superseded.askNext().ifPresent(refused));
+    recovery.every(
+        timing.mendPeriod(), () -> DiskRewrite.deleteOldReplicas(root, node.view().state()));
   }
 
   private Requests requests(Member self, Parts parts, MetaGroup meta, AvailableNode available) {
@@ -400,7 +437,9 @@ final class NodeBoot {
         new RequestAuthorizer(view::state, holder.audit(), time),
         strong,
         new AvailableBackend(available, self.storeId(), shards::noRoom),
-        new ChangeHistoryReader(keyspaces, leaders, bounds, time, nowMs, Metrics.globalRegistry),
+        started(
+            new ChangeHistoryReader(
+                keyspaces, leaders, bounds, time, nowMs, Metrics.globalRegistry)),
         time,
         nowMs);
   }

@@ -47,6 +47,12 @@ public class ServingReadiness implements HealthCheck {
     if (node == null || node.raft().locals().isStarting()) {
       return response.down().withData("reason", nodes.waitingFor()).build();
     }
+    if (node.recovery().survivor().isStopped()) {
+      return response
+          .down()
+          .withData("reason", "the recovery waits: " + node.recovery().waitingFor())
+          .build();
+    }
     if (node.reconciler().isRemoved()) {
       return response.down().withData("reason", "the cluster has removed this disk").build();
     }

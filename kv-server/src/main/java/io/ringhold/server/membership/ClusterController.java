@@ -7,6 +7,7 @@ import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextMoveStep;
 import io.ringhold.server.cluster.NodeRegistration;
+import io.ringhold.server.cluster.RecoveredCluster;
 import io.ringhold.server.cluster.SizeSplitPolicy;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.Deadline;
@@ -170,6 +171,10 @@ public final class ClusterController implements AutoCloseable {
     ClusterState resumed = Drains.resumed(state, clock.millis()).orElse(null);
     if (resumed != null && meta.replace(state, resumed)) {
       LOG.log(Level.INFO, "no move was open for a node that has to be emptied: planned anew");
+      return;
+    }
+    ClusterState regrown = RecoveredCluster.regrown(state, clock.millis()).orElse(null);
+    if (regrown != null && meta.replace(state, regrown)) {
       return;
     }
     GroupSurvey survey = GroupSurvey.of(state, peerCalls);

@@ -78,7 +78,7 @@ public final class ClusterView {
   }
 
   /// Writes the known document to the disk, unless it is there.
-  synchronized void keep() throws IOException {
+  public synchronized void keep() throws IOException {
     ClusterState known = state;
     if (known != null && known.epoch() > keptEpoch()) {
       ChecksummedFile.write(file, List.of(ClusterStateCodec.encode(known).split("\n")));

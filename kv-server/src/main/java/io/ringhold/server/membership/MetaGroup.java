@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// results. So nodes of different builds apply them alike.
 public final class MetaGroup {
   private static final Logger LOG = System.getLogger(MetaGroup.class.getName());
-  private static final Bytes KEY = Bytes.utf8("cluster");
+  public static final Bytes KEY = Bytes.utf8("cluster");
   private static final int TRIES = 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

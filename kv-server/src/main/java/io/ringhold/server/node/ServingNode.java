@@ -11,6 +11,7 @@ import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.recovery.RecoveryCoordinator;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.sql.SqlRunner;
@@ -29,7 +30,8 @@ public record ServingNode(
     ClusterController controller,
     NodeReconciler reconciler,
     ControlPlaneClient peerCalls,
-    AvailableNode available) {
+    AvailableNode available,
+    RecoveryCoordinator recovery) {
   public String name() {
     return self.name();
   }

@@ -380,6 +380,10 @@ public final class RaftNode implements AutoCloseable {
     giveLeadershipsAway();
   }
 
+  public Engine engine() {
+    return tasks.engine();
+  }
+
   public String storeId() {
     return options.storeId();
   }

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /// Reads the change histories of shards from their leaders, for local watchers and for backups.
-public final class ChangeHistoryReader {
+public final class ChangeHistoryReader implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /// A busy shard then sends few large pages instead of many small ones.
@@ -43,6 +43,8 @@ public final class ChangeHistoryReader {
   private final LongSupplier nowMs;
   private final Map<ChangeHistory.Source, ChangeCache> feeds = new ConcurrentHashMap<>();
   private final AtomicLong archivedAtMs = new AtomicLong();
+  private final MeterRegistry registry;
+  private final List<Gauge> gauges;
 
   public ChangeHistoryReader(
       KeyspaceResolver keyspaces,
@@ -70,13 +72,22 @@ public final class ChangeHistoryReader {
         Counter.builder("ringhold.watch.stalled")
             .description("gRPC watches that the node ended because the client stopped reading.")
             .register(registry);
-    Gauge.builder("ringhold.watchers", waiting::size)
-        .description("Watchers that wait for changes.")
-        .register(registry);
-    Gauge.builder("ringhold.backup.archived.timestamp", () -> archivedAtMs.get() / 1e3)
-        .baseUnit("seconds")
-        .description("kv backup follow has stored all changes before this time.")
-        .register(registry);
+    this.registry = registry;
+    gauges =
+        List.of(
+            Gauge.builder("ringhold.watchers", waiting::size)
+                .description("Watchers that wait for changes.")
+                .register(registry),
+            Gauge.builder("ringhold.backup.archived.timestamp", () -> archivedAtMs.get() / 1e3)
+                .baseUnit("seconds")
+                .description("kv backup follow has stored all changes before this time.")
+                .register(registry));
+  }
+
+  /// A recovery starts the node again in the same process, and a registry keeps its first gauges.
+  @Override
+  public void close() {
+    gauges.forEach(registry::remove);
   }
 
   /// `kv backup follow` has stored all changes before this time; 0 if it has not told this node.

@@ -8,6 +8,7 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.peer.AvailableReplicaCalls;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
+import io.ringhold.server.edge.peer.RecoveryPeerCalls;
 import io.ringhold.server.membership.ClusterController;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.MetaGroup;
@@ -19,6 +20,8 @@ import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
+import io.ringhold.server.recovery.RecoveryCoordinator;
+import io.ringhold.server.recovery.Survivor;
 import io.ringhold.server.request.AvailableBackend;
 import io.ringhold.server.request.ChangeHistoryReader;
 import io.ringhold.server.request.KeyspaceResolver;
@@ -142,7 +145,11 @@ public final class NodeWithoutShards implements AutoCloseable {
             ClusterController.Seam.NONE),
         new NodeReconciler(self, view, meta, raft, ReplicaManifest.under(root), peerCalls, _ -> {}),
         peerCalls,
-        available);
+        available,
+        new RecoveryCoordinator(
+            new Survivor(root, view, raft, _ -> {}),
+            new RecoveryPeerCalls(peers),
+            InstantSource.system()));
   }
 
   public Requests requests(KeyspaceResolver keyspaces, RequestAuthorizer authorizer)

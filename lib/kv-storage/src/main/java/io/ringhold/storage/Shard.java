@@ -122,6 +122,12 @@ public final class Shard implements AutoCloseable {
     return first;
   }
 
+  /// Leaves out all sequences up to this one. The next flush makes that durable.
+  public void skipTo(long sequence) {
+    checkWritable();
+    visible = Math.max(visible, sequence);
+  }
+
   /// Everything written so far belongs to log entries up to here. Called once after each entry,
   /// also after one without writes.
   public void advance(LogPosition position) {

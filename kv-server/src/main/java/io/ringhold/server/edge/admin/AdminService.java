@@ -71,6 +71,11 @@ public class AdminService implements BindableService {
                 AdminGrpc.getStatusMethod(),
                 (request, answer) -> CallRunner.unary(answer, () -> status(request)))
             .raw(AdminGrpc.getReadHistoryMethod(), this::readHistory)
+            .raw(
+                AdminGrpc.getRecoverMethod(),
+                (request, answer) ->
+                    CallRunner.unary(
+                        answer, () -> RecoverCalls.recover(nodes.serving().recovery(), request)))
             .unary(AdminGrpc.getHealthMethod(), (node, _) -> HealthReports.of(node))
             .unary(AdminGrpc.getContentsMethod(), (node, _) -> KeyspaceTotals.of(node))
             .unary(AdminGrpc.getLocksMethod(), (node, _) -> LeaseListing.ofNode(node))

@@ -41,6 +41,10 @@ public class PeerService implements BindableService {
   public ServerServiceDefinition bindService() {
     return new MethodTable(PeerGrpc.getServiceDescriptor(), nodes)
             .raw(PeerGrpc.getHelloMethod(), this::hello)
+            .raw(
+                PeerGrpc.getPrepareRecoveryMethod(),
+                (request, answer) ->
+                    CallRunner.unary(answer, () -> RecoveryPeerCalls.answer(nodes, request)))
             .raw(PeerGrpc.getConfirmTermsMethod(), this::confirmTerms)
             .raw(PeerGrpc.getReadIndexMethod(), this::readIndex)
             .raw(PeerGrpc.getCandidacyMethod(), PeerService::candidacy)

@@ -157,7 +157,12 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  private VotersFile votersFile(UUID group) {
+  /// Returns the files with the entries of a served log, oldest first.
+  public List<Path> segmentFiles(UUID group) throws IOException {
+    return segments(servedFiles(group)).stream().map(Segment::file).toList();
+  }
+
+  public VotersFile votersFile(UUID group) {
     return new VotersFile(servedFiles(group));
   }
 

@@ -1,0 +1,79 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.ring.Sharding;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The rules for the document of a cluster that was recovered from a lost majority (ADR 48).
+
+public final class RecoveredCluster {
+  /// Lost documents may have used further epochs and keyspace ids, but not so many.
+  private static final long GAP = 1_000_000;
+
+  private static final String REASON = "restore replicas";
+
+  private RecoveredCluster() {}
+
+  /// Returns the first document, with the moves that copy each shard to the other survivors.
+  ///
+  /// @param holders the disk with the only replica of each shard, beginning with the meta group
+  public static ClusterState first(
+      ClusterState old,
+      String clusterId,
+      Set<String> survivors,
+      Sharding sharding,
+      List<String> holders,
+      long nowMs) {
+    // A disk that waited is left out, so that it joins like any empty one.
+    List<Member> members =
+        old.members().stream()
+            .filter(member -> member.state() != Member.State.WAITING)
+            .map(member ->
+                member.in(
+                    survivors.contains(member.storeId())
+                        ? Member.State.ACTIVE
+                        : Member.State.REMOVED))
+            .toList();
+    var state =
+        new ClusterState(
+            old.cluster(),
+            clusterId,
+            old.epoch() + GAP,
+            old.featureLevel(),
+            old.replication(),
+            members,
+            holders.stream().skip(1).map(List::of).toList(),
+            sharding,
+            List.of(holders.getFirst()),
+            old.keyspaces(),
+            old.access(),
+            MoveQueue.NONE.limited(old.moves().atOnce(), old.moves().bytesPerSecond()),
+            null,
+            old.nextId() + GAP);
+    return AvailablePlacement.follow(RebalancePlanner.planned(state, REASON, nowMs));
+  }
+
+  /// Plans moves when an empty node has joined a cluster that has given up disks and lacks
+  /// replicas.
+  public static Optional<ClusterState> regrown(ClusterState state, long nowMs) {
+    boolean isDue =
+        state.moves().open().isEmpty()
+            && state.split() == null
+            && state.members().stream().anyMatch(member -> member.state() == Member.State.REMOVED)
+            && state.placement().stream().anyMatch(stores -> stores.size() < state.replicasWanted())
+            && state.active().stream()
+                .anyMatch(member -> state.shardsOf(member.storeId()).isEmpty());
+    return isDue ? Optional.of(RebalancePlanner.planned(state, REASON, nowMs)) : Optional.empty();
+  }
+
+  /// Whether `heard` was recovered from the cluster of `own`. Store ids are random, so only a
+  /// recovery puts one into the documents of two clusters.
+  public static boolean supersedes(ClusterState heard, ClusterState own) {
+    return !heard.clusterId().equals(own.clusterId())
+        && heard.epoch() > own.epoch()
+        // A survivor that was given up in the middle of a recovery may have a cluster of its own.
+        && heard.belonging().noneMatch(member -> own.has(member.storeId(), Member.State.REMOVED))
+        && own.belonging().anyMatch(member -> heard.store(member.storeId()).isPresent());
+  }
+}

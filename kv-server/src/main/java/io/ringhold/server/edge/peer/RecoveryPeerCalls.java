@@ -1,0 +1,113 @@
+package io.ringhold.server.edge.peer;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.peer.v1.PrepareRecoveryRequest;
+import io.ringhold.api.peer.v1.PrepareRecoveryResponse;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.recovery.RecoveryCodec;
+import io.ringhold.server.recovery.RecoveryDecision;
+import io.ringhold.server.recovery.RecoveryPeers;
+import io.ringhold.server.recovery.Survivor;
+import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.wire.ErrorReader;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+
+/// Client and server side of `Peer/PrepareRecovery`.
+public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
+  private static final Duration SHORT = Duration.ofSeconds(3);
+  private static final Duration REPLAYING = Duration.ofMinutes(10);
+  private static final Set<Status.Code> SILENCES =
+      Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+
+  /// A short call comes first, to tell a lost node from one that takes long to replay its logs.
+  @Override
+  public RecoveryPeers.Answer ask(String clusterId, Member member) {
+    boolean hasAnswered = false;
+    try {
+      var response = call(member, request(clusterId, member), SHORT);
+      hasAnswered = true;
+      if (response.getSurvives()) {
+        response = call(member, request(clusterId, member).setReport(true), REPLAYING);
+      }
+      if (!response.getDecision().isEmpty()) {
+        return new Decided(RecoveryCodec.decision(response.getDecision()));
+      }
+      return response.getSurvives()
+          ? new Reported(RecoveryCodec.report(response.getReport()))
+          : new Lost();
+    } catch (StatusRuntimeException e) {
+      boolean isSilent =
+          !hasAnswered
+              && ErrorReader.info(e).isEmpty()
+              && SILENCES.contains(e.getStatus().getCode());
+      return isSilent ? new Lost() : new Failed(failure(member, e));
+    }
+  }
+
+  private static Failure failure(Member member, StatusRuntimeException e) {
+    return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+        ? Errors.verbRefused(
+            "BUILD_TOO_OLD",
+            "node %s runs a version that cannot recover; nothing was changed. Upgrade it first"
+                .formatted(member.name()))
+        : Errors.notReady(
+            "node %s answers, but has not reported its copies (%s). Try again in a moment"
+                .formatted(member.name(), ErrorReader.description(e)));
+  }
+
+  @Override
+  public boolean stop(String clusterId, Member member, String planId) {
+    try {
+      return call(member, request(clusterId, member).setStopForPlanId(planId), SHORT).getSurvives();
+    } catch (StatusRuntimeException _) {
+      return false;
+    }
+  }
+
+  private static PrepareRecoveryRequest.Builder request(String clusterId, Member member) {
+    return PrepareRecoveryRequest.newBuilder().setClusterId(clusterId).setStoreId(member.storeId());
+  }
+
+  /// The call names no cluster in its headers, because the member may have the new id already.
+  private PrepareRecoveryResponse call(
+      Member member, PrepareRecoveryRequest.Builder request, Duration timeout) {
+    return peers
+        .peerAtAddress(member.grpcAddress(), Deadline.in(timeout))
+        .prepareRecovery(request.build());
+  }
+
+  static PrepareRecoveryResponse answer(NodeHolder nodes, PrepareRecoveryRequest request)
+      throws IOException {
+    var response = PrepareRecoveryResponse.newBuilder();
+    if (!nodes.introduction().storeId().equals(request.getStoreId())) {
+      return response.build();
+    }
+    ServingNode node = nodes.serving();
+    Survivor survivor = node.recovery().survivor();
+    if (survivor.decisionFor(request.getClusterId()).orElse(null)
+        instanceof RecoveryDecision decision) {
+      return response.setDecision(RecoveryCodec.encode(decision)).build();
+    }
+    if (!node.view().state().clusterId().equals(request.getClusterId())) {
+      if (survivor.isStopped()) {
+        throw Errors.notReady("it has yet to apply the last recovery");
+      }
+      return response.build();
+    }
+    if (!request.getStopForPlanId().isEmpty()) {
+      survivor.stopFor(request.getStopForPlanId());
+    }
+    if (request.getReport()) {
+      response.setReport(RecoveryCodec.encode(survivor.report()));
+    }
+    return response.setSurvives(true).build();
+  }
+}

@@ -1,0 +1,97 @@
+package io.ringhold.server.recovery;
+
+import io.ringhold.server.disk.ChecksummedFile;
+import io.ringhold.server.disk.DirectoryTrees;
+import io.ringhold.server.disk.StartRefused;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The files that a node keeps about the recovery of one cluster. They are named by the id of the
+/// old cluster, so they lose their effect at the moment when the node has the new document.
+record RecoveryFiles(Path directory) {
+  private static final Logger LOG = System.getLogger(RecoveryFiles.class.getName());
+  private static final String STOP_HEADER = "ringhold recovery stop 1";
+
+  /// @param quarantined the shards whose replicas were out of service, which a restart would forget
+  record Stop(String planId, Set<Integer> quarantined) {}
+
+  static RecoveryFiles of(Path root, String clusterId) {
+    return new RecoveryFiles(root.resolve("recovery").resolve(clusterId));
+  }
+
+  static List<RecoveryFiles> all(Path root) throws IOException {
+    Path parent = root.resolve("recovery");
+    return Files.exists(parent)
+        ? DirectoryTrees.children(parent).stream().map(RecoveryFiles::new).toList()
+        : List.of();
+  }
+
+  Optional<Stop> stop() throws IOException {
+    return read("stop")
+        .map(lines ->
+            new Stop(
+                lines.get(1),
+                lines.stream().skip(2).map(Integer::valueOf).collect(Collectors.toSet())));
+  }
+
+  Optional<RecoveryDecision> decision() throws IOException {
+    return read("decision").map(lines -> RecoveryCodec.decision(String.join("\n", lines)));
+  }
+
+  /// Returns the id of the cluster that was recovered without this disk.
+  Optional<String> supersededBy() throws IOException {
+    return read("superseded").map(List::getFirst);
+  }
+
+  void store(Stop stop) throws IOException {
+    write(
+        "stop",
+        Stream.concat(
+                Stream.of(STOP_HEADER, stop.planId()),
+                stop.quarantined().stream().map(String::valueOf))
+            .toList());
+  }
+
+  void store(RecoveryDecision decision) throws IOException {
+    write("decision", RecoveryCodec.encode(decision).lines().toList());
+  }
+
+  void storeSupersededBy(String clusterId) throws IOException {
+    write("superseded", List.of(clusterId));
+  }
+
+  /// Holds the replicas of the old cluster until the new one has all of its own.
+  Path oldReplicas() {
+    return directory.resolve("old");
+  }
+
+  private Optional<List<String>> read(String name) throws IOException {
+    try {
+      return Optional.of(ChecksummedFile.read(directory.resolve(name)));
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
+    } catch (StartRefused e) {
+      throw new IOException(e.why(), e);
+    }
+  }
+
+  private void write(String name, List<String> lines) throws IOException {
+    new DiskFileSystem().createDirectories(directory);
+    ChecksummedFile.write(directory.resolve(name), lines);
+    logStep("stored " + name);
+  }
+
+  void logStep(String step) {
+    LOG.log(Level.INFO, "recovery: {0}", step);
+  }
+}

@@ -1,0 +1,24 @@
+package io.ringhold.server.recovery;
+
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.failure.Failure;
+
+/// The calls of a recovery to other members. They block for a bounded time.
+public interface RecoveryPeers {
+  sealed interface Answer {}
+
+  /// Nobody answers at the member's address, or another disk does.
+  record Lost() implements Answer {}
+
+  /// A node answers but cannot report. It may have the newest copies, so it must not count as lost.
+  record Failed(Failure why) implements Answer {}
+
+  record Reported(DiskReport report) implements Answer {}
+
+  record Decided(RecoveryDecision decision) implements Answer {}
+
+  Answer ask(String clusterId, Member member);
+
+  /// Returns whether the member has stored the plan's id.
+  boolean stop(String clusterId, Member member, String planId);
+}

@@ -1,0 +1,186 @@
+package io.ringhold.server.recovery;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.ClusterStateCodec;
+import io.ringhold.server.failure.Causes;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.membership.ClusterView;
+import io.ringhold.server.membership.MetaGroup;
+import io.ringhold.server.membership.RaftIds;
+import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.recovery.ReplayedCopies;
+import io.ringhold.server.raft.recovery.ShardCopy;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.storage.Shard;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// This node's part in a recovery: it reports its copies, stops voting, and stores the decision.
+public final class Survivor {
+  /// The responses to the confirmation leave before the process exits.
+  private static final Executor AFTER_RESPONSES =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
+  private final Path root;
+  private final ClusterView view;
+  private final RaftNode raft;
+  private final Consumer<String> exit;
+  private final RecoveryFiles files;
+  private final boolean isStopped;
+  private @Nullable DiskReport finalReport;
+
+  /// @param exit ends the process with a message
+  public Survivor(Path root, ClusterView view, RaftNode raft, Consumer<String> exit)
+      throws IOException {
+    this.root = root;
+    this.view = view;
+    this.raft = raft;
+    this.exit = exit;
+    this.files = RecoveryFiles.of(root, view.state().clusterId());
+    this.isStopped = isStopped(root, view.state());
+  }
+
+  /// Whether a node that starts on this disk must open no replica.
+  public static boolean isStopped(Path root, ClusterState state) throws IOException {
+    return RecoveryFiles.of(root, state.clusterId()).stop().isPresent();
+  }
+
+  /// Whether this process has started without replicas. Only then is it certain that it
+  /// acknowledges nothing.
+  public boolean isStopped() {
+    return isStopped;
+  }
+
+  String storeId() {
+    return raft.storeId();
+  }
+
+  ClusterState state() {
+    return view.state();
+  }
+
+  /// Is empty unless a plan was confirmed.
+  String planId() throws IOException {
+    return files.stop().map(RecoveryFiles.Stop::planId).orElse("");
+  }
+
+  public synchronized void stopFor(String planId) throws IOException {
+    if (files.decision().isPresent()) {
+      throw Errors.notReady("a recovery is decided already, and this node is about to apply it");
+    }
+    files.store(new RecoveryFiles.Stop(planId, quarantined().keySet()));
+    if (!isStopped) {
+      AFTER_RESPONSES.execute(() ->
+          exit.accept(
+              "the node stops for the recovery %s. Start it again with the same settings, and it continues"
+                  .formatted(planId)));
+    }
+  }
+
+  private Map<Integer, String> quarantined() throws IOException {
+    return isStopped
+        ? Maps.toMap(
+            files.stop().orElseThrow().quarantined(),
+            _ -> "it was out of service when the node stopped")
+        : raft.locals().quarantined();
+  }
+
+  public synchronized DiskReport report() throws IOException {
+    if (raft.locals().isStarting()) {
+      throw Errors.notReady("a surviving node still opens its replicas; try again in a moment");
+    }
+    if (!isStopped) {
+      return examine();
+    }
+    if (finalReport == null) {
+      finalReport = examine();
+    }
+    return finalReport.withStoppedFor(planId());
+  }
+
+  private DiskReport examine() throws IOException {
+    ClusterState known = view.state();
+    ClusterState logged = known;
+    List<ShardCopy> found = new ArrayList<>();
+    Map<Integer, String> unusable = new TreeMap<>(quarantined());
+    try (var copies = new ReplayedCopies(root)) {
+      for (int shard : Sets.difference(copies.shardsOnDisk(), unusable.keySet()).immutableCopy()) {
+        try {
+          List<ShardCopy> made = copy(copies, shard);
+          if (shard == ClusterState.META && !made.isEmpty()) {
+            logged = document(copies, made.getFirst()).orElse(known);
+          }
+          found.addAll(made);
+        } catch (IOException | RuntimeException e) {
+          unusable.put(shard, Causes.message(e));
+        }
+      }
+    }
+    return new DiskReport(storeId(), "", known, logged, found, unusable);
+  }
+
+  private List<ShardCopy> copy(ReplayedCopies copies, int shard) throws IOException {
+    if (isStopped) {
+      return copies.add(raft.engine(), RaftIds.joined(state().clusterId(), shard));
+    }
+    return raft.replica(shard) instanceof Replica replica ? copies.add(replica) : List.of();
+  }
+
+  private static Optional<ClusterState> document(ReplayedCopies copies, ShardCopy meta) {
+    try (Shard store = copies.open(meta)) {
+      return Optional.ofNullable(store.get(MetaGroup.KEY))
+          .map(found ->
+              ClusterStateCodec.decode(
+                  new String(found.value().toArray(), StandardCharsets.UTF_8)));
+    }
+  }
+
+  /// Returns false if another plan has been confirmed meanwhile.
+  synchronized boolean decide(RecoveryDecision decision) throws IOException {
+    boolean isConfirmed = decision.plan().id().equals(planId());
+    if (isConfirmed) {
+      files.store(decision);
+    }
+    return isConfirmed;
+  }
+
+  /// Takes the decision of another node. This disk has not changed since its report.
+  synchronized void adopt(RecoveryDecision decision) throws IOException {
+    ClusterState after = decision.plan().after();
+    if (after.member(storeId()).isPresent()) {
+      files.store(decision);
+    } else {
+      files.storeSupersededBy(after.clusterId());
+    }
+  }
+
+  public Optional<RecoveryDecision> decisionFor(String oldClusterId) throws IOException {
+    // The id comes from another node, and becomes part of a path.
+    return RecoveryFiles.of(root, UUID.fromString(oldClusterId).toString()).decision();
+  }
+
+  Optional<RecoveryPlan> decidedPlan(String planId) throws IOException {
+    for (RecoveryFiles earlier : RecoveryFiles.all(root)) {
+      Optional<RecoveryPlan> plan =
+          earlier.decision().map(RecoveryDecision::plan).filter(one -> one.id().equals(planId));
+      if (plan.isPresent()) {
+        return plan;
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,32 @@
+package io.ringhold.server.shard;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.WriteBatch;
+
+/// Turns the copy of a shard into the first state of a shard of a recovered cluster.
+public final class RecoveredShard {
+  /// Keeps new receipts apart from those of the leaders that the copy has not heard of.
+  private static final long TERM_GAP = 1_000_000;
+
+  private RecoveredShard() {}
+
+  /// Ends all leases, because lost entries may have given them to others. Sessions and transactions
+  /// stay, because they describe exactly the writes that the copy has.
+  ///
+  /// @param copyOf the shard that the flushed store has belonged to
+  /// @param versionFloor all new versions are higher
+  public static void begin(Shard store, int copyOf, Arc arc, long versionFloor) {
+    ShardMetadata old = ShardMetadata.decode(copyOf, store.attachment());
+    var deletes = new WriteBatch();
+    old.leases().keys().forEach(deletes::delete);
+    store.skipTo(versionFloor);
+    var _ = store.write(deletes);
+    LogPosition last = store.applied();
+    store.advance(new LogPosition(last.term() + TERM_GAP, last.index() + 1, last.timestampMs()));
+    store.flush(
+        new ShardMetadata(0, arc, null, old.history(), new Leases(), old.marks(), old.sessions())
+            .encode());
+  }
+}

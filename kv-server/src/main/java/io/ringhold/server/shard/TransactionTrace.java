@@ -1,0 +1,72 @@
+package io.ringhold.server.shard;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Shard;
+import io.ringhold.txn.TxnAnswer;
+import io.ringhold.txn.TxnRow;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What the rows of one shard say about a transaction.
+///
+/// @param anchor the beginning of the storage key whose shard decides
+/// @param committedAtMs 0 unless the kind is [Kind#COMMITTED]
+public record TransactionTrace(
+    String id, Kind kind, Bytes anchor, long anchorHash, long committedAtMs) {
+  /// A shard reports no more open transactions than this, and as many finished ones.
+  public static final int MAX = 200;
+
+  private static final int ANCHOR_BYTES_MAX = Integer.BYTES + 128;
+
+  public enum Kind {
+    /// It has intents here, or has committed here and may have intents elsewhere.
+    OPEN,
+    /// It has committed here. The row no longer says which other shards took part.
+    COMMITTED,
+    /// It has written here, because its anchor's shard had committed it.
+    WRITTEN
+  }
+
+  /// Returns the newest transactions of a store that nobody writes to.
+  public static List<TransactionTrace> in(Shard store, Arc arc) {
+    var open = new LinkedHashSet<TransactionTrace>();
+    var finished = new LinkedHashSet<TransactionTrace>();
+    new TransactionRowStore(store)
+        .scan(
+            arc,
+            0,
+            row -> {
+              if (of(row) instanceof TransactionTrace trace) {
+                var traces = trace.kind == Kind.OPEN ? open : finished;
+                if (traces.add(trace) && traces.size() > MAX) {
+                  traces.removeFirst();
+                }
+              }
+            });
+    return Stream.concat(open.stream(), finished.stream()).toList();
+  }
+
+  private static @Nullable TransactionTrace of(TxnRow row) {
+    return switch (row) {
+      case TxnRow.Intent intent when intent.writes() -> of(row, Kind.OPEN, 0);
+      case TxnRow.Decision decision when !decision.isFinished() -> of(row, Kind.OPEN, 0);
+      case TxnRow.Decision decision when decision.answer() instanceof TxnAnswer.Committed commit ->
+          of(row, Kind.COMMITTED, commit.timeMs());
+      case TxnRow.Ended ended when ended.written() != null -> of(row, Kind.WRITTEN, 0);
+      default -> null;
+    };
+  }
+
+  private static TransactionTrace of(TxnRow row, Kind kind, long committedAtMs) {
+    Bytes anchor = row.attempt().anchor();
+    return new TransactionTrace(
+        ShardTransactions.id(row.attempt().txn()),
+        kind,
+        anchor.slice(0, Math.min(anchor.length(), ANCHOR_BYTES_MAX)),
+        StorageKeys.hash(anchor),
+        committedAtMs);
+  }
+}
