@@ -15,6 +15,7 @@ import io.ringhold.cli.cluster.MovesCommand;
 import io.ringhold.cli.cluster.NodeCommand;
 import io.ringhold.cli.cluster.NodesCommand;
 import io.ringhold.cli.cluster.RebalanceCommand;
+import io.ringhold.cli.cluster.RecoverCommand;
 import io.ringhold.cli.cluster.ReplicationCommand;
 import io.ringhold.cli.cluster.ShardCommand;
 import io.ringhold.cli.data.BatchCommand;
@@ -142,6 +143,7 @@ public final class Cli {
         .addSubcommand(new RebalanceCommand(console))
         .addSubcommand(new ReplicationCommand(console))
         .addSubcommand(new MovesCommand(console))
+        .addSubcommand(new RecoverCommand(console))
         .addSubcommand(MoveCommand.of(console))
         .addSubcommand(ShardCommand.of(console))
         .addSubcommand(KeyspaceCommand.of(console))

@@ -53,6 +53,7 @@ final class CommandGroups {
               "replication",
               "move",
               "shard"),
+          new Group("Repair after a disaster", "recover"),
           new Group("Develop and test", "local"),
           new Group(
               "Examine the files of the storage engine", "store", "table", "manifest", "wal"));

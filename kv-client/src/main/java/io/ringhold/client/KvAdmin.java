@@ -19,6 +19,7 @@ import io.ringhold.api.admin.v1.MovesRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.ReadDigestRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
+import io.ringhold.api.admin.v1.RecoverRequest;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.SetQuorumsRequest;
@@ -326,6 +327,26 @@ public final class KvAdmin {
             .build();
     return AdminProtoMapper.keyspace(
         caller.change(AdminGrpc.getLimitKeyspaceMethod(), request).getKeyspace());
+  }
+
+  /// Says how a cluster that has lost a majority would be recovered. Changes nothing.
+  public Recovery planRecovery() {
+    return Recovery.of(
+        recoveryCaller().read(AdminGrpc.getRecoverMethod(), RecoverRequest.getDefaultInstance()));
+  }
+
+  /// Confirms a plan of [#planRecovery], which can lose acknowledged writes. It does not wait; call
+  /// it again for the progress. The cluster gets a new id, so one call may fail with
+  /// `WRONG_CLUSTER`.
+  public Recovery recover(String planId) {
+    var request = RecoverRequest.newBuilder().setConfirmPlanId(planId).build();
+    return Recovery.of(recoveryCaller().change(AdminGrpc.getRecoverMethod(), request));
+  }
+
+  /// One attempt gets most of the time, because the nodes replay their logs for it.
+  private AnyNodeCaller recoveryCaller() {
+    return new AnyNodeCaller(
+        binding, options.deadline(), options.deadline().multipliedBy(3).dividedBy(4));
   }
 
   /// The node as it sees itself.
