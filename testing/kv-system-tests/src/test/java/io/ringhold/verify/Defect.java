@@ -103,6 +103,17 @@ public enum Defect {
       "raft/leadership/LeaderFitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false"),
   ACCEPTS_DURING_TLS_RELOAD(
       "edge/connections/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
+  SUPERSEDED_DISK_VOTES(
+      "recovery/SupersededCheck.java", "RecoveredCluster.supersedes(heard, own)", "false"),
+  CRASH_AT_EACH_RECOVERY_STEP(
+      "recovery/RecoveryFiles.java",
+      "LOG.log(Level.INFO, \"recovery: {0}\", step);",
+      """
+      if (directory.resolve("crashed-" + step.hashCode()).toFile().mkdir()) {
+        System.err.println("ringhold: crashed in the recovery: " + step);
+        Runtime.getRuntime().halt(137);
+      }
+      """),
   WRITES_TO_SPLIT_OFF_KEYS("shard/ShardMachine.java", "if (!isOwn(write)) {", "if (false) {"),
   WATCH_DROPS_CHANGES(
       "shard/ChangeHistory.java",
