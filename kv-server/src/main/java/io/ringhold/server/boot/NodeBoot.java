@@ -350,7 +350,9 @@ final class NodeBoot {
     AvailableNode available =
         started(
             new AvailableNode(self, settings.dataDirectory(), view, parts.disk(), replicaCalls));
-    var survivor = new Survivor(settings.dataDirectory(), view, parts.raft(), refused);
+    var survivor =
+        new Survivor(
+            settings.dataDirectory(), view, parts.raft(), parts.manifest(), parts.disk(), refused);
     if (!survivor.isStopped()) {
       available.start();
     }

@@ -54,17 +54,21 @@ public final class RecoveredCluster {
     return AvailablePlacement.follow(RebalancePlanner.planned(state, REASON, nowMs));
   }
 
-  /// Plans moves when an empty node has joined a cluster that has given up disks and lacks
-  /// replicas.
+  /// Plans moves when an empty node has joined a recovered cluster that lacks replicas.
   public static Optional<ClusterState> regrown(ClusterState state, long nowMs) {
     boolean isDue =
         state.moves().open().isEmpty()
             && state.split() == null
-            && state.members().stream().anyMatch(member -> member.state() == Member.State.REMOVED)
+            && wasRecovered(state)
             && state.placement().stream().anyMatch(stores -> stores.size() < state.replicasWanted())
             && state.active().stream()
                 .anyMatch(member -> state.shardsOf(member.storeId()).isEmpty());
     return isDue ? Optional.of(RebalancePlanner.planned(state, REASON, nowMs)) : Optional.empty();
+  }
+
+  /// Only a recovery skips ids, and no cluster plans so many moves.
+  private static boolean wasRecovered(ClusterState state) {
+    return state.nextId() > GAP;
   }
 
   /// Whether `heard` was recovered from the cluster of `own`. Store ids are random, so only a
@@ -72,7 +76,7 @@ public final class RecoveredCluster {
   public static boolean supersedes(ClusterState heard, ClusterState own) {
     return !heard.clusterId().equals(own.clusterId())
         && heard.epoch() > own.epoch()
-        // A survivor that was given up in the middle of a recovery may have a cluster of its own.
+        // A disk that was given up must not stop a healthy cluster, however often it is recovered.
         && heard.belonging().noneMatch(member -> own.has(member.storeId(), Member.State.REMOVED))
         && own.belonging().anyMatch(member -> heard.store(member.storeId()).isPresent());
   }

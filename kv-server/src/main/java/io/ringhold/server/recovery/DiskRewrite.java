@@ -44,10 +44,11 @@ public final class DiskRewrite {
     this.plan = plan;
   }
 
-  /// Does nothing unless the disk has a decision for the cluster that it belongs to.
+  /// Deletes temporary copies, and applies the decision for the disk's cluster if there is one.
   ///
   /// @throws StartRefused if the cluster was recovered without this disk
   public static void finish(DataDirectory data) throws IOException, StartRefused {
+    ReplayedCopies.deleteLeftovers(data.root());
     ClusterView view = ClusterView.under(data.root());
     if (!view.isKnown()) {
       return;
@@ -57,6 +58,10 @@ public final class DiskRewrite {
       throw new StartRefused(SupersededCheck.explain(successor));
     }
     if (files.decision().orElse(null) instanceof RecoveryDecision decision) {
+      if (decision.reports().stream()
+          .anyMatch(disk -> disk.storeId().equals(data.storeId()) && !disk.unusable().isEmpty())) {
+        files.keepOldReplicas();
+      }
       new DiskRewrite(data, files, decision.plan()).run();
     }
   }
@@ -156,7 +161,9 @@ public final class DiskRewrite {
     if (state.placement().stream().allMatch(stores -> stores.size() >= state.replication())) {
       try {
         for (RecoveryFiles files : RecoveryFiles.all(root)) {
-          DirectoryTrees.delete(files.oldReplicas());
+          if (!files.keepsOldReplicas()) {
+            DirectoryTrees.delete(files.oldReplicas());
+          }
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);

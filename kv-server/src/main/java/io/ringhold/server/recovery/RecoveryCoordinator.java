@@ -111,14 +111,14 @@ public final class RecoveryCoordinator {
 
   /// Returns what it waits for, or null when the decision is stored.
   private @Nullable String advance() throws IOException, InterruptedException {
-    Collection<Answer> answers = survey();
-    for (Answer answer : answers) {
-      if (answer instanceof RecoveryPeers.Decided(var decision)) {
-        self.adopt(decision);
-        return null;
-      }
-    }
     try {
+      Collection<Answer> answers = survey();
+      for (Answer answer : answers) {
+        if (answer instanceof RecoveryPeers.Decided(var decision)) {
+          self.adopt(decision);
+          return null;
+        }
+      }
       return propose(new RecoveryDecision(clock.millis(), complete(answers)));
     } catch (Failure e) {
       return e.facts().message();

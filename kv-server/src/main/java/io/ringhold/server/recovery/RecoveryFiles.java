@@ -22,8 +22,8 @@ record RecoveryFiles(Path directory) {
   private static final Logger LOG = System.getLogger(RecoveryFiles.class.getName());
   private static final String STOP_HEADER = "ringhold recovery stop 1";
 
-  /// @param quarantined the shards whose replicas were out of service, which a restart would forget
-  record Stop(String planId, Set<Integer> quarantined) {}
+  /// @param damaged the shards whose replicas were out of service, which a restart would forget
+  record Stop(String planId, Set<Integer> damaged) {}
 
   static RecoveryFiles of(Path root, String clusterId) {
     return new RecoveryFiles(root.resolve("recovery").resolve(clusterId));
@@ -44,6 +44,10 @@ record RecoveryFiles(Path directory) {
                 lines.stream().skip(2).map(Integer::valueOf).collect(Collectors.toSet())));
   }
 
+  boolean hasDecision() {
+    return Files.exists(directory.resolve("decision"));
+  }
+
   Optional<RecoveryDecision> decision() throws IOException {
     return read("decision").map(lines -> RecoveryCodec.decision(String.join("\n", lines)));
   }
@@ -57,8 +61,7 @@ record RecoveryFiles(Path directory) {
     write(
         "stop",
         Stream.concat(
-                Stream.of(STOP_HEADER, stop.planId()),
-                stop.quarantined().stream().map(String::valueOf))
+                Stream.of(STOP_HEADER, stop.planId()), stop.damaged().stream().map(String::valueOf))
             .toList());
   }
 
@@ -73,6 +76,14 @@ record RecoveryFiles(Path directory) {
   /// Holds the replicas of the old cluster until the new one has all of its own.
   Path oldReplicas() {
     return directory.resolve("old");
+  }
+
+  void keepOldReplicas() throws IOException {
+    write("keep-old", List.of("old/ has a replica that the recovery could not use"));
+  }
+
+  boolean keepsOldReplicas() {
+    return Files.exists(directory.resolve("keep-old"));
   }
 
   private Optional<List<String>> read(String name) throws IOException {

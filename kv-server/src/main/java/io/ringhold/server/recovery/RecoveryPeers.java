@@ -19,6 +19,6 @@ public interface RecoveryPeers {
 
   Answer ask(String clusterId, Member member);
 
-  /// Returns whether the member has stored the plan's id.
+  /// Returns whether the member has stored the plan's id, or a decision.
   boolean stop(String clusterId, Member member, String planId);
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Which copy each shard of a recovered cluster begins with, and what may be lost.
 ///
-/// @param id names what an administrator gives up: the lost disks, and the data without a copy
+/// @param id names what an administrator gives up: disks, copies and majorities
 /// @param before the newest document of the old cluster
 /// @param after the first document of the new one
 /// @param sources by shard, beginning with the meta group

@@ -12,8 +12,10 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.recovery.ShardCopy;
 import io.ringhold.server.recovery.RecoveryPlan.Source;
+import io.ringhold.server.shard.ShardTransactions;
 import io.ringhold.server.shard.TransactionTrace;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -170,12 +172,17 @@ final class RecoveryPlanner {
             before.clusterId(),
             survivors,
             disks.stream().map(disk -> new TreeSet<>(disk.unusable().keySet())).toList(),
-            sources.stream().filter(source -> source.copy() == null).map(Source::shard).toList(),
+            withoutCopy(sources),
+            sources.stream().filter(source -> !source.hasMajority()).map(Source::shard).toList(),
             availableWithoutCopy());
     return Hashing.sha256()
         .hashString(facts.toString(), StandardCharsets.UTF_8)
         .toString()
         .substring(0, 16);
+  }
+
+  private static List<Integer> withoutCopy(List<Source> sources) {
+    return sources.stream().filter(source -> source.copy() == null).map(Source::shard).toList();
   }
 
   private Map<String, List<Integer>> availableWithoutCopy() {
@@ -219,7 +226,30 @@ final class RecoveryPlanner {
                             ? ""
                             : ". Its shards %s have no complete copy, and may be empty"
                                 .formatted(shards))));
-    if (sources.stream().anyMatch(source -> source.transactions().size() >= TransactionTrace.MAX)) {
+    warnings.addAll(unlistedTransactions(sources.subList(1, sources.size())));
+    return warnings;
+  }
+
+  private static List<String> unlistedTransactions(List<Source> shards) {
+    if (shards.size() == 1 || shards.stream().allMatch(Source::hasMajority)) {
+      return List.of();
+    }
+    List<String> warnings = new ArrayList<>();
+    long forgottenAtMs =
+        shards.stream().mapToLong(Source::completeAtMs).max().orElseThrow()
+            - ShardTransactions.LIMITS.keepMs();
+    if (forgottenAtMs > 0) {
+      warnings.add(
+          "transactions that began before %s may be forgotten. They can be torn without being listed, if a shard loses writes from when they ran"
+              .formatted(Instant.ofEpochMilli(forgottenAtMs)));
+    }
+    List<Integer> empty = withoutCopy(shards);
+    if (!empty.isEmpty()) {
+      warnings.add(
+          "the shards %s have no copy, so each transaction that ever wrote both there and in a surviving shard is torn, listed or not"
+              .formatted(empty));
+    }
+    if (shards.stream().anyMatch(source -> source.transactions().size() >= TransactionTrace.MAX)) {
       warnings.add(
           "only the newest %d transactions of each shard were examined; older ones may be torn too"
               .formatted(TransactionTrace.MAX));

@@ -2,17 +2,24 @@ package io.ringhold.server.recovery;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.ringhold.server.cluster.AdminCommands;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
+import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.RaftIds;
+import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.recovery.ReplayedCopies;
 import io.ringhold.server.raft.recovery.ShardCopy;
+import io.ringhold.server.raft.recovery.UnusableReplica;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.ReplicaState;
 import io.ringhold.storage.Shard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -38,17 +46,27 @@ public final class Survivor {
   private final Path root;
   private final ClusterView view;
   private final RaftNode raft;
+  private final ReplicaManifest manifest;
+  private final DiskGuard disk;
   private final Consumer<String> exit;
   private final RecoveryFiles files;
   private final boolean isStopped;
   private @Nullable DiskReport finalReport;
 
   /// @param exit ends the process with a message
-  public Survivor(Path root, ClusterView view, RaftNode raft, Consumer<String> exit)
+  public Survivor(
+      Path root,
+      ClusterView view,
+      RaftNode raft,
+      ReplicaManifest manifest,
+      DiskGuard disk,
+      Consumer<String> exit)
       throws IOException {
     this.root = root;
     this.view = view;
     this.raft = raft;
+    this.manifest = manifest;
+    this.disk = disk;
     this.exit = exit;
     this.files = RecoveryFiles.of(root, view.state().clusterId());
     this.isStopped = isStopped(root, view.state());
@@ -79,10 +97,10 @@ public final class Survivor {
   }
 
   public synchronized void stopFor(String planId) throws IOException {
-    if (files.decision().isPresent()) {
+    if (files.hasDecision()) {
       throw Errors.notReady("a recovery is decided already, and this node is about to apply it");
     }
-    files.store(new RecoveryFiles.Stop(planId, quarantined().keySet()));
+    files.store(new RecoveryFiles.Stop(planId, damaged().keySet()));
     if (!isStopped) {
       AFTER_RESPONSES.execute(() ->
           exit.accept(
@@ -91,12 +109,14 @@ public final class Survivor {
     }
   }
 
-  private Map<Integer, String> quarantined() throws IOException {
+  private Map<Integer, String> damaged() throws IOException {
     return isStopped
         ? Maps.toMap(
-            files.stop().orElseThrow().quarantined(),
+            files.stop().orElseThrow().damaged(),
             _ -> "it was out of service when the node stopped")
-        : raft.locals().quarantined();
+        : Maps.filterKeys(
+            raft.locals().quarantined(),
+            shard -> raft.state(shard) instanceof ReplicaState.Damaged);
   }
 
   public synchronized DiskReport report() throws IOException {
@@ -116,26 +136,53 @@ public final class Survivor {
     ClusterState known = view.state();
     ClusterState logged = known;
     List<ShardCopy> found = new ArrayList<>();
-    Map<Integer, String> unusable = new TreeMap<>(quarantined());
-    try (var copies = new ReplayedCopies(root)) {
-      for (int shard : Sets.difference(copies.shardsOnDisk(), unusable.keySet()).immutableCopy()) {
-        try {
-          List<ShardCopy> made = copy(copies, shard);
-          if (shard == ClusterState.META && !made.isEmpty()) {
-            logged = document(copies, made.getFirst()).orElse(known);
-          }
-          found.addAll(made);
-        } catch (IOException | RuntimeException e) {
-          unusable.put(shard, Causes.message(e));
+    Map<Integer, String> unusable = new TreeMap<>(damaged());
+    Set<Integer> held = manifest.held().keySet();
+    for (int shard : Sets.union(ReplayedCopies.shardsOnDisk(root), held)) {
+      // This comes first, because a replica that a full disk has kept closed can look damaged.
+      if (!disk.admits(DiskUse.GROWS)) {
+        throw replayFailed(
+            shard, "its disk has only %d MiB free".formatted(disk.freeBytes() >> 20));
+      }
+      if (unusable.containsKey(shard)) {
+        continue;
+      }
+      try (var copies = new ReplayedCopies(root)) {
+        List<ShardCopy> made = copy(copies, shard);
+        if (made.isEmpty() && held.contains(shard)) {
+          unusable.put(shard, "its tables are missing");
         }
+        if (shard == ClusterState.META && !made.isEmpty()) {
+          logged = document(copies, made.getFirst()).orElse(known);
+        }
+        found.addAll(made);
+      } catch (IOException | RuntimeException e) {
+        if (!UnusableReplica.isProvenBy(e)) {
+          throw replayFailed(shard, Causes.message(e));
+        }
+        unusable.put(shard, Causes.message(e));
       }
     }
     return new DiskReport(storeId(), "", known, logged, found, unusable);
   }
 
+  private Failure replayFailed(int shard, String why) {
+    return Errors.verbRefused(
+        "REPLAY_FAILED",
+        "node %s cannot examine its replica of shard %s: %s. The replica may be intact, and was not given up. Remove the cause, and try again"
+            .formatted(state().nameOf(storeId()), AdminCommands.name(shard), why));
+  }
+
   private List<ShardCopy> copy(ReplayedCopies copies, int shard) throws IOException {
     if (isStopped) {
       return copies.add(raft.engine(), RaftIds.joined(state().clusterId(), shard));
+    }
+    ReplicaState state = raft.state(shard);
+    if (state instanceof ReplicaState.Closed closed) {
+      throw new IOException(closed.problem());
+    }
+    if (state instanceof ReplicaState.Opening) {
+      throw new IOException("it is being opened");
     }
     return raft.replica(shard) instanceof Replica replica ? copies.add(replica) : List.of();
   }
@@ -168,9 +215,17 @@ public final class Survivor {
     }
   }
 
-  public Optional<RecoveryDecision> decisionFor(String oldClusterId) throws IOException {
+  public boolean hasDecisionFor(String oldClusterId) {
+    return filesOf(oldClusterId).hasDecision();
+  }
+
+  public RecoveryDecision decisionFor(String oldClusterId) throws IOException {
+    return filesOf(oldClusterId).decision().orElseThrow();
+  }
+
+  private RecoveryFiles filesOf(String clusterId) {
     // The id comes from another node, and becomes part of a path.
-    return RecoveryFiles.of(root, UUID.fromString(oldClusterId).toString()).decision();
+    return RecoveryFiles.of(root, UUID.fromString(clusterId).toString());
   }
 
   Optional<RecoveryPlan> decidedPlan(String planId) throws IOException {

@@ -21,6 +21,8 @@ public final class RecoveredShard {
     ShardMetadata old = ShardMetadata.decode(copyOf, store.attachment());
     var deletes = new WriteBatch();
     old.leases().keys().forEach(deletes::delete);
+    // A recording would tell watchers that the skipped versions had no changes of its keyspace.
+    old.history().keyspaces().expire(Long.MAX_VALUE);
     store.skipTo(versionFloor);
     var _ = store.write(deletes);
     LogPosition last = store.applied();

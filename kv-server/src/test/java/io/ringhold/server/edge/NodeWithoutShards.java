@@ -147,7 +147,7 @@ public final class NodeWithoutShards implements AutoCloseable {
         peerCalls,
         available,
         new RecoveryCoordinator(
-            new Survivor(root, view, raft, _ -> {}),
+            new Survivor(root, view, raft, ReplicaManifest.under(root), disk, _ -> {}),
             new RecoveryPeerCalls(peers),
             InstantSource.system()));
   }

@@ -7,6 +7,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NodeRegistration;
 import io.ringhold.server.cluster.RecoveredCluster;
@@ -121,6 +122,12 @@ class RecoveryPlannerTest {
   }
 
   @Test
+  void theIdChangesWhenAShardLosesItsMajority() {
+    assertThat(plan(disk("a", copy(0, 1)), disk("b")).id())
+        .isNotEqualTo(plan(disk("a", copy(0, 1)), disk("b", copy(0, 1))).id());
+  }
+
+  @Test
   void theNewestDocumentMayBeInALogTailOrOnANodeWithoutTheMetaGroup() {
     ClusterState newer = TWO_SHARDS.withFeatureLevel(2);
     assertThat(plan(disk("a", TWO_SHARDS, newer, copy(-1, 1))).before()).isEqualTo(newer);
@@ -150,6 +157,24 @@ class RecoveryPlannerTest {
   }
 
   @Test
+  void recoveringARemovedDiskDoesNotStopAHealthyCluster() {
+    assertThat(
+            RecoveredCluster.supersedes(
+                plan(disk("a", copy(0, 1))).after(), withRemovedA(TWO_SHARDS)))
+        .isFalse();
+  }
+
+  @Test
+  void aClusterThatWasNeverRecoveredPlansNoMovesByItself() {
+    ClusterState cancelled = States.of(3, List.of("b", "c", "d", "e", "a"), List.of(List.of("b")));
+    assertThat(RecoveredCluster.regrown(withRemovedA(cancelled), 0)).isEmpty();
+  }
+
+  private static ClusterState withRemovedA(ClusterState state) {
+    return States.with(state, States.member("a", "").in(Member.State.REMOVED));
+  }
+
+  @Test
   void anEmptyNodeGetsTheMissingReplicas() {
     ClusterState after = plan(disk("a", copy(0, 1))).after();
     assertThat(RecoveredCluster.regrown(after, 0)).isEmpty();
@@ -176,6 +201,17 @@ class RecoveryPlannerTest {
         .extracting(TransactionTrace::id)
         .containsExactly("late", "open", "undecided");
     assertThat(plan(disk("a", ahead, behind), disk("b", ahead, behind)).possiblyTorn()).isEmpty();
+  }
+
+  @Test
+  void thePlanSaysWhichTornTransactionsItCannotList() {
+    ShardCopy[] copies = {copy(0, 660_000), copy(1, 1)};
+    assertThat(plan(disk("a", copies)).warnings())
+        .anyMatch(line -> line.contains("began before 1970-01-01T00:01:00Z"));
+    assertThat(plan(disk("a", copy(0, 1))).warnings())
+        .anyMatch(line -> line.contains("[1] have no copy"));
+    assertThat(plan(disk("a", copies), disk("b", copies)).warnings())
+        .noneMatch(line -> line.contains("torn"));
   }
 
   private static TransactionTrace trace(String id, Kind kind, long anchorHash, long atMs) {

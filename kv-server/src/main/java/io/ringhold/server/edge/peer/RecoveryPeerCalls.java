@@ -10,7 +10,6 @@ import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.recovery.RecoveryCodec;
-import io.ringhold.server.recovery.RecoveryDecision;
 import io.ringhold.server.recovery.RecoveryPeers;
 import io.ringhold.server.recovery.Survivor;
 import io.ringhold.server.routing.PeerClients;
@@ -53,6 +52,9 @@ public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
   }
 
   private static Failure failure(Member member, StatusRuntimeException e) {
+    if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) {
+      return ErrorReader.failure(e);
+    }
     return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
         ? Errors.verbRefused(
             "BUILD_TOO_OLD",
@@ -81,6 +83,9 @@ public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
       Member member, PrepareRecoveryRequest.Builder request, Duration timeout) {
     return peers
         .peerAtAddress(member.grpcAddress(), Deadline.in(timeout))
+        // A decision grows with the number of replicas, and cannot be taken back if it is too
+        // large.
+        .withMaxInboundMessageSize(Integer.MAX_VALUE)
         .prepareRecovery(request.build());
   }
 
@@ -92,9 +97,12 @@ public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
     }
     ServingNode node = nodes.serving();
     Survivor survivor = node.recovery().survivor();
-    if (survivor.decisionFor(request.getClusterId()).orElse(null)
-        instanceof RecoveryDecision decision) {
-      return response.setDecision(RecoveryCodec.encode(decision)).build();
+    if (survivor.hasDecisionFor(request.getClusterId())) {
+      // A large decision would outlast the short call, and this node would count as lost.
+      if (request.getReport()) {
+        response.setDecision(RecoveryCodec.encode(survivor.decisionFor(request.getClusterId())));
+      }
+      return response.setSurvives(true).build();
     }
     if (!node.view().state().clusterId().equals(request.getClusterId())) {
       if (survivor.isStopped()) {

@@ -39,7 +39,6 @@ final class LogReplay implements AutoCloseable {
   private final ShardMachine machine;
   private final Map<String, Arc> arcs = new LinkedHashMap<>();
   private LogEntryProto voters = LogEntryProto.getDefaultInstance();
-  private boolean isHalted;
 
   /// @param directory of the engine, which holds no replica
   LogReplay(Engine engine, Path directory, int shard, Shard original) {
@@ -69,11 +68,11 @@ final class LogReplay implements AutoCloseable {
 
   void apply(LogEntryProto logged) {
     noteVoters(logged);
-    if (isHalted || logged.getIndex() < nextIndex()) {
+    if (logged.getIndex() < nextIndex()) {
       return;
     }
     if (logged.getIndex() > nextIndex()) {
-      throw new IllegalStateException("its log lacks the entry " + nextIndex());
+      throw new UnusableReplica("its log lacks the entry " + nextIndex());
     }
     if (!logged.hasStateMachineLogEntry()) {
       machine.advance(logged.getTerm(), logged.getIndex());
@@ -83,9 +82,8 @@ final class LogReplay implements AutoCloseable {
         LogEntryCodec.decode(logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     Command first = entry.commands().getFirst();
     if (first instanceof Command.Install install && machine.isReplacedBy(install)) {
-      // The later entries build on tables of a restore that this replica has not installed.
-      isHalted = true;
-      return;
+      throw new UnusableReplica(
+          "it has not installed the tables of a restore, so it lacks the restored keys and all later writes");
     }
     if (first instanceof Command.Split split && machine.isDividedBy(split)) {
       String name = ShardGroup.storeName(shard) + "." + split.child();
@@ -113,7 +111,7 @@ final class LogReplay implements AutoCloseable {
   private List<Set<String>> voterSets() {
     var configuration = voters.getConfigurationEntry();
     return Stream.of(configuration.getPeersList(), configuration.getOldPeersList())
-        .filter(peers -> !isHalted && !peers.isEmpty())
+        .filter(peers -> !peers.isEmpty())
         .map(peers ->
             peers.stream()
                 .map(peer -> ShardGroup.storeIdOf(peer.getId().toStringUtf8()))

@@ -16,11 +16,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
@@ -33,6 +33,7 @@ import org.apache.ratis.util.SizeInBytes;
 /// Temporary, hard-linked copies of a disk's replicas, each with its whole log applied. The
 /// replicas keep their state, so a dry run does the same work as a recovery.
 public final class ReplayedCopies implements AutoCloseable {
+  private static final String DIRECTORY = "recovery/replayed";
   private static final Pattern STORE_NAME = Pattern.compile("meta|shard-(\\d+)");
   private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf(64 << 20);
 
@@ -43,9 +44,14 @@ public final class ReplayedCopies implements AutoCloseable {
   /// @param root the node's data directory
   public ReplayedCopies(Path root) throws IOException {
     this.root = root;
-    this.directory = root.resolve("recovery/replayed");
-    DirectoryTrees.delete(directory);
+    this.directory = root.resolve(DIRECTORY);
+    deleteLeftovers(root);
     this.engine = engineIn(directory);
+  }
+
+  /// The links that a killed process has left would keep deleted tables on the disk.
+  public static void deleteLeftovers(Path root) throws IOException {
+    DirectoryTrees.delete(root.resolve(DIRECTORY));
   }
 
   /// Opens an engine that takes little memory beside the node's own.
@@ -63,11 +69,17 @@ public final class ReplayedCopies implements AutoCloseable {
     RaftLog log = division.getRaftLog();
     try (var replay = new LogReplay(engine, directory, replica.shard(), replica.store())) {
       RaftConfiguration voters = division.getRaftConf();
-      replay.noteVoters(LogProtoUtils.toLogEntryProto(voters, null, voters.getLogEntryIndex()));
+      // The founders are in no file of the log, and the closed replica must report the same voters.
+      if (voters.getLogEntryIndex() != RaftLog.INVALID_LOG_INDEX) {
+        replay.noteVoters(LogProtoUtils.toLogEntryProto(voters, null, voters.getLogEntryIndex()));
+      }
       long end = log.getNextIndex();
       for (long index = replay.nextIndex(); index < end; index++) {
-        replay.apply(
-            Objects.requireNonNull(log.get(index), "its log was cut meanwhile; try again"));
+        LogEntryProto entry = log.get(index);
+        if (entry == null) {
+          throw new IOException("its log was cut meanwhile");
+        }
+        replay.apply(entry);
       }
       return replay.finish();
     }
@@ -90,6 +102,7 @@ public final class ReplayedCopies implements AutoCloseable {
     try (Shard original = stores.openShard(name, new ShardCompactionFilter(group.shard()));
         var replay = new LogReplay(engine, directory, group.shard(), original)) {
       var _ = logs.mend(group.id(), replay.nextIndex() - 1);
+      logs.votersFile(group.id()).mend();
       replay.noteVoters(logs.votersFile(group.id()).read());
       for (Path file : logs.segmentFiles(group.id())) {
         LogSegment.readSegmentFile(
@@ -105,7 +118,7 @@ public final class ReplayedCopies implements AutoCloseable {
   }
 
   /// Includes the shards that a split or a move has created, and that the node has not listed yet.
-  public Set<Integer> shardsOnDisk() throws IOException {
+  public static Set<Integer> shardsOnDisk(Path root) throws IOException {
     Set<Integer> shards = new TreeSet<>();
     for (String parent : List.of("shards", "transfers", "uploads")) {
       for (Path child : DirectoryTrees.children(Files.createDirectories(root.resolve(parent)))) {

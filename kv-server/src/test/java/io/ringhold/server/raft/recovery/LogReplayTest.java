@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.KeyFilter;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Operation;
@@ -16,6 +18,7 @@ import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.shard.TransactionTrace;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
@@ -23,6 +26,7 @@ import io.ringhold.txn.TxnLogCommand;
 import io.ringhold.txn.TxnWrite;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -81,11 +85,28 @@ class LogReplayTest {
   }
 
   @Test
-  void aCopyEndsBeforeTablesThatItHasNotInstalled() {
+  void aReplicaThatHasNotInstalledARestoreGivesNoCopy() {
     apply(0, new Command.Reserve(Arc.ALL, 0));
-    apply(1, new Command.Install(Arc.ALL, 1));
-    apply(2, put(new Condition.None()));
-    assertThat(replay.finish().getFirst().logEnd().index()).isZero();
+    assertThatThrownBy(() -> apply(1, new Command.Install(Arc.ALL, 1)))
+        .isInstanceOf(UnusableReplica.class)
+        .hasMessageContaining("restore");
+  }
+
+  @Test
+  void aWatchCannotContinueAcrossARecovery() {
+    apply(
+        0, new Command.KeepKeyspaceHistory(1, new Command.KeepHistory(60_000, 0, 60_000, 1 << 20)));
+    apply(1, put(new Condition.None()));
+    Shard store = engine.openShard(replay.finish().getFirst().name());
+    RecoveredShard.begin(store, 0, Arc.ALL, 5_000);
+    ChangeHistory history = new ShardMachine(0, store).history();
+    var source =
+        new ChangeHistory.Source(0, Arc.ALL, false, new KeyFilter(OptionalInt.of(1), List.of()));
+    try (Snapshot snapshot = store.snapshot()) {
+      assertThat(history.read(snapshot, source, 1, 0)).isEmpty();
+      assertThat(history.read(snapshot, source, 2, 0)).isEmpty();
+      assertThat(history.read(snapshot, source, snapshot.sequence(), 0)).isPresent();
+    }
   }
 
   @Test
