@@ -18,14 +18,20 @@ import jakarta.inject.Singleton;
 @Singleton
 public class GrpcEventLoops {
   /// Quarkus has started its gRPC server before this event.
-  void start(@Observes StartupEvent event, Vertx vertx, GrpcConfiguration grpc, OverloadMonitor overload) {
+  void start(
+      @Observes StartupEvent event, Vertx vertx, GrpcConfiguration grpc, OverloadMonitor overload) {
     if (LaunchMode.current().isDevOrTest()) {
       return; // Tests listen on a random port, which cannot be shared.
     }
-    // These loops do about half of a leader's work. The rest runs on the threads of Raft and of reads.
+    // These loops do about half of a leader's work. The rest runs on the threads of Raft and of
+    // reads.
     int loops = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2);
     for (int i = 1; i < loops; i++) {
-      var _ = addLoop(vertx, grpc.server().host(), grpc.server().port(), overload::probeThisEventLoop).toCompletionStage().toCompletableFuture().join();
+      var _ =
+          addLoop(vertx, grpc.server().host(), grpc.server().port(), overload::probeThisEventLoop)
+              .toCompletionStage()
+              .toCompletableFuture()
+              .join();
     }
   }
 

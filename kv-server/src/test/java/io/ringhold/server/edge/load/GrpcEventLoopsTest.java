@@ -1,6 +1,5 @@
 package io.ringhold.server.edge.load;
 
-import io.ringhold.server.raft.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.NettyChannelBuilder;
@@ -8,11 +7,11 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.raft.FreePorts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.grpc.VertxServerBuilder;
-import java.net.ServerSocket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
