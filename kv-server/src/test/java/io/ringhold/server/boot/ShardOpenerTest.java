@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.raft.RaftNode;
-import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
@@ -15,10 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SideBySide
+@Tag("slow")
 class ShardOpenerTest {
   @Test
   void aShardWithFewVotersWaitsForTheClocksOfTheOtherGroups() {

@@ -192,6 +192,8 @@ class RestartTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String node = cluster.awaitLeader();
       LogDirectories logs = LogDirectories.under(cluster.home(node));
+      var _ = cluster.put(node, "key", "flushed", TestCluster.TIMEOUT);
+      assertThat(cluster.raft(node).flusher().flush()).isEmpty();
       assertThat(cluster.put(node, "key", "committed", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       long written = cluster.replica(node).appliedIndex();

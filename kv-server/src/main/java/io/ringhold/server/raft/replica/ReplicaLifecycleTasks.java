@@ -183,7 +183,10 @@ public record ReplicaLifecycleTasks(
   private void replayCommitted(ShardGroup group, RaftServer.Division division) throws IOException {
     long committed = logs().synced(group.id());
     RaftLog log = division.getRaftLog();
-    if (committed > log.getLastCommittedIndex()) {
+    // Before its first flush a replica has little to replay. It may also need the vote of a founder
+    // with an empty log, which Ratis counts only for a candidate without a commit index.
+    boolean hasFlushed = log.getLastCommittedIndex() >= 0;
+    if (hasFlushed && committed > log.getLastCommittedIndex()) {
       var _ = log.updateCommitIndex(committed, division.getInfo().getCurrentTerm(), false);
     }
   }

@@ -115,15 +115,19 @@ class StreamingPipelineTest {
   @Test
   void aHeldMessageKeepsTheContextOfItsCall() throws Exception {
     batcher.measured(Duration.ofSeconds(1));
-    Begun first = begin(0);
-    call.write(puts(1, 0));
+    call.write(puts(2, 0));
+    Begun first = begun.take();
+    Begun second = begun.take();
+    call.write(puts(2, 0));
     timers.take().run();
     Begun held = begun.take();
     assertThat(held.caller().call().deadline().remainingNanos())
         .isGreaterThan(TimeUnit.MINUTES.toNanos(30));
-    assertThat(numberOfAnswerTo(held)).isEqualTo(1);
+    assertThat(numberOfAnswerTo(held)).isEqualTo(2);
     first.answer();
     assertThat(call.read().getBusy()).isTrue();
+    second.answer();
+    begun.take().answer();
   }
 
   @Test
