@@ -29,7 +29,8 @@ func TestALoneCaller(t *testing.T) {
 		f.lead("a:1")
 		putEvery(ctx, f, time.Millisecond, 2*scoreMax)
 		f.plan("Edit", losesAnswer)
-		same(t, Must(f.store.Increment(ctx, "n", 1)), 1)
+		Must(f.store.Increment(ctx, "n", 1))
+		same(t, f.value("n"), 1)
 	})
 	onFake(t, "can cancel a streamed write", func(t *testing.T, ctx context.Context, f *fake) {
 		f.lead("a:1")

@@ -91,13 +91,15 @@ class RecoverIT extends WithUsers {
     try (var client = admin()) {
       assertThatThrownBy(() -> client.admin().recover(planId)).isInstanceOf(KvException.class);
     }
-    patiently()
-        .until(() -> survivor.output().stream().anyMatch(line -> line.endsWith("new/cluster")));
+    // Each step costs the start of a JVM, so the time limit is for one step.
+    for (List<String> seen = crashes(survivor);
+        seen.stream().noneMatch(line -> line.endsWith("new/cluster")); ) {
+      int before = seen.size();
+      seen = patiently().until(() -> crashes(survivor), now -> now.size() > before);
+    }
     awaitWhole(this::admin);
 
-    assertThat(survivor.output())
-        .filteredOn(line -> line.contains("crashed in"))
-        .hasSizeGreaterThan(15);
+    assertThat(crashes(survivor)).hasSizeGreaterThan(15);
     assertThat(kv("recover", "--confirm", planId).text()).contains("\"recovered\"");
     assertThat(exportHash()).isEqualTo(exported);
     assertThat(kv("digest").exitCode()).isZero();
@@ -106,6 +108,10 @@ class RecoverIT extends WithUsers {
       assertThat(reader.get("", KEY, ReadLevel.LINEARIZABLE).entry()).isPresent();
       assertThat(client.available("visits").increment(KEY, 1).count()).isEqualTo(8);
     }
+  }
+
+  private static List<String> crashes(ServerProcess node) {
+    return node.output().stream().filter(line -> line.contains("crashed in")).toList();
   }
 
   @Test
