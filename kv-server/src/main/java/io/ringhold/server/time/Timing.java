@@ -89,7 +89,8 @@ public record Timing(double scale) {
     return millis(1_000);
   }
 
-  /// A leadership that came back from its preferred node is not given to it again sooner.
+  /// A leadership that came back from its preferred node is not given to it again sooner. A slow
+  /// leader that still commits keeps its shard for as long.
   public Duration betweenHandovers() {
     return millis(30_000);
   }

@@ -3,9 +3,11 @@ package io.ringhold.server.raft.leadership;
 import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import org.apache.ratis.server.RaftServer;
 /// Checks whether this node's replicas could serve clients as leaders. Raft cannot tell: its
 /// heartbeats continue while a node starts, and while its event loop, disk or state machine hangs.
 public final class LeaderFitness {
-  /// Not in [io.ringhold.server.time.Timing]: a disk is no quicker in a test.
+  /// Not in [Timing]: a disk is no quicker in a test.
   private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
   /// One poll may meet the end of a pause of the whole process.
@@ -24,9 +26,12 @@ public final class LeaderFitness {
 
   private final BooleanSupplier servesClients;
   private final Map<Integer, ApplyLagTracker> lags = new ConcurrentHashMap<>();
+  private final Timing timing;
+  private final Map<Integer, HandoverBackoff> backoffs = new HashMap<>();
   private int looksWithoutServing;
 
-  public LeaderFitness(BooleanSupplier servesClients) {
+  public LeaderFitness(BooleanSupplier servesClients, Timing timing) {
+    this.timing = timing;
     this.servesClients = servesClients;
   }
 
@@ -74,9 +79,14 @@ public final class LeaderFitness {
         && replica.pressure() < 1;
   }
 
-  /// Why another replica should lead in place of this one; empty when nothing is wrong.
+  /// Why another replica should lead in place of this one; empty when nothing is wrong. Ask at each
+  /// poll of a leader, because this also notes its progress.
   Optional<String> whyStuck(Replica replica) {
-    if (looksWithoutServing >= LOOKS_UNTIL_STUCK) {
+    boolean mayHandOver =
+        backoffs
+            .computeIfAbsent(replica.shard(), _ -> new HandoverBackoff(timing))
+            .allows(replica.term(), replica.appliedIndex(), System.nanoTime());
+    if (mayHandOver && looksWithoutServing >= LOOKS_UNTIL_STUCK) {
       return Optional.of("does not get to its clients' requests");
     }
     long unapplied = heldByOthers(replica) - replica.appliedIndex();

@@ -74,7 +74,9 @@ class ElectionPolicyTest {
         new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"))) {
       var elections =
           new ElectionPolicy(
-              cluster.peersOf("node-0"), new LeaderFitness(() -> false), TestCluster.TIMING);
+              cluster.peersOf("node-0"),
+              new LeaderFitness(() -> false, TestCluster.TIMING),
+              TestCluster.TIMING);
       assertThat(elections.yields(cluster.replica("node-0"))).isTrue();
     }
   }
@@ -86,7 +88,7 @@ class ElectionPolicyTest {
       var elections =
           new ElectionPolicy(
               cluster.peersOf(follower.view().node()),
-              new LeaderFitness(() -> true),
+              new LeaderFitness(() -> true, TestCluster.TIMING),
               TestCluster.TIMING);
       await()
           .atMost(TestCluster.TIMEOUT)
@@ -137,7 +139,7 @@ class ElectionPolicyTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String cold = TestCluster.othersThan(settled(cluster)).getFirst();
       Replica replica = cluster.replica(cold);
-      var fitness = new LeaderFitness(() -> !cluster.stuck.contains(cold));
+      var fitness = new LeaderFitness(() -> !cluster.stuck.contains(cold), TestCluster.TIMING);
       var elections = new ElectionPolicy(cluster.peersOf(cold), fitness, TestCluster.TIMING);
       assertThat(elections.yields(replica)).isFalse();
       cluster.stuck.addAll(TestCluster.NAMES);
@@ -224,7 +226,9 @@ class ElectionPolicyTest {
       long term = replica.term();
       var elections =
           new ElectionPolicy(
-              new LeaderlessPeers(), new LeaderFitness(() -> true), TestCluster.TIMING);
+              new LeaderlessPeers(),
+              new LeaderFitness(() -> true, TestCluster.TIMING),
+              TestCluster.TIMING);
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
