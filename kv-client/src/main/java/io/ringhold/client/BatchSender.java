@@ -136,7 +136,7 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
 
   // A batch of which a part has been applied is neither refused nor unapplied, whatever became of
   // the other parts.
-  private static KvException together(List<KvException> failures, int parts) {
+  static KvException together(List<KvException> failures, int parts) {
     var worst = failures.stream().max(Comparator.comparingInt(BatchSender::weight)).orElseThrow();
     int applied = parts - failures.size();
     if (applied == 0) {
@@ -145,7 +145,8 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
     var metadata = new HashMap<>(worst.metadata());
     metadata.put("parts", Integer.toString(parts));
     metadata.put("parts_applied", Integer.toString(applied));
-    metadata.put("part_reason", worst.reason());
+    // A node has named the reason already if it had to divide this part after a split.
+    metadata.putIfAbsent("part_reason", worst.reason());
     return KvException.of(
         Kind.INDETERMINATE,
         "PARTIALLY_APPLIED",
@@ -159,7 +160,8 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
     return switch (failure.kind()) {
       case UNAVAILABLE -> 0;
       case REFUSED -> 1;
-      case INDETERMINATE -> 2;
+      case INDETERMINATE ->
+          "CONDITION_FAILED".equals(failure.metadata().get("part_reason")) ? 2 : 3;
     };
   }
 }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,6 +128,23 @@ class BatchSenderTest {
           .containsEntry("parts_applied", "3")
           .containsEntry("part_reason", "CONDITION_FAILED");
     }
+  }
+
+  @Test
+  void aPartThatANodeHasDividedKeepsItsReasonUnlessAnotherPartIsInDoubt() {
+    var divided =
+        KvException.of(
+            Kind.INDETERMINATE,
+            "INDETERMINATE",
+            "",
+            Map.of("part_reason", "CONDITION_FAILED"),
+            null);
+    var lost = KvException.of(Kind.INDETERMINATE, "TIMEOUT", "", Map.of(), null);
+
+    assertThat(BatchSender.together(List.of(divided), 3).metadata())
+        .containsEntry("part_reason", "CONDITION_FAILED");
+    assertThat(BatchSender.together(List.of(divided, lost), 3).metadata())
+        .containsEntry("part_reason", "TIMEOUT");
   }
 
   @Test

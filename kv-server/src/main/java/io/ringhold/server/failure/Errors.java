@@ -273,6 +273,23 @@ public final class Errors {
     return error(Kind.UNKNOWN, INDETERMINATE, message + FIND_OUT);
   }
 
+  /// Some parts of a batch were applied, and the others failed.
+  public static Failure unfinishedBatch(int applied, int parts, Failure worst) {
+    return error(
+        Kind.UNKNOWN,
+        INDETERMINATE,
+        "%d of the batch's %d parts, one for each shard, are applied; of the others: %s: %s%s"
+            .formatted(applied, parts, worst.facts().kind(), asCause(worst), FIND_OUT),
+        Map.of(
+            "parts",
+            Integer.toString(parts),
+            "parts_applied",
+            Integer.toString(applied),
+            "part_reason",
+            worst.facts().reason()),
+        null);
+  }
+
   /// Its message as a part of another one, which gives advice of its own.
   public static String asCause(Failure why) {
     return why.facts().message().replace(FIND_OUT, "");

@@ -90,10 +90,7 @@ record PerShardWriter(
       throw worst;
     }
     // What one part says of itself ("not applied") would be wrong for the whole.
-    int applied = parts.size() - lost.size();
-    throw Errors.indeterminate(
-        "%d of the batch's %d parts, one for each shard, are applied; of the others: %s: %s"
-            .formatted(applied, parts.size(), worst.facts().kind(), worst.getMessage()));
+    throw Errors.unfinishedBatch(parts.size() - lost.size(), parts.size(), worst);
   }
 
   private List<Ended> write(Part whole, @Nullable RequestIdentity identity, Caller caller)

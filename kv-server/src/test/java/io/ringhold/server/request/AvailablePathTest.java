@@ -2,6 +2,7 @@ package io.ringhold.server.request;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ringhold.available.Change;
 import io.ringhold.available.ConflictPolicy;
@@ -94,9 +95,7 @@ class AvailablePathTest {
             its.histories(),
             its.time(),
             its.nowMs());
-    while (!node.hasStarted()) {
-      Thread.sleep(1);
-    }
+    await().pollInterval(Duration.ofMillis(1)).until(node::hasStarted);
   }
 
   @AfterEach

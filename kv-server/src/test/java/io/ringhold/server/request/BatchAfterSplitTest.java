@@ -80,7 +80,12 @@ class BatchAfterSplitTest {
   void aBatchOfWhichAHalfIsAppliedIsIndeterminate() {
     assertThatThrownBy(() -> batch(new Outcome.ConditionFailed(LOWER, 0, 7), written(UPPER, 20)))
         .hasMessageStartingWith("1 of the batch's 2 parts")
-        .isInstanceOfSatisfying(Failure.class, why -> assertThat(why.isIndeterminate()).isTrue());
+        .isInstanceOfSatisfying(
+            Failure.class,
+            why -> {
+              assertThat(why.isIndeterminate()).isTrue();
+              assertThat(why.facts().metadata()).containsEntry("part_reason", "CONDITION_FAILED");
+            });
   }
 
   private static Outcome written(Receipt receipt, long version) {

@@ -56,6 +56,9 @@ record CrossShardBatch(List<Action.Put> puts, SortedMap<Integer, List<Action.Put
                 when isNamed && current != SAYS_NOTHING ->
                 new Outcome.Failed(reason, part.indexOf(puts.get(inWhole)), current);
             case Outcome.Failed _ -> new Outcome.Failed(e.reason(), SAYS_NOTHING);
+            case Outcome.Unknown(var reason)
+                when e.metadata().get("part_reason") instanceof String ofPart ->
+                new Outcome.Unknown(reason + " after " + ofPart);
             case Outcome.Ok _, Outcome.Unknown _ -> whole;
           });
     });

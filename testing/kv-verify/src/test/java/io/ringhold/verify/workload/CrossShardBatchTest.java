@@ -51,6 +51,18 @@ class CrossShardBatchTest {
   }
 
   @Test
+  void theHistoryTellsAFailedConditionFromALostPart() {
+    var unknown = new Outcome.Unknown("INDETERMINATE after CONDITION_FAILED");
+    assertThat(
+            parts.failed(
+                failure(
+                    Kind.INDETERMINATE,
+                    "INDETERMINATE",
+                    Map.of("part_reason", "CONDITION_FAILED"))))
+        .isEqualTo(Map.of(SHARD_1, unknown, SHARD_2, unknown));
+  }
+
+  @Test
   void aConditionThatFailedBelongsToTheShardThatIsNamed() {
     assertThat(
             parts.failed(
