@@ -2046,6 +2046,16 @@ spec:
                     minimum: 0.0
                     type: "integer"
                 type: "object"
+              recover:
+                description: "Recovers a cluster that has lost the disks of a majority for good. This can lose acknowledged writes, and cannot be undone. The condition Recovered gives the result."
+                properties:
+                  planId:
+                    description: "Id of the plan that kv recover prints in a surviving pod. With it you accept all losses in that plan. It is carried out or refused once, so you can leave it here."
+                    pattern: "^[0-9a-f]{16}$"
+                    type: "string"
+                required:
+                - "planId"
+                type: "object"
               replace:
                 description: "Deprecated: use replaceDisks. The operator replaces no disk for this list of members. The condition ReplaceIgnored gives the value of replaceDisks that does."
                 default: []
@@ -2241,6 +2251,22 @@ spec:
                     maxItems: 32
                     minItems: 1
                     type: "array"
+                  logFormat:
+                    description: "Format of the members' logs.\nText: For people.\nJson: One JSON object on each line."
+                    enum:
+                    - "Json"
+                    - "Text"
+                    type: "string"
+                  tracingEndpoint:
+                    description: "URL of a collector's OTLP/gRPC port, for example http://collector.monitoring:4317. If not set, tracing is off. If a NetworkPolicy of yours limits the egress of the members, allow it there."
+                    maxLength: 270
+                    pattern: "^https?://[-.A-Za-z0-9]+:[0-9]{1,5}$"
+                    type: "string"
+                  tracingSampleRatio:
+                    description: "Share of the calls without a trace of their own that begin one, for example 0.01."
+                    maximum: 1.0
+                    minimum: 0.0
+                    type: "number"
                 type: "object"
               shards:
                 description: "Number of shards of a new cluster. Shards are the parts that the keys are divided into. Each has one leader, which takes its writes. With more members than copies of each key, a rebalance splits shards until every member holds data. More shards make writes slower. You cannot change this field later.\nDefault: 1"
@@ -2362,10 +2388,10 @@ spec:
             description: "The state of the cluster when the operator last checked it, and what the operator is doing."
             properties:
               clusterId:
-                description: "Id of the cluster, set when it was created. If the pods belong to a cluster with another id, the operator changes nothing."
+                description: "Id of the cluster, set when it was created or recovered. If the pods belong to a cluster with another id, the operator changes nothing."
                 type: "string"
               conditions:
-                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. ReplicationBlocked: the number of replicas cannot be changed now. UpdatePending: the pods use older settings until their next restart. TlsDegraded: the operator cannot use the certificate, or read the keys of tokens. ReplaceIgnored, only while spec.replace is set: a disk that it asks for is not in spec.replaceDisks."
+                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. ReplicationBlocked: the number of replicas cannot be changed now. UpdatePending: the pods use older settings until their next restart. TlsDegraded: the operator cannot use the certificate, or read the keys of tokens. ReplaceIgnored, only while spec.replace is set: a disk that it asks for is not in spec.replaceDisks. Recovered, only while spec.recover is set: its plan was carried out."
                 items:
                   properties:
                     lastTransitionTime:
@@ -2396,7 +2422,7 @@ spec:
                 description: "Version of the cluster's configuration. Every change of members or shards raises it. Pass it to kv with --epoch to make sure that nothing has changed since you looked."
                 type: "integer"
               founders:
-                description: "Number of members that created the cluster."
+                description: "Number of members that created the cluster. New disks join through them, so the number rises if all their disks are lost."
                 type: "integer"
               highestReplicationFactor:
                 description: "The highest spec.replicationFactor so far. If the cluster has more replicas than this, the operator does not lower their number."
@@ -2504,6 +2530,24 @@ spec:
               readyReplicas:
                 description: "Number of pods that are ready."
                 type: "integer"
+              recovery:
+                description: "What has become of the last spec.recover."
+                properties:
+                  message:
+                    description: "What it waits for, or why it was refused."
+                    type: "string"
+                  planId:
+                    description: "Id of the plan."
+                    type: "string"
+                  state:
+                    description: "How far the recovery has come.\nRequested: No surviving member has answered yet.\nConfirmed: The surviving members carry out the plan.\nRefused: The operator does not try this plan again.\nRecovered: The cluster has its new id."
+                    enum:
+                    - "Confirmed"
+                    - "Recovered"
+                    - "Refused"
+                    - "Requested"
+                    type: "string"
+                type: "object"
               replacing:
                 description: "Deprecated, like spec.replace: the disk that each of its members had when it was named."
                 items:
@@ -2530,6 +2574,11 @@ spec:
               restoreTime:
                 description: "When the restore of spec.restoreFrom was finished."
                 type: "string"
+              retainedDisks:
+                description: "Ids of the disks that a recovery has left out, and whose volume claims still exist. To delete one, name it in spec.replaceDisks."
+                items:
+                  type: "string"
+                type: "array"
               shards:
                 description: "How many shards have all their replicas. The meta group, which stores the configuration of the cluster, counts as one shard."
                 properties:

@@ -39,10 +39,12 @@ spec:
   # failover: {mode: Auto, afterSeconds: 600}
   # rebalance: {mode: Auto, movesAtOnce: 2, bytesPerSecond: 0}
   # settings: {historyMinutes: 60, historyMib: 256, diskFreeMibMin: 256, compactionMibPerSecond: 256, httpHosts: [kv.example.org]}
+  # settings: {logFormat: Json, tracingEndpoint: "http://collector.monitoring:4317", tracingSampleRatio: 0.01}
   # pod: {labels: {}, annotations: {}, nodeSelector: {}, tolerations: [], priorityClassName: "", env: [], terminationGracePeriodSeconds: 60}
   # pod: {affinity: {}, volumes: [], volumeMounts: [], sidecars: []}
   # pod: {assignedUser: true}            on OpenShift: the pods name no user and no group
   # replaceDisks: ["5d0c81f2a6b94e37"]   replace these disks by new ones; the ids are in status.members[].storeId
+  # recover: {planId: "9f2c41d07be6a358"}   after a lost majority; can lose writes: docs/operate/recover.md
   # maintenance: [orders-2]              takes these members out of service while you work on them
   # restartTime: "2026-11-21T10:00:00Z"  a new value restarts the members one by one
   # restoreFrom: {repository: {url: "s3://backups/orders", secretName: orders-backup}}   fills a new cluster: docs/operate/backup.md

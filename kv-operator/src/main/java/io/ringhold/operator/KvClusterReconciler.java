@@ -17,6 +17,7 @@ import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.admin.AdminCallException;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.api.RecoveryStatus;
 import io.ringhold.operator.backup.RestoreJobRunner;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.ResourceNames;
@@ -27,6 +28,7 @@ import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
 import io.ringhold.operator.plan.Plan;
 import io.ringhold.operator.plan.Planner;
+import io.ringhold.operator.plan.Recovery;
 import io.ringhold.operator.report.EventRecorder;
 import io.ringhold.operator.report.OperatorMeters;
 import io.ringhold.operator.report.StatusReport;
@@ -164,8 +166,12 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     }
     lastFresh.put(id, seen.now());
     Plan plan = Planner.next(seen);
-    String error = act(id, seen, plan.action());
+    Outcome outcome = act(id, seen, plan.action());
+    String error = outcome.error();
     KvClusterStatus status = StatusReport.of(seen, plan.operation(), error);
+    if (outcome.recovery() != null) {
+      status.recovery = outcome.recovery();
+    }
     restoreJobs.advance(seen, status);
     meters.cluster(seen, status);
     Duration lookAgain = error == null ? plan.lookAgain() : AFTER_FAILURE;
@@ -177,21 +183,32 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     return UpdateControl.patchStatus(withStatus(id, status)).rescheduleAfter(lookAgain);
   }
 
-  /// Why the step could not be done, or null.
-  private @Nullable String act(ResourceID id, ObservedState seen, Action action) {
+  /// @param error why the step could not be done
+  /// @param recovery the answer to the confirmation of a recovery
+  private record Outcome(@Nullable String error, @Nullable RecoveryStatus recovery) {
+    static final Outcome NONE = new Outcome(null, null);
+  }
+
+  private Outcome act(ResourceID id, ObservedState seen, Action action) {
     Action before = intended.put(id, action);
     if (action instanceof Action.Nothing || (action.isFinal() && !action.equals(before))) {
-      return null;
+      return Outcome.NONE;
     }
     try {
       actuator.act(seen, action);
       meters.acted(action);
       LOG.log(Level.INFO, "{0}: {1}", id, describe(action));
-      return null;
+      return action instanceof Action.ConfirmRecovery(var planId)
+          ? new Outcome(null, Recovery.confirmed(planId))
+          : Outcome.NONE;
     } catch (AdminCallException e) {
       meters.refused(e.reason());
+      if (action instanceof Action.ConfirmRecovery(var planId)) {
+        return new Outcome(
+            e.getMessage(), Recovery.failed(planId, e.reason(), String.valueOf(e.getMessage())));
+      }
       // The cluster has changed since it was looked at: look again.
-      return e.reason().equals("EPOCH_OLD") ? null : e.getMessage();
+      return e.reason().equals("EPOCH_OLD") ? Outcome.NONE : new Outcome(e.getMessage(), null);
     } catch (KubernetesClientException e) {
       if (Thread.currentThread().isInterrupted()) {
         // Being stopped is no failure of the step; the next operator begins with a look.
@@ -199,11 +216,11 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
       }
       if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
         // The object has changed since it was looked at: look again.
-        return null;
+        return Outcome.NONE;
       }
       meters.failed();
       LOG.log(Level.WARNING, "{0}: {1} failed: {2}", id, describe(action), e.getMessage());
-      return e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage();
+      return new Outcome(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage(), null);
     }
   }
 

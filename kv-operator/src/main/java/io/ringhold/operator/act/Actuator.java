@@ -117,6 +117,7 @@ public final class Actuator {
                       .setReplication(replicas)
                       .setEpoch(epoch)
                       .build()));
+      case Action.ConfirmRecovery(var planId) -> admin.confirmRecovery(planId);
       case Action.Rebalance(var epoch) ->
           admin.call(stub -> stub.rebalance(RebalanceRequest.newBuilder().setEpoch(epoch).build()));
       case Action.LimitMoves(var atOnce, var bytesPerSecond, var epoch) ->

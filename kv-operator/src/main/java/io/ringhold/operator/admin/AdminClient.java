@@ -4,6 +4,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.AdminGrpc.AdminBlockingStub;
+import io.ringhold.api.admin.v1.RecoverRequest;
+import io.ringhold.api.admin.v1.StatusRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -14,6 +16,7 @@ import java.util.function.Function;
 /// epoch that it was planned on, so a lost response does no harm: the retry is refused as stale.
 public final class AdminClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(10);
 
   /// @param member for people
   /// @param address `host:port`
@@ -48,6 +51,18 @@ public final class AdminClient {
       }
     }
     throw first == null ? AdminCallException.nobody() : first;
+  }
+
+  /// Members on empty disks answer NOT_READY, so the call goes on to a survivor. That replays its
+  /// logs before it answers. A short call comes first, so that no silent member is awaited for as
+  /// long.
+  public void confirmRecovery(String planId) throws AdminCallException {
+    var request = RecoverRequest.newBuilder().setConfirmPlanId(planId).build();
+    call(stub -> {
+      var _ = stub.status(StatusRequest.getDefaultInstance());
+      return stub.withDeadlineAfter(REPLAY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .recover(request);
+    });
   }
 
   /// A refusal would be the same anywhere.

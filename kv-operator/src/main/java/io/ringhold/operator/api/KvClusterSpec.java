@@ -168,6 +168,8 @@ public final class KvClusterSpec {
   /// Fills a new cluster from a backup. The cluster is not Ready until that is done.
   public @Nullable RestoreFrom restoreFrom;
 
+  public @Nullable RecoverySpec recover;
+
   /// Where the server's image comes from.
   public static final class Image {
     /// Registry and name of the image, without a tag.

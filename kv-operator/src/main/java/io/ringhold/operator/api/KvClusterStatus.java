@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of the cluster when the operator last checked it, and what the operator is doing.
 public final class KvClusterStatus {
   // The operator itself reads back only clusterId, restoreTime, operation, lostMembers, founders,
-  // draining, replacing and the replication factors.
+  // draining, replacing, recovery, retainedDisks, observedGeneration and the replication factors.
 
   /// The metadata.generation that this status is about. If it is lower than that of the KvCluster,
   /// the operator has not read the newest spec yet.
@@ -23,12 +23,18 @@ public final class KvClusterStatus {
   /// What the operator is doing, what it waits for, or what you have to do.
   public @Nullable String message;
 
-  /// Id of the cluster, set when it was created. If the pods belong to a cluster with another id,
-  /// the operator changes nothing.
+  /// Id of the cluster, set when it was created or recovered. If the pods belong to a cluster with
+  /// another id, the operator changes nothing.
   public @Nullable String clusterId;
 
   /// When the restore of `spec.restoreFrom` was finished.
   public @Nullable String restoreTime;
+
+  public @Nullable RecoveryStatus recovery;
+
+  /// Ids of the disks that a recovery has left out, and whose volume claims still exist. To delete
+  /// one, name it in `spec.replaceDisks`.
+  public List<String> retainedDisks = List.of();
 
   /// Number of pods that should exist now. It reaches `spec.replicas` step by step.
   @StatusReplicas public @Nullable Integer replicas;
@@ -61,7 +67,8 @@ public final class KvClusterStatus {
   /// `spec.failover.afterSeconds`.
   public List<LostMember> lostMembers = List.of();
 
-  /// Number of members that created the cluster.
+  /// Number of members that created the cluster. New disks join through them, so the number rises
+  /// if all their disks are lost.
   public @Nullable Integer founders;
 
   /// Number of replicas that is set in the cluster. Every shard has that many once Ready is true.
@@ -89,7 +96,8 @@ public final class KvClusterStatus {
   /// ReplicationBlocked: the number of replicas cannot be changed now. UpdatePending: the pods use
   /// older settings until their next restart. TlsDegraded: the operator cannot use the certificate,
   /// or read the keys of tokens. ReplaceIgnored, only while `spec.replace` is set: a disk that it
-  /// asks for is not in `spec.replaceDisks`.
+  /// asks for is not in `spec.replaceDisks`. Recovered, only while `spec.recover` is set: its plan
+  /// was carried out.
   public List<Condition> conditions = List.of();
 
   /// How many shards have all their replicas. The meta group, which stores the configuration of the

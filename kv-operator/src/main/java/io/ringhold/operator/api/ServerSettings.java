@@ -33,4 +33,27 @@ public final class ServerSettings {
   /// The only names, besides localhost and IP addresses, that the HTTP API answers to.
   @Size(min = 1, max = 32)
   public @Nullable List<@Pattern(ObjectName.PATTERN) @Size(max = 253) String> httpHosts;
+
+  /// Format of the members' logs.
+  public @Nullable LogFormat logFormat;
+
+  /// URL of a collector's OTLP/gRPC port, for example `http://collector.monitoring:4317`. If not
+  /// set, tracing is off. If a NetworkPolicy of yours limits the egress of the members, allow it
+  /// there.
+  @Pattern("^https?://[-.A-Za-z0-9]+:[0-9]{1,5}$")
+  @Size(max = 270)
+  public @Nullable String tracingEndpoint;
+
+  /// Share of the calls without a trace of their own that begin one, for example 0.01.
+  @Min(0)
+  @Max(1)
+  public @Nullable Double tracingSampleRatio;
+
+  /// How log lines are written.
+  public enum LogFormat {
+    /// For people.
+    Text,
+    /// One JSON object on each line.
+    Json
+  }
 }

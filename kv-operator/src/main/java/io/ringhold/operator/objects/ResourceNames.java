@@ -19,7 +19,7 @@ public final class ResourceNames {
   /// On a pod template, its pods and the external Service: from which wish it was made.
   public static final String REVISION = "ringhold.io/revision";
 
-  /// On a stateful set: who founded the cluster, for ever.
+  /// On a stateful set: how many members its pods name as founders.
   public static final String FOUNDERS = "ringhold.io/founders";
 
   /// On a stateful set: what the user could see and change went into this.

@@ -31,6 +31,7 @@ import io.ringhold.operator.api.ServerSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -51,7 +52,7 @@ public final class StatefulSets {
   private StatefulSets() {}
 
   /// @param replicas members for now
-  /// @param founders members that found the cluster, the first `founders` ordinals, for ever
+  /// @param founders members that found the cluster, the first `founders` ordinals
   public static StatefulSet of(KvCluster cluster, int replicas, int founders) {
     return of(
         cluster, replicas, founders, cluster.getSpec().replicationFactor, TlsStage.goal(cluster));
@@ -310,7 +311,12 @@ public final class StatefulSets {
             ifSet("RINGHOLD_COMPACTION_MIB_PER_SECOND", set.compactionMibPerSecond),
             ifSet(
                 "RINGHOLD_HTTP_HOSTS",
-                set.httpHosts == null ? null : String.join(",", set.httpHosts)))
+                set.httpHosts == null ? null : String.join(",", set.httpHosts)),
+            ifSet(
+                "RINGHOLD_LOG_FORMAT",
+                set.logFormat == null ? null : set.logFormat.name().toLowerCase(Locale.ROOT)),
+            ifSet("RINGHOLD_TRACING_ENDPOINT", set.tracingEndpoint),
+            ifSet("RINGHOLD_TRACING_SAMPLE_RATIO", set.tracingSampleRatio))
         .flatMap(Optional::stream)
         .toList();
   }

@@ -10,7 +10,8 @@ public sealed interface Action {
   /// after the other, lead to it.
   default boolean isFinal() {
     return switch (this) {
-      case DeleteService _,
+      case ConfirmRecovery _,
+          DeleteService _,
           DeleteVolume _,
           FreeVolume _,
           RemoveMember _,
@@ -84,6 +85,9 @@ public sealed interface Action {
   record ReplaceMember(String name, String with, long epoch) implements Action {}
 
   record SetReplication(int replicas, long epoch) implements Action {}
+
+  /// The id of the plan takes the place of an epoch.
+  record ConfirmRecovery(String planId) implements Action {}
 
   record Rebalance(long epoch) implements Action {}
 

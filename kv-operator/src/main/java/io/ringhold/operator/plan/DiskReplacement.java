@@ -163,9 +163,15 @@ final class DiskReplacement {
         .anyMatch(member -> !MemberLoss.waitedForUntil(seen, member).isAfter(seen.now()));
   }
 
-  /// A member that a person works on keeps its disk until the work is done.
+  /// A member that a person works on keeps its disk until the work is done. With one replica, a
+  /// disk also stays until the later steps have raised that number.
   private static boolean isAskedFor(ObservedState seen, KvView.Member member) {
+    boolean awaitsReplicas =
+        member.answers()
+            && Planner.known(seen).replication() == 1
+            && seen.spec().replicationFactor > 1;
     return seen.spec().replaceDisks.contains(member.storeId())
+        && !awaitsReplicas
         && !seen.spec().maintenance.contains(member.name());
   }
 

@@ -43,6 +43,16 @@ public final class MemberLoss {
         .isPresent();
   }
 
+  /// A volume that was wiped keeps its claim, and shows only in a founder that refuses to start.
+  static boolean mayNeedToJoin(ObservedState seen, int ordinal) {
+    return Planner.known(seen).member(seen.member(ordinal)).isEmpty()
+        || isLost(seen, ordinal)
+        || seen.kube()
+            .pod(ordinal)
+            .filter(pod -> "CrashLoopBackOff".equals(pod.stuck()))
+            .isPresent();
+  }
+
   /// Not the volume that was made in the place of the old one, before anything is on it.
   static boolean isOn(KubeView.Volume volume, KvView.Member member) {
     return member.storeId().equals(volume.storeId());
@@ -62,6 +72,11 @@ public final class MemberLoss {
     }
     if (kv.replication() == 1 && kv.moves() > 0 && member.get().answers()) {
       return Optional.of("moves may leave the only replica of a shard on it");
+    }
+    if (kv.moves() > 0
+        && member.get().answers()
+        && kv.health().stream().anyMatch(shard -> shard.voters().size() == 1)) {
+      return Optional.of("moves may make it one of only two voters of a shard");
     }
     // Of those that are lost already, several can be replaced at once.
     List<String> away =

@@ -12,6 +12,7 @@ import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.SupportObjects;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;
+import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Plans the writes that bring a cluster's Kubernetes objects to their desired state. It leaves
 /// scaling to [ScaleIn] and [ScaleOut].
@@ -139,6 +141,7 @@ public final class ObjectSync {
 
   private static boolean isDeferred(ObservedState seen, Supplier<StatefulSet> wanted) {
     return seen.spec().rollout.onOperatorUpgrade == OnOperatorUpgrade.Defer
+        && founders(seen) == writtenFounders(seen)
         && seen.kube()
             .set()
             .filter(set -> !revision(set).equals(revision(wanted.get())))
@@ -168,8 +171,20 @@ public final class ObjectSync {
         seen.kube().volumes().stream().mapToInt(volume -> volume.ordinal() + 1).max().orElse(0));
   }
 
-  /// Decided when the set was first made. The status remembers it while the set is made anew.
+  /// An empty disk asks only the founders to let it in. If none of them is left, all members become
+  /// founders. That is not done earlier, because it restarts the pods.
   public static int founders(ObservedState seen) {
+    int founders = writtenFounders(seen);
+    boolean areLost =
+        seen.kv() instanceof KvView.Known kv
+            && kv.clusterId().equals(seen.status().clusterId)
+            && IntStream.range(0, founders)
+                .allMatch(ordinal -> MemberLoss.mayNeedToJoin(seen, ordinal));
+    return areLost ? Math.max(founders, seen.kube().size()) : founders;
+  }
+
+  /// The status remembers the number while the set is made anew.
+  private static int writtenFounders(ObservedState seen) {
     return seen.kube()
         .set()
         .map(set -> annotations(set).get(ResourceNames.FOUNDERS))

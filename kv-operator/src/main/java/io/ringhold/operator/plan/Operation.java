@@ -11,6 +11,7 @@ public record Operation(Type type, String target, String step, String message) {
     Paused,
     Hibernated,
     Create,
+    Recover,
     Repair,
     Replace,
     Maintenance,

@@ -21,6 +21,7 @@ public final class Planner {
     STEPS.put("make the objects what they should be", ObjectSync::objects);
     STEPS.put("make new volumes as large as they should be", VolumeExpansion::template);
     STEPS.put("end pods that an old template keeps from running", ObjectSync::stuckPods);
+    STEPS.put("recover from a lost majority", Recovery::next);
     STEPS.put("stop here if the state of the cluster is unknown", Preconditions::stateKnown);
     STEPS.put("note which disk is on which volume", VolumeCleanup::note);
     STEPS.put("replace lost disks", DiskReplacement::next);

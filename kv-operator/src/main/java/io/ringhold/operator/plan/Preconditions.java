@@ -36,7 +36,7 @@ final class Preconditions {
                   Operation.Type.Blocked,
                   "",
                   "ForeignCluster",
-                  "the pods belong to cluster %s and this resource to %s: nothing is touched. Give it the volumes that belong to it"
+                  "the pods belong to cluster %s and this resource to %s: nothing is touched. Give it the volumes that belong to it. If you have recovered it with kv recover, set spec.recover.planId to that plan"
                       .formatted(known.clusterId(), seen.status().clusterId)));
       case KvView.Known _ -> Optional.empty();
       case KvView.Unknown(var why) ->
@@ -51,7 +51,8 @@ final class Preconditions {
             Operation.Type.Unknown,
             "",
             "AwaitAnswer",
-            "the cluster cannot be judged, so nothing is changed: " + why);
+            "the cluster cannot be judged, so nothing is changed: %s. %s"
+                .formatted(why, Recovery.ADVICE));
   }
 
   private static boolean isForeign(ObservedState seen, KvView.Known known) {

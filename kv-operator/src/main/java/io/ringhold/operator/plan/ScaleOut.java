@@ -32,8 +32,12 @@ final class ScaleOut {
                   "AwaitAvailable",
                   "waits until every shard takes writes before it adds members"));
     }
+    return RetainedDisks.blocking(seen).or(() -> awaitMembers(seen, kv));
+  }
+
+  private static Optional<Plan> awaitMembers(ObservedState seen, KvView.Known kv) {
     List<String> missing =
-        IntStream.range(0, now)
+        IntStream.range(0, seen.kube().size())
             .filter(i ->
                 kv.member(seen.member(i)).isEmpty()
                     || seen.kube().pod(i).filter(pod -> pod.ready()).isEmpty())

@@ -36,7 +36,7 @@ final class VolumeCleanup {
 
   static Optional<Plan> remove(ObservedState seen) {
     return seen.kube().volumes().stream()
-        .filter(volume -> isRemoved(seen, volume))
+        .filter(volume -> isRemoved(seen, volume) && !RetainedDisks.contains(seen, volume))
         .max(Comparator.comparingInt(KubeView.Volume::ordinal))
         .map(volume -> remove(seen, volume));
   }
@@ -68,7 +68,7 @@ final class VolumeCleanup {
           Operation.Type.ScaleIn,
           name,
           "DeleteVolume",
-          "deletes the volume of %s, which was drained".formatted(name));
+          "deletes the volume of %s, whose disk was removed".formatted(name));
     }
     return pod.filter(p -> !p.terminating())
         .map(p ->

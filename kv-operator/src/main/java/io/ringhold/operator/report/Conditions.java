@@ -2,6 +2,7 @@ package io.ringhold.operator.report;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
+import io.ringhold.operator.api.RecoveryStatus.RecoveryState;
 import io.ringhold.operator.objects.KubeView;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.KvView;
@@ -9,9 +10,12 @@ import io.ringhold.operator.observe.KvView.Level;
 import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.ObjectSync;
 import io.ringhold.operator.plan.Operation;
+import io.ringhold.operator.plan.Recovery;
 import io.ringhold.operator.plan.Replication;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the `status.conditions` of a KvCluster, such as Available, Ready and Degraded.
@@ -20,16 +24,29 @@ record Conditions(ObservedState seen) {
 
   static List<Condition> of(ObservedState seen, Operation operation, @Nullable String error) {
     Conditions all = new Conditions(seen);
-    return List.of(
-        all.available(operation),
-        all.ready(operation),
-        all.progressing(operation),
-        all.degraded(operation, error),
-        all.paused(),
-        all.scaleInBlocked(operation, error),
-        all.updatePending(),
-        all.tlsDegraded(),
-        all.replicationBlocked());
+    Stream<Condition> always =
+        Stream.of(
+            all.available(operation),
+            all.ready(operation),
+            all.progressing(operation),
+            all.degraded(operation, error),
+            all.paused(),
+            all.scaleInBlocked(operation, error),
+            all.updatePending(),
+            all.tlsDegraded(),
+            all.replicationBlocked());
+    return Stream.concat(always, all.recovered().stream()).toList();
+  }
+
+  private Optional<Condition> recovered() {
+    return Optional.ofNullable(Recovery.status(seen))
+        .filter(_ -> seen.spec().recover != null)
+        .map(now ->
+            condition(
+                "Recovered",
+                now.state == RecoveryState.Recovered ? "True" : "False",
+                now.state.name(),
+                now.message));
   }
 
   private Condition available(Operation operation) {
@@ -57,7 +74,8 @@ record Conditions(ObservedState seen) {
                 "Available",
                 "False",
                 "QuorumLost",
-                "shards %s have no majority: %s".formatted(lost, known.adviceOr("")));
+                "shards %s have no majority: %s. %s"
+                    .formatted(lost, known.adviceOr("see kv health"), Recovery.ADVICE));
       }
     };
   }
@@ -81,7 +99,7 @@ record Conditions(ObservedState seen) {
           condition("Progressing", "False", "Idle", "nothing is being done");
       case Unknown, Blocked, Maintenance ->
           condition("Progressing", "False", operation.step(), operation.message());
-      case Create, Repair, Replace, ScaleIn, Rollout, GrowStorage, ScaleOut, Rebalance ->
+      case Create, Recover, Repair, Replace, ScaleIn, Rollout, GrowStorage, ScaleOut, Rebalance ->
           operation.step().equals("Stuck")
               ? condition("Progressing", "False", "RolloutStuck", operation.message())
               : condition("Progressing", "True", operation.type().name(), operation.message());

@@ -38,7 +38,8 @@ final class DeprecatedStatus {
       case None -> "Running";
       case Create -> "Creating";
       case Paused, Maintenance, Hibernated, Unknown, Blocked -> operation.type().name();
-      case Repair, Replace, ScaleIn, Rollout, GrowStorage, ScaleOut, Rebalance -> "Changing";
+      case Recover, Repair, Replace, ScaleIn, Rollout, GrowStorage, ScaleOut, Rebalance ->
+          "Changing";
     };
   }
 

@@ -13,7 +13,9 @@ import io.ringhold.operator.observe.ObservedState;
 import io.ringhold.operator.plan.MemberLoss;
 import io.ringhold.operator.plan.ObjectSync;
 import io.ringhold.operator.plan.Operation;
+import io.ringhold.operator.plan.Recovery;
 import io.ringhold.operator.plan.Replication;
+import io.ringhold.operator.plan.RetainedDisks;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -52,6 +54,8 @@ public final class StatusReport {
     KvClusterStatus status = new KvClusterStatus();
     status.observedGeneration = seen.cluster().getMetadata().getGeneration();
     status.clusterId = before.clusterId;
+    status.recovery = Recovery.status(seen);
+    status.retainedDisks = RetainedDisks.ids(seen);
     status.replicas = seen.kube().size();
     status.readyReplicas = (int) seen.kube().pods().stream().filter(KubeView.Pod::ready).count();
     status.labelSelector =
@@ -103,7 +107,7 @@ public final class StatusReport {
   }
 
   private void describe(KvClusterStatus status, KvView.Known known) {
-    if (status.clusterId == null) {
+    if (status.clusterId == null || Recovery.adopts(seen)) {
       status.clusterId = known.clusterId();
     }
     status.epoch = known.epoch();
@@ -250,7 +254,7 @@ public final class StatusReport {
   private boolean isQuiet() {
     return switch (operation.type()) {
       case None, Repair, ScaleIn, ScaleOut, Rollout, GrowStorage, Rebalance, Maintenance -> true;
-      case Paused, Hibernated, Create, Replace, Unknown, Blocked -> false;
+      case Paused, Hibernated, Create, Recover, Replace, Unknown, Blocked -> false;
     };
   }
 

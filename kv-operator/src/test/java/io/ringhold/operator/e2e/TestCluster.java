@@ -160,10 +160,14 @@ final class TestCluster implements AutoCloseable {
   }
 
   void await(String what, Predicate<KvClusterStatus> reached) {
+    await(what, TIMEOUT, reached);
+  }
+
+  void await(String what, Duration timeout, Predicate<KvClusterStatus> reached) {
     Instant begin = Instant.now();
     try {
       Awaitility.await(what)
-          .atMost(TIMEOUT)
+          .atMost(timeout)
           .pollInterval(Duration.ofMillis(500))
           .until(() -> reached.test(status()));
     } catch (RuntimeException e) {

@@ -34,6 +34,18 @@ final class StatefulSetsTest {
   }
 
   @Test
+  void logsAndTracesAreSetAsTheServerSpellsThem() {
+    KvCluster cluster =
+        cluster(
+            "settings: {logFormat: Json, tracingEndpoint: 'http://c:4317', tracingSampleRatio: 1}");
+    assertThat(pod(cluster).getContainers().getFirst().getEnv())
+        .contains(
+            new EnvVar("RINGHOLD_LOG_FORMAT", "json", null),
+            new EnvVar("RINGHOLD_TRACING_ENDPOINT", "http://c:4317", null),
+            new EnvVar("RINGHOLD_TRACING_SAMPLE_RATIO", "1.0", null));
+  }
+
+  @Test
   void settingsBecomeVariables() {
     KvCluster cluster = cluster("settings: {historyMib: 512, httpHosts: [a, b]}");
 

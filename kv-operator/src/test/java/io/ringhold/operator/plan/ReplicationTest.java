@@ -65,6 +65,24 @@ final class ReplicationTest {
   }
 
   @Test
+  void theOnlyFounderGetsANewDiskAfterTheNumberIsRaised() {
+    var single = new World(1);
+    KvClusterSpec wanted = single.cluster.getSpec();
+    wanted.replicationFactor = 1;
+    single.replication = 1;
+    single.carts.n = 1;
+    new Run(single).converge();
+
+    wanted.replicas = 3;
+    wanted.replicationFactor = 3;
+    wanted.replaceDisks = List.of(single.member("orders-0").storeId());
+    new Run(single).converge();
+    assertThat(single.member("orders-0").storeId()).isNotIn(wanted.replaceDisks);
+    assertThat(single.hasReplicas(3)).isTrue();
+    assertThat(single.violations).isEmpty();
+  }
+
+  @Test
   void aRefusalIsReportedOrRetried() {
     ask(3, 1);
     Map.of(

@@ -3,6 +3,7 @@ package io.ringhold.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.ringhold.operator.api.RecoveryStatus;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
 import java.util.ArrayList;
@@ -97,8 +98,15 @@ final class Run {
             ? there
             : new ObservedState(there.now(), there.cluster(), there.kube(), instead);
     Plan plan = Planner.next(seen);
+    RecoveryStatus answer = null;
     if (!plan.action().isFinal() || plan.action().equals(intended)) {
-      world.apply(plan.action());
+      boolean isDone = world.apply(plan.action());
+      if (plan.action() instanceof Action.ConfirmRecovery(var planId)) {
+        answer =
+            isDone
+                ? Recovery.confirmed(planId)
+                : Recovery.failed(planId, world.recoveryFailure(planId), "a member");
+      }
       if (takesAway(seen, plan.action())) {
         taken.add(plan.action());
       }
@@ -106,6 +114,9 @@ final class Run {
     intended = plan.action();
     if (reports) {
       world.report(seen, plan);
+      if (answer != null) {
+        world.cluster.getStatus().recovery = answer;
+      }
     }
     world.kubernetes();
     world.servers();

@@ -35,6 +35,11 @@ final class World {
   static final int SHARDS = 6;
   static final int COPIES = 3;
 
+  /// The only plan of a recovery, and the cluster id that servers derive from it.
+  static final String PLAN = "0123456789abcdef";
+
+  static final String RECOVERED_ID = "4032af8d-6103-3123-906e-58e067140cc5";
+
   /// A pod that has a machine is not up at once.
   private static final int START_ROUNDS = 2;
 
@@ -68,6 +73,8 @@ final class World {
     boolean unready;
 
     int startsIn = START_ROUNDS;
+    int founders;
+    boolean reachesFounder = true;
 
     Running(String uid, String revision, Instant createdAt) {
       this.uid = uid;
@@ -103,6 +110,7 @@ final class World {
 
   final Carts carts = new Carts(this);
   final List<String> violations = new ArrayList<>();
+  String clusterId = "cluster-1";
   String brokenVersion = "";
   boolean blind;
   boolean growable = true;
@@ -215,6 +223,9 @@ final class World {
                   resizing = true;
                 });
       }
+      case Action.ConfirmRecovery(var planId) -> {
+        return recover(planId);
+      }
       case Action.Rebalance(var at) -> {
         return change(at, () -> moves = imbalance());
       }
@@ -222,6 +233,31 @@ final class World {
         return atOnce > 0 && change(at, () -> limit = atOnce);
       }
     }
+    return true;
+  }
+
+  /// Why a confirmation would fail; empty if it would not.
+  String recoveryFailure(String planId) {
+    if (blind || members.stream().noneMatch(m -> runs(m.storeId()))) {
+      return "UNAVAILABLE";
+    }
+    if (quorum(metaVoters())) {
+      return "MAJORITY_ANSWERS";
+    }
+    return planId.equals(PLAN) ? "" : "PLAN_CHANGED";
+  }
+
+  private boolean recover(String planId) {
+    if (!recoveryFailure(planId).isEmpty()) {
+      return false;
+    }
+    clusterId = RECOVERED_ID;
+    members.replaceAll(
+        m -> runs(m.storeId()) ? m : new Store(m.name(), m.storeId(), State.REMOVED));
+    placement.replaceAll(_ -> new ArrayList<>(metaVoters().subList(0, 1)));
+    carts.follow();
+    resizing = true;
+    pods.values().forEach(pod -> pod.startsIn = START_ROUNDS);
     return true;
   }
 
@@ -268,7 +304,11 @@ final class World {
 
   boolean isReady(int ordinal) {
     Running pod = pods.get(ordinal);
-    return pod != null && pod.runs() && !pod.unready && !isInMaintenance(ordinal);
+    return pod != null
+        && pod.runs()
+        && pod.reachesFounder
+        && !pod.unready
+        && !isInMaintenance(ordinal);
   }
 
   /// What Kubernetes does with the volume behind a claim that is gone.
@@ -414,6 +454,9 @@ final class World {
                   .endsWith(":" + brokenVersion)
               ? "ErrImagePull"
               : null;
+      pod.founders =
+          Integer.parseInt(
+              set.getMetadata().getAnnotations().getOrDefault(ResourceNames.FOUNDERS, "0"));
       pods.put(i, pod);
     }
     pods.forEach(this::schedule);
@@ -481,7 +524,17 @@ final class World {
     pods.forEach((ordinal, pod) -> {
       Disk disk = disks.get(ordinal);
       if (pod.runs() && disk != null && disk.storeId == null) {
-        join(disk, "orders-" + ordinal);
+        pod.reachesFounder =
+            placement.isEmpty()
+                || members.stream()
+                    .anyMatch(
+                        m -> ResourceNames.ordinal(m.name()) < pod.founders && runs(m.storeId()));
+        if (pod.reachesFounder) {
+          join(disk, "orders-" + ordinal);
+        } else if (pod.founders == 1 && ordinal == 0) {
+          // It would found the cluster a second time.
+          pod.stuck = "CrashLoopBackOff";
+        }
       }
     });
     if (placement.isEmpty() && members.size() >= cluster.getSpec().replicas) {
@@ -670,7 +723,7 @@ final class World {
             .orElseThrow();
     boolean allAnswer = members.stream().filter(this::belongs).allMatch(m -> runs(m.storeId()));
     return new KvView.Known(
-        "cluster-1",
+        clusterId,
         epoch,
         replication,
         check(cluster.getSpec().replicationFactor),

@@ -1,0 +1,131 @@
+package io.ringhold.operator.plan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.operator.api.RecoverySpec;
+import io.ringhold.operator.api.RecoveryStatus;
+import io.ringhold.operator.api.RecoveryStatus.RecoveryState;
+import io.ringhold.operator.observe.KvView;
+import io.ringhold.operator.observe.ObservedState;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Passes the plan in `spec.recover` to the survivors once, and adopts the cluster that they found.
+///
+/// A plan that was not carried out matches again whenever the same members are down, if only for a
+/// restart. So a refusal is final, and a new KvCluster ignores the plan that it was created with.
+public final class Recovery {
+  public static final String ADVICE =
+      "If the disks of a majority are lost for good, run kv recover in a surviving pod, read its plan, and set spec.recover.planId";
+
+  private static final Set<String> REFUSALS =
+      Set.of(
+          "MAJORITY_ANSWERS",
+          "PLAN_CHANGED",
+          "NO_COPY",
+          "BUILD_TOO_OLD",
+          "REPLAY_FAILED",
+          "UNIMPLEMENTED");
+
+  private Recovery() {}
+
+  static Optional<Plan> next(ObservedState seen) {
+    if (adopts(seen)) {
+      return Optional.of(
+          Plan.await(Operation.Type.Recover, "", "Adopt", "takes the id of the recovered cluster"));
+    }
+    if (seen.spec().recover == null || !(status(seen) instanceof RecoveryStatus now)) {
+      return Optional.empty();
+    }
+    // The status gets the plan first, so that its cluster is adopted even if the field is removed.
+    Action confirm =
+        seen.status().recovery instanceof RecoveryStatus noted && noted.planId.equals(now.planId)
+            ? new Action.ConfirmRecovery(now.planId)
+            : new Action.Nothing();
+    return switch (now.state) {
+      case Requested ->
+          Optional.of(Plan.act(confirm, Operation.Type.Recover, "", "Confirm", now.message));
+      case Confirmed ->
+          Optional.of(Plan.await(Operation.Type.Recover, "", "AwaitSurvivors", now.message));
+      case Refused, Recovered -> Optional.empty();
+    };
+  }
+
+  /// Whether the pods belong to the cluster of the plan, and the status does not have its id yet.
+  public static boolean adopts(ObservedState seen) {
+    return seen.kv() instanceof KvView.Known kv
+        && !kv.clusterId().equals(seen.status().clusterId)
+        && requested(seen) instanceof RecoveryStatus recovery
+        && kv.clusterId().equals(clusterIdAfter(recovery.planId));
+  }
+
+  /// The next `status.recovery`, unless a member answers a confirmation in this round.
+  public static @Nullable RecoveryStatus status(ObservedState seen) {
+    RecoveryStatus recovery = requested(seen);
+    if (recovery == null || !(seen.kv() instanceof KvView.Known kv)) {
+      return recovery;
+    }
+    if (kv.clusterId().equals(clusterIdAfter(recovery.planId))) {
+      return in(
+          RecoveryState.Recovered,
+          recovery.planId,
+          "the cluster has a new id, so its backups need a new repository");
+    }
+    return recovery.state == RecoveryState.Requested && kv.level() == KvView.Level.WHOLE
+        ? refused(recovery.planId, "every shard is whole, so nothing was changed")
+        : recovery;
+  }
+
+  private static @Nullable RecoveryStatus requested(ObservedState seen) {
+    RecoveryStatus before = seen.status().recovery;
+    if (!(seen.spec().recover instanceof RecoverySpec wanted)) {
+      return before != null && before.state == RecoveryState.Refused ? null : before;
+    }
+    if (before != null && before.planId.equals(wanted.planId)) {
+      return before;
+    }
+    return seen.status().observedGeneration == null
+        ? refused(
+            wanted.planId,
+            "the KvCluster was created with this plan, which may be outdated, so nothing was changed")
+        : in(
+            RecoveryState.Requested,
+            wanted.planId,
+            "asks a surviving member to carry out the plan " + wanted.planId);
+  }
+
+  public static RecoveryStatus confirmed(String planId) {
+    return in(
+        RecoveryState.Confirmed,
+        planId,
+        "each surviving member restarts once for the recovery. Their logs say what they wait for");
+  }
+
+  /// Returns null if the failure is no refusal. The confirmation is then sent again.
+  public static @Nullable RecoveryStatus failed(String planId, String reason, String message) {
+    return REFUSALS.contains(reason) ? refused(planId, reason + " from " + message) : null;
+  }
+
+  private static RecoveryStatus refused(String planId, String why) {
+    return in(
+        RecoveryState.Refused,
+        planId,
+        why
+            + ". To try the same plan again, remove spec.recover, wait until this condition is gone, and set it again");
+  }
+
+  /// The servers derive it in the same way, in `RecoveryPlan.clusterIdAfter`.
+  private static String clusterIdAfter(String planId) {
+    return UUID.nameUUIDFromBytes(planId.getBytes(UTF_8)).toString();
+  }
+
+  private static RecoveryStatus in(RecoveryState state, String planId, String message) {
+    var status = new RecoveryStatus();
+    status.planId = planId;
+    status.state = state;
+    status.message = message;
+    return status;
+  }
+}

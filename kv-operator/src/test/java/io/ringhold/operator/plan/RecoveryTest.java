@@ -1,0 +1,165 @@
+package io.ringhold.operator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.RecoverySpec;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class RecoveryTest {
+  private final World world = new World(3);
+  private final Run run = new Run(world);
+  private final KvClusterSpec spec = world.cluster.getSpec();
+
+  RecoveryTest() {
+    run.converge();
+  }
+
+  private void loseDisks(int... ordinals) {
+    for (int ordinal : ordinals) {
+      world.disks.remove(ordinal);
+      world.pods.remove(ordinal);
+    }
+  }
+
+  private void stopTwoMembers() {
+    world.pods.headMap(2).values().forEach(pod -> pod.stuck = "CrashLoopBackOff");
+  }
+
+  private void confirm(String planId) {
+    var recover = new RecoverySpec();
+    recover.planId = planId;
+    spec.recover = recover;
+  }
+
+  private Condition recovered() {
+    return world.cluster.getStatus().conditions.stream()
+        .filter(one -> one.getType().equals("Recovered"))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private void requireRecovery() {
+    run.converge();
+    assertThat(world.cluster.getStatus().clusterId).isEqualTo(World.RECOVERED_ID);
+    assertThat(world.hasReplicas(3)).isTrue();
+    assertThat(world.violations).isEmpty();
+  }
+
+  private void requireNoRecovery() {
+    run.looks(20);
+    assertThat(world.clusterId).isNotEqualTo(World.RECOVERED_ID);
+    assertThat(run.taken).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+  void onlyTheFieldRecoversWheneverTheOperatorIsKilled(int looks) {
+    loseDisks(0, 1);
+    requireNoRecovery();
+    assertThat(world.cluster.getStatus().message).contains("spec.recover.planId");
+    confirm(World.PLAN);
+    run.looks(looks);
+    run.disturb(Disturbance.KILLED);
+    requireRecovery();
+    assertThat(recovered().getStatus()).isEqualTo("True");
+    assertThat(run.taken).isEmpty();
+  }
+
+  @Test
+  void theClusterIsAdoptedIfTheFieldIsRemovedAfterAConfirmationThatWasNotRecorded() {
+    loseDisks(0, 1);
+    confirm(World.PLAN);
+    run.looks(2);
+    run.disturb(Disturbance.KILLED);
+    spec.recover = null;
+    requireRecovery();
+  }
+
+  @Test
+  void aWrongPlanIsRefusedAndASilentSurvivorIsAskedAgain() {
+    loseDisks(0, 1);
+    confirm("0".repeat(16));
+    requireNoRecovery();
+    assertThat(recovered().getMessage()).contains("PLAN_CHANGED");
+    confirm(World.PLAN);
+    world.blind = true;
+    requireNoRecovery();
+    world.blind = false;
+    requireRecovery();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRefusedPlanDoesNotActInALaterOutage(boolean isWhole) {
+    world.pods.firstEntry().getValue().stuck = isWhole ? null : "CrashLoopBackOff";
+    confirm(World.PLAN);
+    requireNoRecovery();
+    assertThat(recovered().getReason()).isEqualTo("Refused");
+    loseDisks(0, 1);
+    requireNoRecovery();
+
+    spec.recover = null;
+    run.looks(1);
+    confirm(World.PLAN);
+    requireRecovery();
+  }
+
+  @Test
+  void aNewResourceIgnoresItsPlan() {
+    loseDisks(0, 1);
+    world.createAgain();
+    confirm(World.PLAN);
+    requireNoRecovery();
+    assertThat(recovered().getReason()).isEqualTo("Refused");
+  }
+
+  @Test
+  void aClusterThatWasRecoveredByHandIsAdoptedOnlyWithItsPlan() {
+    loseDisks(0, 1);
+    world.apply(new Action.ConfirmRecovery(World.PLAN));
+    confirm("0".repeat(16));
+    run.looks(20);
+    assertThat(Planner.next(world.seen()).operation().step()).isEqualTo("ForeignCluster");
+    confirm(World.PLAN);
+    requireRecovery();
+  }
+
+  @Test
+  void oldVolumesStayUntilTheyAreNamed() {
+    List<String> old =
+        List.of(world.member("orders-0").storeId(), world.member("orders-1").storeId());
+    stopTwoMembers();
+    confirm(World.PLAN);
+    run.looks(10);
+    spec.recover = null;
+    run.looks(10);
+    assertThat(run.taken).isEmpty();
+    assertThat(Planner.next(world.seen()).operation().step()).isEqualTo("DiskRetained");
+    spec.replaceDisks = old;
+    requireRecovery();
+    assertThat(world.cluster.getStatus().retainedDisks).isEmpty();
+  }
+
+  @Test
+  void volumesOnMachinesThatAreGoneAreReplaced() {
+    world.disks.headMap(2).values().forEach(disk -> world.machines.remove(disk.machine));
+    requireNoRecovery();
+    confirm(World.PLAN);
+    requireRecovery();
+  }
+
+  @Test
+  void emptyDisksJoinAlthoughAllFoundersAreLost() {
+    spec.replicas = 5;
+    run.converge();
+    loseDisks(0, 1, 2);
+    confirm(World.PLAN);
+    requireRecovery();
+    assertThat(world.seen().status().members).hasSize(5);
+  }
+}
