@@ -19,6 +19,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanBuilder;
 import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.raft.replica.Replica;
@@ -145,6 +147,16 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.quarkus..", "jakarta..", "org.eclipse.microprofile..");
+
+  /// `RequestSpan` keeps keys and values out of traces, so nothing else may write to a span.
+  @ArchTest
+  static final ArchRule onlyTracingWritesSpans =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("..server.tracing")
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(Span.class, SpanBuilder.class);
 
   @ArchTest
   static final ArchRule shardsAreDeterministic =

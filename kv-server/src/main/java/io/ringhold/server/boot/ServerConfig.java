@@ -96,6 +96,17 @@ public interface ServerConfig {
   @WithDefault("256")
   int historyMib();
 
+  /// `text` or `json`. [TelemetrySettings] checks this setting and the next two.
+  @WithDefault("text")
+  String logFormat();
+
+  /// The URL of an OTLP collector. Without one, tracing is off.
+  Optional<String> tracingEndpoint();
+
+  /// The share of the calls without a `traceparent` that begin a trace.
+  @WithDefault("0.01")
+  double tracingSampleRatio();
+
   /// For tests: see [io.ringhold.server.time.Timing].
   @WithDefault("1")
   double timeoutScale();

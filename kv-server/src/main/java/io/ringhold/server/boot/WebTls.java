@@ -12,7 +12,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 /// Generates the Quarkus settings that enable TLS on the HTTP and management ports when
 /// `ringhold.tls-dir` is set. Quarkus owns both ports.
 public final class WebTls implements ConfigSourceFactory {
-  private static final int ABOVE_APPLICATION_PROPERTIES = 251;
+  static final int ABOVE_APPLICATION_PROPERTIES = 251;
 
   @Override
   public Iterable<ConfigSource> getConfigSources(ConfigSourceContext context) {

@@ -2,6 +2,8 @@ package io.ringhold.server.request;
 
 import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.tracing.RequestSpan;
+import org.jspecify.annotations.Nullable;
 
 /// Per-call state that a protocol adapter gives the request layer: the deadline, cancellation, and
 /// the memory that the response may take.
@@ -15,4 +17,9 @@ public interface CallContext {
   <T> T within(BlockingTask<T> work) throws InterruptedException;
 
   ResponseMemory memory();
+
+  /// Null unless the call is traced.
+  default @Nullable RequestSpan span() {
+    return null;
+  }
 }

@@ -27,7 +27,11 @@ public record Caller(
 
   DispatchContext dispatchContext() {
     return new DispatchContext(
-        call.deadline(), endsHere, call::hasGone, readBatch == null ? new ReadBatch() : readBatch);
+        call.deadline(),
+        endsHere,
+        call::hasGone,
+        readBatch == null ? new ReadBatch() : readBatch,
+        call.span());
   }
 
   /// For a request of several shards, whose sender cannot be sent on to one leader.

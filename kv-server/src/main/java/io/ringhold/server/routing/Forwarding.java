@@ -11,12 +11,18 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.tracing.RequestSpan;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Forwards requests to another node, which must not forward them again. An error that is not a
 /// shard's outcome or answer is thrown as a [io.ringhold.server.failure.Failure].
 public interface Forwarding {
+  /// Returns a view for one request, whose trace continues on the other nodes.
+  default Forwarding tracedBy(RequestSpan span) {
+    return this;
+  }
+
   Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
       throws NoAnswer;
 

@@ -25,6 +25,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.tracing.RequestSpan;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
 import io.ringhold.server.wire.HistoryMessages;
@@ -55,6 +56,12 @@ public final class GrpcForwarding implements Forwarding {
 
   public GrpcForwarding(PeerClients peers) {
     this.peers = peers;
+  }
+
+  /// The view has its own queues, because the header of a shared call can name only one trace.
+  @Override
+  public Forwarding tracedBy(RequestSpan span) {
+    return new GrpcForwarding(new PeerClients(peers, span));
   }
 
   private PeerPipeline pipeline(String node) {

@@ -72,15 +72,18 @@ public final class LeaderDispatcher {
     return switch (shards.routes().forWrite(shard, context.endsHere())) {
       case Route.Refused(var refusal) -> CompletableFuture.failedFuture(Errors.refused(refusal));
       case Route.Local(var replica) when step.work() == null || shards.disk().hadRoom() ->
-          replica.transact(step, context.deadline()).thenApply(Errors::replied);
+          CommitSpan.begin(context, shard)
+              .endAfter(replica.transact(step, context.deadline()))
+              .thenApply(Errors::replied);
       case Route.Local(var replica) ->
           BlockingTask.fork(() ->
               Errors.replied(
                   shards.noRoom(use) instanceof Refusal noRoom
                       ? new Outcome.Refused(noRoom)
-                      : replica.write(step, context.deadline())));
+                      : CommitSpan.begin(context, shard)
+                          .endWith(replica.write(step, context.deadline()))));
       case Route.Remote(var node) -> {
-        var sent = shards.others().transact(node, shard, step, use, context.deadline());
+        var sent = shards.othersFor(context).transact(node, shard, step, use, context.deadline());
         yield sent.handle((_, _) ->
             shards.onOtherLeader(
                 node, shard, context.endsHere(), (_, _) -> Forwarding.resultOf(sent)));

@@ -40,6 +40,7 @@ import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.tls.Certificates;
+import io.ringhold.server.tracing.RequestSpan;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -50,12 +51,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Holds the gRPC channels and stubs for calls to other nodes. Retries are left to the caller.
 public final class PeerClients implements RaftPeerClient, AutoCloseable {
   /// Marks a request that another node has passed on, or that its sender wants no one to pass on.
   public static final Metadata.Key<String> NO_FORWARD =
       Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
+
+  public static final Metadata.Key<String> TRACEPARENT =
+      Metadata.Key.of(RequestSpan.TRACEPARENT, Metadata.ASCII_STRING_MARSHALLER);
 
   private static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
   private static final long CALL_TIMEOUT_MS = 1_000;
@@ -80,20 +85,34 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
 
   private final AddressBook book;
   private final Optional<SslContext> tls;
-  private final Map<String, PeerConnection> connections = new ConcurrentHashMap<>();
+  private final Map<String, PeerConnection> connections;
+  private final @Nullable RequestSpan span;
 
   /// For the requests that reads and elections wait for. They have connections of their own, also
   /// to a node of an older build: one connection carries a limited number of calls, and writes to a
   /// shard that stands still may use up all of them.
-  private final Map<String, PeerConnection> priorityConnections = new ConcurrentHashMap<>();
+  private final Map<String, PeerConnection> priorityConnections;
 
-  private final Map<String, SharedRpcStream<ConfirmTermsRequest, ConfirmTermsResponse>>
-      termStreams = new ConcurrentHashMap<>();
+  private final Map<String, SharedRpcStream<ConfirmTermsRequest, ConfirmTermsResponse>> termStreams;
 
   /// @param certificates without them it speaks in plain text
   public PeerClients(AddressBook book, Optional<Certificates> certificates) {
     this.book = book;
     this.tls = certificates.filter(Certificates::connectsWithTls).map(Certificates::forNodes);
+    this.connections = new ConcurrentHashMap<>();
+    this.priorityConnections = new ConcurrentHashMap<>();
+    this.termStreams = new ConcurrentHashMap<>();
+    this.span = null;
+  }
+
+  /// A view of the same connections, whose calls are children of a span.
+  PeerClients(PeerClients shared, RequestSpan span) {
+    this.book = shared.book;
+    this.tls = shared.tls;
+    this.connections = shared.connections;
+    this.priorityConnections = shared.priorityConnections;
+    this.termStreams = shared.termStreams;
+    this.span = span;
   }
 
   private PeerConnection peerConnection(String target) {
@@ -342,7 +361,8 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
 
   private <S extends AbstractStub<S>> S stub(AddressBook.Entry to, Function<Channel, S> service) {
     Channel channel = connections.computeIfAbsent(to.address(), this::peerConnection).channel();
-    return addressed(service.apply(channel), to);
+    S stub = addressed(service.apply(channel), to);
+    return span == null ? stub : stub.withInterceptors(new ForwardTracing(span, to.address()));
   }
 
   static <A> CompletableFuture<A> completable(ListenableFuture<A> call) {

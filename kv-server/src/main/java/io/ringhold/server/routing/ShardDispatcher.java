@@ -16,6 +16,7 @@ import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Time;
+import io.ringhold.server.tracing.RequestSpan;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,13 +62,14 @@ public record ShardDispatcher(
             case Route.Local(var replica) ->
                 noRoom(DiskUse.of(write)) instanceof Refusal full
                     ? new Outcome.Refused(full)
-                    : replica.write(write, context.deadline());
+                    : CommitSpan.begin(context, shard)
+                        .endWith(replica.write(write, context.deadline()));
             case Route.Remote(var node) ->
                 writeThere(
                     node,
                     shard,
                     context,
-                    (_, _) -> others.write(node, keyspace, write, context.deadline()));
+                    (_, _) -> othersFor(context).write(node, keyspace, write, context.deadline()));
             case Route.Refused(var refusal) -> new Outcome.Refused(refusal);
           };
         },
@@ -81,7 +83,7 @@ public record ShardDispatcher(
     int shard = shardOfStored(write.operations().getFirst().key());
     Route route = routes.forWrite(shard, context.endsHere());
     if (route instanceof Route.Remote(var node) && !context.endsHere()) {
-      var sent = others.offerWrite(node, keyspace, write, context.deadline());
+      var sent = othersFor(context).offerWrite(node, keyspace, write, context.deadline());
       return sent.handle((_, _) -> {
         Outcome outcome = writeThere(node, shard, context, (_, _) -> Forwarding.resultOf(sent));
         // An attempt in the last moment could turn a sure refusal into an unknown outcome.
@@ -89,14 +91,16 @@ public record ShardDispatcher(
         return isTransient(outcome) && hasTime ? Optional.empty() : Optional.of(outcome);
       });
     }
+    // If the replica does not take the write, the span never ends, and is not exported.
+    var commit = CommitSpan.begin(context, shard);
     Optional<CompletableFuture<Outcome>> begun =
         route instanceof Route.Local(var replica) && disk.hadRoom()
             ? replica.offer(write, context.deadline())
             : Optional.empty();
     return begun.isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : begun
-            .get()
+        : commit
+            .endAfter(begun.get())
             .thenApply(outcome -> mustWait(outcome) ? Optional.empty() : Optional.of(outcome));
   }
 
@@ -126,7 +130,9 @@ public record ShardDispatcher(
     if (!(route instanceof Route.Remote(var node))) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    var sent = others.offerGet(node, keyspace, userKey, levelFor(shard, level), context.deadline());
+    var sent =
+        othersFor(context)
+            .offerGet(node, keyspace, userKey, levelFor(shard, level), context.deadline());
     return sent.handle((_, _) -> {
       QueryResult answer =
           readThere(node, shard, level, context, (_, _) -> Forwarding.resultOf(sent));
@@ -145,7 +151,7 @@ public record ShardDispatcher(
       throws InterruptedException {
     var query = new Query.Get(keyspace.storageKey(userKey));
     RemoteRead remote =
-        (node, asked) -> others.get(node, keyspace, userKey, asked, context.deadline());
+        (node, asked) -> othersFor(context).get(node, keyspace, userKey, asked, context.deadline());
     return withRetries(
         context,
         () -> read(shardOf(userKey), query, level, context, remote),
@@ -158,7 +164,8 @@ public record ShardDispatcher(
   /// @param page its range is one of storage keys
   public QueryResult scan(int shard, Query.Scan page, ReadLevel level, DispatchContext context)
       throws InterruptedException {
-    RemoteRead remote = (node, asked) -> others.scan(node, shard, page, asked, context.deadline());
+    RemoteRead remote =
+        (node, asked) -> othersFor(context).scan(node, shard, page, asked, context.deadline());
     return withRetries(
         context,
         () -> read(shard, page, level, context, remote),
@@ -250,6 +257,10 @@ public record ShardDispatcher(
       case OVERLOADED, DISK_FULL, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE, LOCKED, DEADLINE ->
           false;
     };
+  }
+
+  Forwarding othersFor(DispatchContext context) {
+    return context.span() instanceof RequestSpan span ? others.tracedBy(span) : others;
   }
 
   /// Passes a request on, and learns from its end whom to ask next.

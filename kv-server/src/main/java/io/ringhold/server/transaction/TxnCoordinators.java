@@ -20,6 +20,7 @@ import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.ShardTransactions;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Time;
+import io.ringhold.server.tracing.RequestSpan;
 import io.ringhold.txn.Coordinator;
 import io.ringhold.txn.Coordinator.Plan;
 import io.ringhold.txn.Txn;
@@ -67,17 +68,19 @@ public final class TxnCoordinators {
     this.shards = shards;
     this.leaders = leaders;
     this.time = shards.time();
-    this.resolvers = new ResolverRunner(transport(false, DiskUse.FREES), time);
+    this.resolvers = new ResolverRunner(transport(false, DiskUse.FREES, null), time);
   }
 
   /// @param endsHere a transaction of one shard is refused unless this node leads that
-  private TxnCommandSender.Transport transport(boolean endsHere, DiskUse use) {
+  private TxnCommandSender.Transport transport(
+      boolean endsHere, DiskUse use, @Nullable RequestSpan span) {
     return (command, deadline) ->
         leaders.transact(
             shards.shardOfStored(command.target().getFirst()),
             new Transact(command),
             use,
-            new DispatchContext(deadline, endsHere && command instanceof TxnLogCommand.Commit));
+            new DispatchContext(
+                deadline, endsHere && command instanceof TxnLogCommand.Commit, span));
   }
 
   /// For a transaction that nobody retries.
@@ -126,7 +129,8 @@ public final class TxnCoordinators {
       boolean anchorMayCommitLast,
       DispatchContext context,
       LongPredicate findsRoom) {
-    TxnCommandSender.Transport transport = transport(context.endsHere(), DiskUse.of(txn));
+    TxnCommandSender.Transport transport =
+        transport(context.endsHere(), DiskUse.of(txn), context.span());
     // The plan depends on values of the anchor's shard, which may have to be read from the disk.
     return CompletableFuture.supplyAsync(
             () -> coordinator(id, txn, anchorMayCommitLast),

@@ -152,4 +152,15 @@ public final class ErrorReader {
   private static Optional<Long> retryAfterMs(Throwable e) {
     return detail(e, RetryInfo.class).map(retry -> Durations.toMillis(retry.getRetryDelay()));
   }
+
+  /// The reason of the `ErrorInfo`; an error that did not come from this code has only its gRPC
+  /// code.
+  public static String reason(Throwable error) {
+    if (error instanceof Failure failure) {
+      return failure.facts().reason();
+    }
+    return info(error)
+        .map(ErrorInfo::getReason)
+        .orElseGet(() -> io.grpc.Status.fromThrowable(error).getCode().name());
+  }
 }

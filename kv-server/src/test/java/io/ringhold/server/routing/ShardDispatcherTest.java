@@ -183,7 +183,7 @@ class ShardDispatcherTest {
   void anOfferIsLeftToTheWaitingWriteOnlyIfNothingWasWritten() throws IOException {
     var put = new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None());
     var write = new Command.Write(null, List.of(put));
-    var trip = new DispatchContext(Deadline.in(LONG), false, () -> false, new ReadBatch());
+    var trip = new DispatchContext(Deadline.in(LONG), false, () -> false, new ReadBatch(), null);
     routes.next = new Route.Local(here);
     assertThat(calls(Long.MAX_VALUE).offer(KEYSPACE, write, trip).resultNow()).isEmpty();
     assertThat(here.asked).isZero();
@@ -310,7 +310,7 @@ class ShardDispatcherTest {
     here.answer = new QueryResult.Refused(refusal(Refusal.Reason.NO_LEADER));
     var trip =
         new DispatchContext(
-            new Deadline(LONG.toNanos()), false, () -> here.asked == 2, new ReadBatch());
+            new Deadline(LONG.toNanos()), false, () -> here.asked == 2, new ReadBatch(), null);
     assertThat(get(trip)).isEqualTo(here.answer);
     assertThat(here.asked).isEqualTo(2);
   }

@@ -73,7 +73,7 @@ class CoordinatorDriverTest {
             key -> key.at(0), ShardTransactions.LIMITS, new TxnId(1, A, 1), 1, txn, plan);
     var trip =
         new DispatchContext(
-            time.after(Duration.ofSeconds(60)), endsHere, () -> hasGone, new ReadBatch());
+            time.after(Duration.ofSeconds(60)), endsHere, () -> hasGone, new ReadBatch(), null);
     return time.run(
         new CoordinatorDriver(
                 coordinator, new ResolverRunner(transport, time), transport, time, trip, _ -> false)

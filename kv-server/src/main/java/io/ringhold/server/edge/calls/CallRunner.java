@@ -17,6 +17,7 @@ import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.ResponseMemory;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.tracing.RequestSpan;
 import io.ringhold.server.wire.GrpcErrors;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -184,6 +185,11 @@ public final class CallRunner {
         READ_BATCH.get());
   }
 
+  /// Null unless the current call is traced.
+  public static @Nullable RequestSpan span() {
+    return CallTracing.SPAN.get();
+  }
+
   /// Begins the requests of one message of the call. Their reads share the batch.
   public static void together(Context call, ReadBatch readBatch, Runnable requests) {
     call.withValue(READ_BATCH, readBatch).run(requests);
@@ -198,6 +204,11 @@ public final class CallRunner {
     @Override
     public boolean hasGone() {
       return call.isCancelled();
+    }
+
+    @Override
+    public @Nullable RequestSpan span() {
+      return CallTracing.SPAN.get(call);
     }
 
     @Override

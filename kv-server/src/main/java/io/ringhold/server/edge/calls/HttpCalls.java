@@ -18,7 +18,9 @@ import io.ringhold.server.edge.login.MethodPermission;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.tracing.RequestSpan;
 import io.ringhold.server.wire.ErrorReader;
+import io.vertx.core.MultiMap;
 import jakarta.inject.Singleton;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -34,32 +36,34 @@ public class HttpCalls {
   private final CallLimits limits;
   private final OverloadMonitor overload;
   private final OperationMetrics metrics;
+  private final CallTracing tracing;
 
   HttpCalls(
       AuthInterceptor auth,
       CallLimits limits,
       OverloadMonitor overload,
       OperationMetrics metrics,
+      CallTracing tracing,
       NodeHolder nodes) {
     this.audit = nodes.audit();
     this.overload = overload;
     this.auth = auth;
     this.limits = limits;
     this.metrics = metrics;
+    this.tracing = tracing;
   }
 
   /// @param abort closes the connection of a stalled client whose memory others need
   /// @throws Failure when the caller may not call the method, or there is no memory
   public Call begin(
-      Channel channel,
-      @Nullable String authorization,
-      MethodDescriptor<?, ?> method,
-      Runnable abort) {
-    Context caller = auth.overHttp(channel, authorization, method.getFullMethodName());
+      Channel channel, MultiMap headers, MethodDescriptor<?, ?> method, Runnable abort) {
+    Context caller =
+        auth.overHttp(channel, headers.get("Authorization"), method.getFullMethodName());
     CallMemory memory = limits.newMemory();
     Context context = memory.filterContext(overload.limited(method.getFullMethodName(), caller));
     context.addListener(_ -> abort.run(), Runnable::run);
-    return new Call(method, context.withCancellation(), memory, metrics, audit, System.nanoTime());
+    Context traced = tracing.overHttp(context, method, headers);
+    return new Call(method, traced.withCancellation(), memory, metrics, audit, System.nanoTime());
   }
 
   public interface Body {
@@ -132,6 +136,7 @@ public class HttpCalls {
 
     /// The connection has closed. Other writes go on, but nobody would release a lease.
     public void abandon() {
+      endSpan(Failure.Kind.CANCELLED.name());
       if (method.equals(KvGrpc.getAcquireLeaseMethod())) {
         context.cancel(null);
       }
@@ -144,7 +149,15 @@ public class HttpCalls {
 
     /// The client has the reply, or is gone.
     public void close() {
+      endSpan(RequestSpan.OK);
       memory.taken();
+    }
+
+    /// See [RequestSpan#end(String)].
+    public void endSpan(String outcome) {
+      if (CallTracing.SPAN.get(context) instanceof RequestSpan span) {
+        span.end(outcome);
+      }
     }
   }
 }

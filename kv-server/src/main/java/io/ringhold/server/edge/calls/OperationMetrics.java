@@ -1,6 +1,5 @@
 package io.ringhold.server.edge.calls;
 
-import com.google.rpc.ErrorInfo;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -17,7 +16,6 @@ import io.ringhold.api.admin.v1.Traffic;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.server.failure.Errors;
-import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -122,7 +120,7 @@ public class OperationMetrics implements ServerInterceptor {
     @Override
     public void close(Status status, Metadata trailers) {
       if (!status.isOk()) {
-        ended(outcome(status.asRuntimeException(trailers)));
+        ended(ErrorReader.reason(status.asRuntimeException(trailers)));
       } else if (!PIPELINES.contains(verb)) { // of which each request was counted
         ended(OK);
       }
@@ -143,7 +141,7 @@ public class OperationMetrics implements ServerInterceptor {
   /// @param error null when it succeeded
   public void ended(
       String verb, RequestSummary summary, @Nullable Throwable error, long beganAtNanos) {
-    ended(verb, summary, error == null ? OK : outcome(error), beganAtNanos);
+    ended(verb, summary, error == null ? OK : ErrorReader.reason(error), beganAtNanos);
   }
 
   private void ended(String verb, RequestSummary summary, String outcome, long beganAtNanos) {
@@ -189,17 +187,6 @@ public class OperationMetrics implements ServerInterceptor {
             .setErrors(sum.getErrors() + (operation.isError() ? timer.count() : 0))
             .setTookMs(sum.getTookMs() + timer.totalTime(TimeUnit.MILLISECONDS)));
     return sum.build();
-  }
-
-  /// The reason of the `ErrorInfo`; an error that did not come from this code has only its gRPC
-  /// code.
-  private static String outcome(Throwable error) {
-    if (error instanceof Failure failure) {
-      return failure.facts().reason();
-    }
-    return ErrorReader.info(error)
-        .map(ErrorInfo::getReason)
-        .orElseGet(() -> Status.fromThrowable(error).getCode().name());
   }
 
   private DistributionSummary callSize(String from) {

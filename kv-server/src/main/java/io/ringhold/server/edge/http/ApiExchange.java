@@ -162,6 +162,9 @@ final class ApiExchange {
   }
 
   void fail(Failure error) {
+    if (call != null) {
+      call.endSpan(error.facts().reason());
+    }
     if (response.headWritten()) {
       // Without the last chunk, every HTTP client reports that the stream is incomplete.
       abort(http);

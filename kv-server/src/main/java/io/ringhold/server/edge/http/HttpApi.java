@@ -190,9 +190,8 @@ class HttpApi {
       nodes.requireCluster(http.getHeader(CLUSTER_ID));
       Endpoint endpoint = find(http);
       var channel = ((ConnectionBase) http.connection()).channel();
-      String login = http.getHeader("Authorization");
       Runnable abort = () -> ApiExchange.abort(http);
-      exchange.begin(endpoint, calls.begin(channel, login, endpoint.counterpart(), abort));
+      exchange.begin(endpoint, calls.begin(channel, http.headers(), endpoint.counterpart(), abort));
     } catch (Failure e) {
       exchange.fail(e);
     }

@@ -30,7 +30,7 @@ final class TxnPeerCalls {
 
   static CompletableFuture<TransactResponse> transact(ServingNode node, TransactRequest request) {
     var step = new Command.Transact(TxnCodec.command(RequestReader.bytes(request.getCommand())));
-    var dispatch = new DispatchContext(CallRunner.deadline(), true);
+    var dispatch = new DispatchContext(CallRunner.deadline(), true, CallRunner.span());
     DiskUse use =
         request.getOnlyDeletes()
             ? DiskUse.FREES
