@@ -1,5 +1,6 @@
 package io.ringhold.server.boot;
 
+import io.quarkus.runtime.annotations.StaticInitSafe;
 import io.ringhold.server.disk.StartRefused;
 import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceFactory;
@@ -13,6 +14,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the node's settings for logs and traces, and generates those of Quarkus from them.
+@StaticInitSafe // So it runs before Quarkus converts the values for ServerConfig.
 public final class TelemetrySettings implements ConfigSourceFactory {
   @Override
   public Iterable<ConfigSource> getConfigSources(ConfigSourceContext context) {

@@ -65,6 +65,11 @@ class BadStartIT {
           "no certificates",
           "/nowhere/tls.crt",
           environment -> environment.put("RINGHOLD_TLS_DIR", "/nowhere"));
+      refuses(
+          cluster,
+          "a sample ratio that is no number",
+          "from 0 to 1",
+          environment -> environment.put("RINGHOLD_TRACING_SAMPLE_RATIO", "half"));
 
       away.stop();
       Path others = away.dataDirectory();
