@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,31 @@ class ChangingVotersTest {
       cluster.stop(voters.leader());
 
       assertTheOthersGoOn(cluster, voters);
+    }
+  }
+
+  /// Otherwise it would deny its vote to the leader after a crash, and could not stand itself.
+  @Test
+  void theLastFollowerGetsItsRemovalOnlyAfterTheLeadersDisk() throws Exception {
+    var withoutWatchdog = new TestCluster.Weakness(UnaryOperator.identity(), false, false);
+    try (TestCluster cluster = new TestCluster(root, withoutWatchdog)) {
+      String leader = cluster.awaitLeader();
+      String leaving = TestCluster.othersThan(leader).getFirst();
+      cluster.vote(leader, List.of(leader, leaving));
+
+      try (var writer = new HeldLogWriter(cluster.replica(leader).view().division().getRaftLog())) {
+        CatchUpTest.fill(cluster, leader, "before", 1);
+        writer.awaitHeld();
+        beginChange(cluster, leader, List.of(leader), leader);
+        await()
+            .during(TestCluster.TIMING.electionMin().dividedBy(2))
+            .atMost(TestCluster.TIMEOUT)
+            .until(() -> !isChanging(cluster, leaving));
+      }
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> !isChanging(cluster, leader));
+      cluster.stop(leaving);
+      awaitWrite(cluster, List.of(leader));
     }
   }
 

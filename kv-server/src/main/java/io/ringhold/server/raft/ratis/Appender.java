@@ -260,7 +260,7 @@ public final class Appender extends GrpcLogAppender {
     }
     RaftConfiguration conf = getServer().getInfo().isLeaderReady() ? newest : whenElected;
     long next = request.getEntries(0).getIndex();
-    long last = RaftVoters.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
+    long last = isOrdered(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
     if (last < next) {
       return null;
     }
@@ -275,11 +275,19 @@ public final class Appender extends GrpcLogAppender {
             .build();
   }
 
-  private long lastToSend(RaftConfiguration joint, long next) {
+  /// The entry that ends a change to one voter must not overtake the leader's disk either.
+  private boolean isOrdered(RaftConfiguration conf) {
+    return RaftVoters.isJoint(conf)
+        || (conf.getPeer(getFollowerId()) == null
+            && conf.getCurrentPeers().size() == 1
+            && !isJoining());
+  }
+
+  private long lastToSend(RaftConfiguration conf, long next) {
     long now = System.nanoTime();
     heldBackSince = Objects.requireNonNullElse(heldBackSince, now);
     Duration waited = Duration.ofNanos(now - heldBackSince);
-    List<Set<String>> halves = RaftVoters.halves(joint);
+    List<Set<String>> halves = RaftVoters.halves(conf);
     Map<String, Long> confirmed =
         all()
             .map(Appender::getFollower)
@@ -287,7 +295,11 @@ public final class Appender extends GrpcLogAppender {
                 Collectors.toMap(
                     follower -> follower.getId().toString(), FollowerInfo::getMatchIndex));
     return new JointConsensusOrder(
-            halves.getLast(), halves.getFirst(), joint.getLogEntryIndex(), confirmed)
+            halves.getLast(),
+            halves.getFirst(),
+            conf.getLogEntryIndex(),
+            confirmed,
+            getRaftLog().getFlushIndex())
         .lastFor(getFollowerId().toString(), next, waited);
   }
 

@@ -17,8 +17,9 @@ import java.util.stream.LongStream;
 /// @param before the peer ids of the voters, like `after`
 /// @param index of the change in the log
 /// @param confirmed the last index of each follower
+/// @param flushed the last index that the leader has synced
 record JointConsensusOrder(
-    Set<String> before, Set<String> after, long index, Map<String, Long> confirmed) {
+    Set<String> before, Set<String> after, long index, Map<String, Long> confirmed, long flushed) {
   /// For the new voters: nothing is committed while they wait, perhaps for a replica that has died.
   static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
@@ -29,6 +30,10 @@ record JointConsensusOrder(
     Set<String> staying = Sets.intersection(before, after);
     if (after.contains(follower) && waited.compareTo(WAIT_MAX) >= 0) {
       return Long.MAX_VALUE;
+    }
+    if (!after.contains(follower) && confirmedBy(staying).findAny().isEmpty()) {
+      // Only the leader stays. After a crash it needs this vote, which a longer log would deny it.
+      return flushed;
     }
     if (!staying.contains(follower)) {
       long free = after.contains(follower) ? index : index - 1;

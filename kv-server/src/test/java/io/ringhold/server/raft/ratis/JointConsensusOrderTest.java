@@ -10,16 +10,18 @@ import org.junit.jupiter.api.Test;
 /// A leads, and the change is entry 10.
 class JointConsensusOrderTest {
   private static final long ALL = Long.MAX_VALUE;
+  private static final Set<String> ONE = Set.of("a");
+  private static final Set<String> TWO = Set.of("a", "b");
   private static final Set<String> FOUR = Set.of("a", "b", "c", "d");
 
   private static JointConsensusOrder dJoins(long ofB, long ofD) {
     return new JointConsensusOrder(
-        Set.of("a", "b", "c"), FOUR, 10, Map.of("b", ofB, "c", 9L, "d", ofD));
+        Set.of("a", "b", "c"), FOUR, 10, Map.of("b", ofB, "c", 9L, "d", ofD), 9);
   }
 
   private static JointConsensusOrder cLeaves(long ofB) {
     return new JointConsensusOrder(
-        FOUR, Set.of("a", "b", "d"), 10, Map.of("b", ofB, "c", 9L, "d", 9L));
+        FOUR, Set.of("a", "b", "d"), 10, Map.of("b", ofB, "c", 9L, "d", 9L), 9);
   }
 
   @Test
@@ -50,12 +52,20 @@ class JointConsensusOrderTest {
   }
 
   @Test
-  void theOnlyFollowerWaitsForNobody() {
-    Set<String> one = Set.of("a");
-    Set<String> two = Set.of("a", "b");
-    assertThat(new JointConsensusOrder(two, one, 10, Map.of("b", 9L)).lastFor("b", 10, ZERO))
-        .isEqualTo(ALL);
-    assertThat(new JointConsensusOrder(one, two, 10, Map.of("b", 9L)).lastFor("b", 10, ZERO))
-        .isEqualTo(ALL);
+  void theFirstFollowerWaitsForNobody() {
+    assertThat(lastForOnlyFollower(ONE, TWO, 9)).isEqualTo(ALL);
+  }
+
+  @Test
+  void theLastFollowerIsNeverAheadOfTheLeadersDisk() {
+    for (long flushed = 8; flushed <= 11; flushed++) {
+      assertThat(lastForOnlyFollower(TWO, ONE, flushed)).isEqualTo(flushed);
+      assertThat(lastForOnlyFollower(ONE, ONE, flushed)).isEqualTo(flushed);
+    }
+  }
+
+  private static long lastForOnlyFollower(Set<String> before, Set<String> after, long flushed) {
+    return new JointConsensusOrder(before, after, 10, Map.of("b", 8L), flushed)
+        .lastFor("b", 9, ZERO);
   }
 }
