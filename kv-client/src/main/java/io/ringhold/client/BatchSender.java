@@ -1,5 +1,7 @@
 package io.ringhold.client;
 
+import static io.ringhold.client.AttemptFailure.CONDITION_FAILED;
+
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
@@ -145,8 +147,15 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
     var metadata = new HashMap<>(worst.metadata());
     metadata.put("parts", Integer.toString(parts));
     metadata.put("parts_applied", Integer.toString(applied));
-    // A node has named the reason already if it had to divide this part after a split.
-    metadata.putIfAbsent("part_reason", worst.reason());
+    // Callers expect failed conditions, so one of those must not hide another failure.
+    metadata.put(
+        "part_reason",
+        failures.stream()
+            .sorted(Comparator.comparingInt(BatchSender::weight).reversed())
+            .map(BatchSender::partReason)
+            .filter(reason -> !reason.equals(CONDITION_FAILED))
+            .findFirst()
+            .orElse(CONDITION_FAILED));
     return KvException.of(
         Kind.INDETERMINATE,
         "PARTIALLY_APPLIED",
@@ -156,12 +165,16 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
         worst);
   }
 
+  /// A node names the reason itself if it had to divide a part after a split.
+  private static String partReason(KvException failure) {
+    return failure.metadata().getOrDefault("part_reason", failure.reason());
+  }
+
   private static int weight(KvException failure) {
     return switch (failure.kind()) {
       case UNAVAILABLE -> 0;
       case REFUSED -> 1;
-      case INDETERMINATE ->
-          "CONDITION_FAILED".equals(failure.metadata().get("part_reason")) ? 2 : 3;
+      case INDETERMINATE -> partReason(failure).equals(CONDITION_FAILED) ? 2 : 3;
     };
   }
 }

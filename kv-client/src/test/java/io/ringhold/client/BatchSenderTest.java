@@ -131,7 +131,7 @@ class BatchSenderTest {
   }
 
   @Test
-  void aPartThatANodeHasDividedKeepsItsReasonUnlessAnotherPartIsInDoubt() {
+  void aFailedConditionInADividedPartIsNamedUnlessAnotherPartHasFailed() {
     var divided =
         KvException.of(
             Kind.INDETERMINATE,
@@ -139,12 +139,12 @@ class BatchSenderTest {
             "",
             Map.of("part_reason", "CONDITION_FAILED"),
             null);
-    var lost = KvException.of(Kind.INDETERMINATE, "TIMEOUT", "", Map.of(), null);
+    var lost = KvException.of(Kind.UNAVAILABLE, "NO_LEADER", "", Map.of(), null);
 
     assertThat(BatchSender.together(List.of(divided), 3).metadata())
         .containsEntry("part_reason", "CONDITION_FAILED");
     assertThat(BatchSender.together(List.of(divided, lost), 3).metadata())
-        .containsEntry("part_reason", "TIMEOUT");
+        .containsEntry("part_reason", "NO_LEADER");
   }
 
   @Test
