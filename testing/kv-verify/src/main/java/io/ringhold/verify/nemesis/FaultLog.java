@@ -139,11 +139,13 @@ public final class FaultLog implements AutoCloseable {
     long now = System.nanoTime();
     endSpan(span, now);
     events.set(number, events.get(number).endingAt(now));
+    // A fault may contain another one. A failure after the inner one belongs to the outer one.
+    lastOfThread.put(Thread.currentThread(), number);
     write(Json.object().with("number", number).with("end", now));
   }
 
-  /// The fault that the calling thread began last does not count, if it began after `sinceNanos`
-  /// and was shorter than `enough`.
+  /// The fault that the calling thread began or ended last does not count, if it began after
+  /// `sinceNanos` and was shorter than `enough`.
   synchronized void failed(long sinceNanos, Duration enough) {
     Integer number = lastOfThread.get(Thread.currentThread());
     if (number != null) {

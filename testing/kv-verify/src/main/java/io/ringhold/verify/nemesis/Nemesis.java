@@ -212,7 +212,10 @@ public final class Nemesis implements AutoCloseable {
         newFaults.unlock();
         if (stopping.getCount() > 0
             && !FaultOrder.standsBack(fault, allFaults, log::has, isOvertime)) {
-          inject(fault, random);
+          boolean hasEnded = inject(fault, random);
+          if (!hasEnded && fault.kind() == FaultKind.REPLICAS) {
+            return; // A shard may have one replica now, which the next fault could destroy.
+          }
         }
       }
     } catch (InterruptedException _) {
@@ -220,10 +223,12 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  private void inject(Fault fault, Random random) throws InterruptedException {
+  /// Returns false if the fault has failed.
+  private boolean inject(Fault fault, Random random) throws InterruptedException {
     long begin = System.nanoTime();
     try {
       fault.injection().run(fault, random);
+      return true;
     } catch (InterruptedException e) {
       log.failed(begin, SHOWS_SOMETHING);
       throw e;
@@ -234,6 +239,7 @@ public final class Nemesis implements AutoCloseable {
       }
       log.failed(begin, Duration.ofNanos(Long.MAX_VALUE));
       note(fault.kind().word() + " " + fault.name(), e);
+      return false;
     }
   }
 
