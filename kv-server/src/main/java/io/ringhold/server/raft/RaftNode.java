@@ -151,7 +151,7 @@ public final class RaftNode implements AutoCloseable {
             options.logs().served(), options.raftHost(), options.raftPort(), options.timing());
     RaftSettings.requireSafe(settings);
     RaftPeerId self = RaftPeerId.valueOf(options.self().peerId());
-    LeaderFitness fitness = new LeaderFitness(options.hooks()::servesClients, options.timing());
+    LeaderFitness fitness = new LeaderFitness(options.hooks(), options.timing());
     this.elections = new ElectionPolicy(peers, fitness, options.timing());
     RaftCallFilter filter =
         new RaftCallFilter(

@@ -1,12 +1,15 @@
 package io.ringhold.server.raft.leadership;
 
 import io.ringhold.server.time.Timing;
+import java.time.Duration;
 
 /// Keeps a new leader in office while it is slow but still commits.
 ///
 /// When all nodes are overloaded, a follower looks fit only because it does not lead. The load
 /// follows the leadership, so without this the shard would go from one election to the next.
 final class HandoverBackoff {
+  private static final Duration CLIENTS_WAIT_MAX = Duration.ofSeconds(5);
+
   private final Timing timing;
   private long term = -1;
   private long termBeganAtNanos;
@@ -18,7 +21,10 @@ final class HandoverBackoff {
   }
 
   /// Notes a leader's progress, and returns whether it may hand over. For one thread.
-  boolean allows(long currentTerm, long currentIndex, long nowNanos) {
+  ///
+  /// @param clientsWait shows a hung node that still commits its own entries, such as those that
+  ///   end leases
+  boolean allows(long currentTerm, long currentIndex, Duration clientsWait, long nowNanos) {
     if (currentTerm != term || currentIndex != appliedIndex) {
       appliedIndex = currentIndex;
       appliedAtNanos = nowNanos;
@@ -27,7 +33,8 @@ final class HandoverBackoff {
       term = currentTerm;
       termBeganAtNanos = nowNanos;
     }
-    return nowNanos - termBeganAtNanos >= timing.betweenHandovers().toNanos()
+    return clientsWait.compareTo(CLIENTS_WAIT_MAX) >= 0
+        || nowNanos - termBeganAtNanos >= timing.betweenHandovers().toNanos()
         || nowNanos - appliedAtNanos >= timing.handover().toNanos();
   }
 }

@@ -2,6 +2,7 @@ package io.ringhold.server.raft.leadership;
 
 import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.ReplicaReport;
+import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Timing;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 
 /// Checks whether this node's replicas could serve clients as leaders. Raft cannot tell: its
@@ -24,20 +24,20 @@ public final class LeaderFitness {
   /// One poll may meet the end of a pause of the whole process.
   private static final int LOOKS_UNTIL_STUCK = 2;
 
-  private final BooleanSupplier servesClients;
+  private final RaftNodeHooks node;
   private final Map<Integer, ApplyLagTracker> lags = new ConcurrentHashMap<>();
   private final Timing timing;
   private final Map<Integer, HandoverBackoff> backoffs = new HashMap<>();
   private int looksWithoutServing;
 
-  public LeaderFitness(BooleanSupplier servesClients, Timing timing) {
+  public LeaderFitness(RaftNodeHooks node, Timing timing) {
     this.timing = timing;
-    this.servesClients = servesClients;
+    this.node = node;
   }
 
   /// For one thread, like [#whyStuck].
   void poll(Iterable<Replica> replicas) {
-    looksWithoutServing = servesClients.getAsBoolean() ? 0 : looksWithoutServing + 1;
+    looksWithoutServing = node.servesClients() ? 0 : looksWithoutServing + 1;
     for (Replica replica : replicas) {
       lag(replica).poll(replica.appliedIndex(), heldByOthers(replica), System.nanoTime());
     }
@@ -72,7 +72,7 @@ public final class LeaderFitness {
   }
 
   boolean isFit(Replica replica, long lastIndex) {
-    return servesClients.getAsBoolean()
+    return node.servesClients()
         && replica.stateMachine().halt() == null
         && lastIndex - replica.appliedIndex() <= RaftMemberView.NEAR
         && lag(replica).lasts().isZero()
@@ -85,7 +85,7 @@ public final class LeaderFitness {
     boolean mayHandOver =
         backoffs
             .computeIfAbsent(replica.shard(), _ -> new HandoverBackoff(timing))
-            .allows(replica.term(), replica.appliedIndex(), System.nanoTime());
+            .allows(replica.term(), replica.appliedIndex(), node.clientsWait(), System.nanoTime());
     if (mayHandOver && looksWithoutServing >= LOOKS_UNTIL_STUCK) {
       return Optional.of("does not get to its clients' requests");
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.CatchUpTest;
+import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.ElectionCandidate;
@@ -75,7 +76,7 @@ class ElectionPolicyTest {
       var elections =
           new ElectionPolicy(
               cluster.peersOf("node-0"),
-              new LeaderFitness(() -> false, TestCluster.TIMING),
+              new LeaderFitness(new PlainEdge(() -> false), TestCluster.TIMING),
               TestCluster.TIMING);
       assertThat(elections.yields(cluster.replica("node-0"))).isTrue();
     }
@@ -88,7 +89,7 @@ class ElectionPolicyTest {
       var elections =
           new ElectionPolicy(
               cluster.peersOf(follower.view().node()),
-              new LeaderFitness(() -> true, TestCluster.TIMING),
+              new LeaderFitness(new PlainEdge(() -> true), TestCluster.TIMING),
               TestCluster.TIMING);
       await()
           .atMost(TestCluster.TIMEOUT)
@@ -139,7 +140,8 @@ class ElectionPolicyTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String cold = TestCluster.othersThan(settled(cluster)).getFirst();
       Replica replica = cluster.replica(cold);
-      var fitness = new LeaderFitness(() -> !cluster.stuck.contains(cold), TestCluster.TIMING);
+      var fitness =
+          new LeaderFitness(new PlainEdge(() -> !cluster.stuck.contains(cold)), TestCluster.TIMING);
       var elections = new ElectionPolicy(cluster.peersOf(cold), fitness, TestCluster.TIMING);
       assertThat(elections.yields(replica)).isFalse();
       cluster.stuck.addAll(TestCluster.NAMES);
@@ -227,7 +229,7 @@ class ElectionPolicyTest {
       var elections =
           new ElectionPolicy(
               new LeaderlessPeers(),
-              new LeaderFitness(() -> true, TestCluster.TIMING),
+              new LeaderFitness(new PlainEdge(() -> true), TestCluster.TIMING),
               TestCluster.TIMING);
       await()
           .atMost(TestCluster.TIMEOUT)
