@@ -28,11 +28,13 @@ public final class AsyncStore<V> {
   private final Store<V> blocking;
   private final Duration deadline;
   private final Executor executor;
+  private final TracePropagator traces;
 
-  AsyncStore(Store<V> blocking, Duration deadline, Executor executor) {
+  AsyncStore(Store<V> blocking, Duration deadline, Executor executor, TracePropagator traces) {
     this.blocking = blocking;
     this.deadline = deadline;
     this.executor = executor;
+    this.traces = traces;
   }
 
   public CompletableFuture<Optional<V>> get(String key) {
@@ -94,7 +96,7 @@ public final class AsyncStore<V> {
   /// Any other call, such as `store -> store.keys().stream().toList()`.
   public <R> CompletableFuture<R> call(Function<Store<V>, R> call) {
     var end = Deadline.in(deadline);
-    return CompletableFuture.supplyAsync(() -> call.apply(until(end)), executor);
+    return CompletableFuture.supplyAsync(traces.wrap(() -> call.apply(until(end))), executor);
   }
 
   private Store<V> until(Deadline end) {

@@ -59,7 +59,8 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
     }
     List<Callable<Part>> parts =
         positions.values().stream()
-            .<Callable<Part>>map(part -> () -> part(keyspace, operations, part))
+            .<Callable<Part>>map(
+                part -> calls.traces().wrap(() -> part(keyspace, operations, part))::get)
             .toList();
     return merge(operations.size(), List.copyOf(positions.values()), sideBySide(parts));
   }

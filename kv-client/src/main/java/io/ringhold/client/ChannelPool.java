@@ -38,6 +38,7 @@ final class ChannelPool implements AutoCloseable {
 
   private final Function<String, ManagedChannelBuilder<?>> connecting;
   private final EpochInterceptor epochs;
+  private final TracePropagator traces;
   private final Duration attemptTimeout;
   private final Duration connectTimeout;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
@@ -54,13 +55,19 @@ final class ChannelPool implements AutoCloseable {
       Function<String, ManagedChannelBuilder<?>> connecting,
       List<String> endpoints,
       EpochInterceptor epochs,
+      TracePropagator traces,
       Duration attemptTimeout,
       Duration connectTimeout) {
     this.connectTimeout = connectTimeout;
     this.connecting = connecting;
     this.epochs = epochs;
+    this.traces = traces;
     this.attemptTimeout = attemptTimeout;
     verifier = new ClusterIdVerifier(endpoints, this::send);
+  }
+
+  TracePropagator traces() {
+    return traces;
   }
 
   ClusterIdVerifier verifier() {
@@ -115,11 +122,11 @@ final class ChannelPool implements AutoCloseable {
     // The status changes nothing, and a node tells it even when it has no map to show.
     if (!verifier.needsConfirmation(target.address())
         || method.equals(AdminGrpc.getStatusMethod())) {
-      return send(target, method, request, timeout);
+      return send(target, method, request, timeout, traces.sampled());
     }
     var deadline = Deadline.in(timeout);
     confirm(target.address(), deadline);
-    return send(target, method, request, deadline.remaining());
+    return send(target, method, request, deadline.remaining(), traces.sampled());
   }
 
   /// Returns the map at an address, if it is of this cluster.
@@ -163,9 +170,23 @@ final class ChannelPool implements AutoCloseable {
   private <Q, R> R send(
       RpcTarget target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws AttemptException {
+    return send(target, method, request, timeout, "");
+  }
+
+  private <Q, R> R send(
+      RpcTarget target,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Duration timeout,
+      String traceparent)
+      throws AttemptException {
     var link = link(target.address());
     try {
-      R answer = link.to(target).call(method, request, timeout);
+      NodePipeline node = link.to(target);
+      R answer =
+          traceparent.isEmpty()
+              ? node.call(method, request, timeout)
+              : node.alone(method, request, timeout, traceparent);
       link.sent();
       return answer;
     } catch (AttemptException e) {
@@ -184,7 +205,7 @@ final class ChannelPool implements AutoCloseable {
     var tracker = new SendTracker();
     var call =
         ClientCalls.blockingV2ServerStreamingCall(
-            link.to(target).channel(),
+            TracePropagator.withHeader(link.to(target).channel(), traces.sampled()),
             method,
             CallOptions.DEFAULT.withStreamTracerFactory(tracker),
             request);

@@ -6,13 +6,16 @@ import java.util.function.Function;
 /// The client's channels and cached map for one cluster. None of its calls runs in another cluster.
 record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache) {
   static ClusterConnection open(
-      KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
+      KvClientOptions options,
+      Function<String, ManagedChannelBuilder<?>> connecting,
+      TracePropagator traces) {
     var epochs = new EpochInterceptor();
     var channels =
         new ChannelPool(
             connecting,
             options.endpoints(),
             epochs,
+            traces,
             options.attemptTimeout(),
             ChannelPool.CONNECT_TIME_MAX);
     return new ClusterConnection(

@@ -27,6 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A client of one cluster. Every call blocks until it is answered, and throws [KvException] when
 /// it is not. [Ringhold] adds prefixes, codecs and futures to it.
@@ -77,13 +79,21 @@ public final class KvClient implements AutoCloseable {
   }
 
   KvClient(KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
+    this(options, connecting, TracePropagator.NONE);
+  }
+
+  KvClient(
+      KvClientOptions options,
+      Function<String, ManagedChannelBuilder<?>> connecting,
+      TracePropagator traces) {
     this.options = options;
     this.ownsChannels = true;
     this.guard = ProtoMapper.Guard.NONE;
     var resources = new HeldResources(options.attemptTimeout());
     this.binding =
         new ClusterBinding(
-            new SharedClientState(() -> ClusterConnection.open(options, connecting), resources));
+            new SharedClientState(
+                () -> ClusterConnection.open(options, connecting, traces), resources));
     this.leaseCalls = new ShardCaller(binding, options);
     this.calls = new ShardCaller(binding, options);
   }
@@ -93,6 +103,14 @@ public final class KvClient implements AutoCloseable {
   /// @throws IllegalArgumentException when a file for TLS or for the login cannot be used
   public static KvClient connect(KvClientOptions options) {
     return new KvClient(options, channels(options));
+  }
+
+  /// Like [#connect(KvClientOptions)], for a client whose requests continue the caller's trace.
+  ///
+  /// @param traceparent gives the W3C `traceparent` of the current thread, or null. A request with
+  ///   a sampled one is not batched. A malformed value or an exception counts as null
+  public static KvClient connect(KvClientOptions options, Supplier<@Nullable String> traceparent) {
+    return new KvClient(options, channels(options), new TracePropagator(traceparent));
   }
 
   /// Makes gRPC channels with the TLS and the login of these options, for programs that call one

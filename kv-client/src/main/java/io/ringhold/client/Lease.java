@@ -63,7 +63,7 @@ public final class Lease implements AutoCloseable {
       KvClient client, ShardCaller calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
     do {
       try {
-        Lease lease = request(() -> new Lease(client, calls, request, giveUp));
+        Lease lease = request(calls.traces().wrap(() -> new Lease(client, calls, request, giveUp)));
         lease.makeUpForTheWait();
         if (lease.isHeld()) {
           DaemonThreads.start("ringhold-lease", lease::keepAlive);

@@ -119,17 +119,20 @@ final class NodePipeline {
       PipelineRequest.One small = (isAlone && !isPaced) || isUnsupported ? null : small(request);
       @SuppressWarnings("unchecked") // the node answers each request with its kind of answer
       R answer = small == null ? null : (R) together(small, timeout, isPaced);
-      return answer == null ? alone(method, request, timeout) : answer;
+      return answer == null ? alone(method, request, timeout, "") : answer;
     } finally {
       underWay.decrementAndGet();
     }
   }
 
-  private <Q, R> R alone(MethodDescriptor<Q, R> method, Q request, Duration timeout)
+  /// Sends the request in a call of its own, with the `traceparent` unless that is empty.
+  <Q, R> R alone(MethodDescriptor<Q, R> method, Q request, Duration timeout, String traceparent)
       throws AttemptException {
     var tracker = new SendTracker();
     // A blocking call would wake this thread for each event of the call, not only for its end.
-    var call = channel.newCall(method, tracker.options(timeout).withExecutor(Runnable::run));
+    var call =
+        TracePropagator.withHeader(channel, traceparent)
+            .newCall(method, tracker.options(timeout).withExecutor(Runnable::run));
     boolean isInterrupted = false;
     try {
       Future<R> answer = ClientCalls.futureUnaryCall(call, request);

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to a cluster. One is enough for all threads of a program.
@@ -49,6 +50,13 @@ public final class Ringhold implements AutoCloseable {
   /// Connects with exactly these options, and reads no variable.
   public static Ringhold connect(KvClientOptions options) {
     return new Ringhold(KvClient.connect(options));
+  }
+
+  /// Like [#connect(KvClientOptions)], for requests that continue the caller's trace.
+  ///
+  /// @param traceparent as for [KvClient#connect(KvClientOptions, Supplier)]
+  public static Ringhold connect(KvClientOptions options, Supplier<@Nullable String> traceparent) {
+    return new Ringhold(KvClient.connect(options, traceparent));
   }
 
   /// All keys of a keyspace. The first read or write finds out whether it exists.

@@ -49,6 +49,10 @@ final class ShardCaller {
     return new ShardCaller(this, other, options);
   }
 
+  TracePropagator traces() {
+    return binding.connection().channels().traces();
+  }
+
   Duration deadline() {
     return options.deadline();
   }

@@ -278,7 +278,8 @@ public final class Store<V> {
 
   /// The same calls with futures. Each blocks a thread of the executor, so virtual ones are best.
   public AsyncStore<V> async(Executor executor) {
-    return new AsyncStore<>(this, calls.client().options().deadline(), executor);
+    return new AsyncStore<>(
+        this, calls.client().options().deadline(), executor, calls.client().calls().traces());
   }
 
   KvClient client() {

@@ -53,6 +53,7 @@ class ChannelPoolTest {
             },
             List.of(),
             new EpochInterceptor(),
+            TracePropagator.NONE,
             timeout,
             connectTimeout)) {
       var target = new RpcTarget("node:1", false);

@@ -164,7 +164,8 @@ class EpochTest {
     var endpoints = List.of(leaving.address());
     var epochs = new EpochInterceptor();
     try (var channels =
-        new ChannelPool(FakeCluster::connecting, endpoints, epochs, TIMEOUT, TIMEOUT)) {
+        new ChannelPool(
+            FakeCluster::connecting, endpoints, epochs, TracePropagator.NONE, TIMEOUT, TIMEOUT)) {
       var maps = new ClusterMapCache(channels, epochs, endpoints);
       maps.fetch(Deadline.in(TIMEOUT));
       cluster.lead("b");

@@ -34,7 +34,7 @@ final class FakeAdmin extends AdminGrpc.AdminImplBase {
 
   @Override
   public void markDigest(MarkDigestRequest request, StreamObserver<MarkDigestResponse> observer) {
-    cluster.seen.add(new FakeCluster.Seen(node, true, request));
+    cluster.seen.add(new FakeCluster.Seen(node, true, request, null));
     answer(observer, MarkDigestResponse.newBuilder().setIndex(7).build());
   }
 
@@ -67,7 +67,7 @@ final class FakeAdmin extends AdminGrpc.AdminImplBase {
 
   @Override
   public void drainNode(NodeRequest request, StreamObserver<ChangeResponse> observer) {
-    cluster.seen.add(new FakeCluster.Seen(node, false, request));
+    cluster.seen.add(new FakeCluster.Seen(node, false, request, null));
     orFault(observer, () -> ChangeResponse.newBuilder().setEpoch(request.getEpoch() + 1).build());
   }
 

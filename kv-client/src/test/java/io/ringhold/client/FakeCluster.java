@@ -37,7 +37,7 @@ final class FakeCluster implements AutoCloseable {
   static final int SHARDS = 4;
 
   /// A request that reached a node.
-  record Seen(String node, boolean direct, Object request) {}
+  record Seen(String node, boolean direct, Object request, @Nullable String traceparent) {}
 
   final List<Seen> seen = new CopyOnWriteArrayList<>();
   final List<FakeNode> nodes = new ArrayList<>();

@@ -73,6 +73,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
   }
 
   private static final Context.Key<Boolean> DIRECT = Context.key("direct");
+  private static final Context.Key<String> TRACEPARENT = Context.key("traceparent");
   private static final Metadata.Key<String> NO_FORWARD =
       Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
   private static final Metadata.Key<String> CLUSTER_ID =
@@ -115,7 +116,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
             .executor(Executors.newVirtualThreadPerTaskExecutor())
             .addService(this)
             .addService(new FakeAdmin(cluster, name))
-            .intercept(new DirectHeader())
+            .intercept(new RecordedHeaders())
             .intercept(new EpochHeader())
             .intercept(new ClusterHeader())
             .addTransportFilter(new ConnectionCount())
@@ -123,13 +124,18 @@ final class FakeNode extends KvGrpc.KvImplBase {
             .start();
   }
 
-  private static final class DirectHeader implements ServerInterceptor {
+  private static final class RecordedHeaders implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       boolean direct = "1".equals(headers.get(NO_FORWARD));
+      String traceparent =
+          headers.get(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER));
       return Contexts.interceptCall(
-          Context.current().withValue(DIRECT, direct), call, headers, next);
+          Context.current().withValues(DIRECT, direct, TRACEPARENT, traceparent),
+          call,
+          headers,
+          next);
     }
   }
 
@@ -218,7 +224,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
 
   private <R> void answer(
       Message request, byte @Nullable [] key, StreamObserver<R> observer, Supplier<R> answer) {
-    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
+    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request, TRACEPARENT.get()));
     var fault = faults.poll();
     fault = fault == null ? always : fault;
     if (fault != null) {
@@ -348,7 +354,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
 
   @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
-    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
+    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request, TRACEPARENT.get()));
     // The lock keeps the watches in the order in which they were answered.
     synchronized (cluster.watches) {
       observer.onNext(WatchResponse.newBuilder().setPosition(cluster.position).build());
@@ -392,7 +398,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
 
   @Override
   public void turn(TurnRequest request, StreamObserver<TurnResponse> observer) {
-    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
+    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request, TRACEPARENT.get()));
     if (queue instanceof Fault fault) {
       fault.strike(() -> {}, observer);
     } else {
@@ -493,7 +499,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
 
   @Override
   public void scan(ScanRequest request, StreamObserver<ScanPage> observer) {
-    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
+    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request, TRACEPARENT.get()));
     if (!request.getSnapshot().isEmpty() && !cluster.snapshots.containsKey(request.getSnapshot())) {
       observer.onError(Errors.refused(Status.Code.OUT_OF_RANGE, "SNAPSHOT_ENDED"));
       return;

@@ -39,6 +39,7 @@ class RetryBudgetTest {
                 FakeCluster::connecting,
                 List.of(cluster.node("a").address()),
                 epochs,
+                TracePropagator.NONE,
                 time,
                 time)) {
       var leader = cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 0, Map.of())));

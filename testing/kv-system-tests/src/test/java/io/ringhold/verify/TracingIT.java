@@ -11,6 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.Receipt;
+import io.ringhold.client.Ringhold;
 import io.ringhold.verify.OtlpReceiver.Span;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -67,6 +68,9 @@ class TracingIT {
         callHttp(node, "nonsense", "200 PUT kv/secret secret");
         callHttp(node, "00-" + OTHER_TRACE + "-" + CALLER + "-00", "200 DELETE kv/secret");
       }
+      try (var ringhold = Ringhold.connect(cluster.options(), () -> SAMPLED)) {
+        ringhold.keyspace("default").strings().increment("secret-counter", 1);
+      }
       cluster.stop(); // A node exports its last spans when it stops.
 
       List<Span> spans = collector.spans();
@@ -80,6 +84,7 @@ class TracingIT {
               "caller > HTTP Batch > forward > ringhold.v1.Kv/Batch > commit",
               "caller > HTTP Txn > forward > ringhold.peer.v1.Peer/Transact > commit",
               "HTTP Put > forward > ringhold.v1.Kv/Put > commit")
+          .anyMatch(path -> path.matches("caller > ringhold.v1.Kv/Edit > .*commit"))
           .doesNotContain("HTTP Delete", "ringhold.v1.Kv/Delete");
       assertThat(spans).map(Span::trace).doesNotContain(OTHER_TRACE);
       for (Receipt receipt : receipts) {
