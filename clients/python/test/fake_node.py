@@ -55,6 +55,7 @@ class FakeCluster:
         self.entries: dict[bytes, wire.Entry] = {}
         self.history: list[wire.Change] = []
         self.requests: dict[str, list[Any]] = defaultdict(list)
+        self.traceparents: dict[str, list[object]] = defaultdict(list)
         # What happens to the next requests of a method. A message is the answer; a function runs before the usual one.
         self.script: dict[str, list[Fault | Message | Callable[[], object]]] = defaultdict(list)
         # Negative controls take a protection out of the requests.
@@ -102,6 +103,7 @@ class FakeCluster:
             if field.name in self.ignored:
                 request.ClearField(field.name)
         self.requests[method].append(request)
+        self.traceparents[method].append(dict(context.invocation_metadata()).get("traceparent"))
         step = self.script[method].pop(0) if self.script[method] else None
         if isinstance(step, Message):
             return step

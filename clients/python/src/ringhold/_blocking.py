@@ -12,6 +12,7 @@ from ._calls import Calls
 from ._nodes import Nodes
 from ._runtime import Threads, finish
 from ._settings import Login, Tls, settings
+from ._tracing import Traceparent
 from ._transaction import require_function, require_has_run
 from ._values import Change, Codec, Duration, Entry, Fence, V, seconds, wrong_type
 
@@ -280,9 +281,11 @@ def connect(
     tls: Tls | None = None,
     login: Login | None = None,
     timeout: Duration = 10,
+    traceparent: Traceparent | None = None,
 ) -> Client:
     """A client of the nodes at `HOST:PORT,...`, which connects on first use.
 
     Only without endpoints does it read the RINGHOLD_* variables. `timeout` limits each request with its retries.
+    `traceparent` gives the W3C header of the current thread or task, so that the nodes continue a sampled trace.
     """
-    return Client(aio.Client(Calls(Nodes(settings(endpoints, tls, login), Threads()), seconds(timeout))))
+    return Client(aio.Client(Calls(Nodes(settings(endpoints, tls, login), Threads(), traceparent), seconds(timeout))))

@@ -13,6 +13,7 @@ from typing import TypeVar
 import grpc
 from google.protobuf.message import Message
 
+from ._channel import Headers
 from ._directory import Directory
 from ._failure import Failure, Verdict, diagnose, other_cluster, timed_out, unreachable
 from ._link import Link
@@ -21,6 +22,7 @@ from ._pipeline import Pipeline
 from ._runtime import Channel, Runtime, Stream, Tasks
 from ._settings import Settings
 from ._shard_map import receipt_of, routing_key
+from ._tracing import Traceparent, trace_headers
 from .v1 import kv_pb2 as wire
 
 R = TypeVar("R")
@@ -53,10 +55,11 @@ class Operation:
 
 
 class Nodes:
-    def __init__(self, settings: Settings, runtime: Runtime) -> None:
+    def __init__(self, settings: Settings, runtime: Runtime, traceparent: Traceparent | None = None) -> None:
         self.runtime = runtime
         self.closed = False
         self._settings = settings
+        self._traceparent = traceparent
         self._tls = settings.tls.credentials() if settings.tls else None
         self._login = settings.login.header() if settings.login else ""
         self._pid = os.getpid()
@@ -93,10 +96,10 @@ class Nodes:
     ) -> bytes:
         since = self.runtime.now()
         async with self._connected(request, operation, until) as link:
-            cluster = link.cluster
-            send = partial(self._send, link, method, request, cluster, until)
+            cluster, trace = link.cluster, trace_headers(self._traceparent)
+            send = partial(self._send, link, method, request, cluster, until, trace)
             # A release may run while the event loop cancels all tasks, also that of a shared call.
-            if isinstance(self.runtime, Tasks) and not operation.releases:
+            if isinstance(self.runtime, Tasks) and not operation.releases and not trace:
                 send = partial(self._pipeline(link, writes).call, method, request, cluster, until, send)
             try:
                 answer = await self._answer(link, send())
@@ -114,6 +117,7 @@ class Nodes:
         since = self.runtime.now()
         async with self._connected(request, operation, until) as link:
             content, headers = request.SerializeToString(), self._headers(link.cluster)
+            headers += trace_headers(self._traceparent)
             call = self.runtime.stream(link.channel, SERVICE + method, content, headers, until - self.runtime.now())
             answers = Answers(self, link, call, operation, since)
             self._links.share(link)
@@ -208,8 +212,10 @@ class Nodes:
         content = await self._answer(link, self._send(link, "ClusterMap", wire.ClusterMapRequest(), cluster, until))
         return wire.ClusterMapResponse.FromString(content)
 
-    async def _send(self, link: Link, method: str, request: Message, cluster: str, until: float) -> bytes:
-        content, headers = request.SerializeToString(), self._headers(cluster)
+    async def _send(
+        self, link: Link, method: str, request: Message, cluster: str, until: float, trace: Headers = ()
+    ) -> bytes:
+        content, headers = request.SerializeToString(), self._headers(cluster) + trace
         return await self.runtime.call(link.channel, SERVICE + method, content, headers, until - self.runtime.now())
 
     def _pipeline(self, link: Link, writes: bool) -> Pipeline:

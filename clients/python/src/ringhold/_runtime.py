@@ -17,6 +17,7 @@ import grpc
 import grpc.aio
 
 from ._channel import OPTIONS, BlockingChannel, Headers, start
+from ._tracing import untraced_context
 
 R = TypeVar("R")
 # Each runtime has its own kinds of channel and stream, which have no common type.
@@ -222,7 +223,7 @@ class Tasks(Runtime):
             return False
 
     def spawn(self, work: Job) -> None:
-        task = asyncio.create_task(work)
+        task = asyncio.create_task(work, context=untraced_context())
         self._running.add(task)
         task.add_done_callback(self._running.discard)
 

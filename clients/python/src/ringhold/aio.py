@@ -14,6 +14,7 @@ from ._nodes import Nodes
 from ._runtime import Tasks
 from ._settings import Login, Tls, settings
 from ._store import Store
+from ._tracing import Traceparent
 from ._transaction import R, Transaction, Work, transact
 from ._values import BYTES, STRINGS, Codec, Duration, V, seconds, text
 from ._view import View
@@ -99,7 +100,8 @@ def connect(
     tls: Tls | None = None,
     login: Login | None = None,
     timeout: Duration = 10,
+    traceparent: Traceparent | None = None,
 ) -> Client:
     """Like `ringhold.connect`."""
-    nodes = Nodes(settings(endpoints, tls, login), Tasks())
+    nodes = Nodes(settings(endpoints, tls, login), Tasks(), traceparent)
     return Client(Calls(nodes, seconds(timeout), places=asyncio.Semaphore(_REQUESTS_AT_ONCE)))
