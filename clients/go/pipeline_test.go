@@ -67,6 +67,18 @@ func TestBehindABlockedWrite(t *testing.T) {
 		})
 		same(t, []any{time.Since(began), f.batches.Load()}, []any{gatherMin, 2})
 	})
+	behindBlockedWrites(t, "each attempt of a traced write has its header", func(t *testing.T, ctx context.Context, f *fake) {
+		var seen []string
+		recorded := func(next fault) fault {
+			return func(ctx context.Context, apply func() error) error {
+				f.locked(func() { seen = append(seen, metadata.ValueFromIncomingContext(ctx, "traceparent")...) })
+				return next(ctx, apply)
+			}
+		}
+		f.plan("Put", recorded(losesAnswer), recorded(passes))
+		Must(f.store.Put(metadata.AppendToOutgoingContext(ctx, "traceparent", "ours"), "traced", "v"))
+		f.locked(func() { same(t, seen, "[ours ours]") })
+	})
 	behindBlockedWrites(t, "reads, renewals and unusual writes do not wait", func(t *testing.T, ctx context.Context, f *fake) {
 		began := time.Now()
 		f.store.Get(ctx, "k")
