@@ -21,8 +21,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
   /// What was observed of the nodes, just now.
   ///
   /// @param answering store ids of the disks that answer
-  /// @param bytesHeld bytes of tables on each disk that answers
-  /// @param bytesFree of each disk that answers
+  /// @param bytesHeld bytes of tables on each disk whose node serves
+  /// @param bytesFree of each disk whose node serves
   /// @param leaderless shards of which no node knows a leader
   public record Facts(
       List<String> answering,
@@ -31,6 +31,10 @@ public record AdminCommands(ClusterState state, long nowMs) {
       List<Integer> leaderless) {
     boolean answers(String storeId) {
       return answering.contains(storeId);
+    }
+
+    boolean serves(String storeId) {
+      return answers(storeId) && bytesFree.containsKey(storeId);
     }
   }
 

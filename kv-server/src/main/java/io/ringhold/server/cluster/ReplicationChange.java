@@ -67,7 +67,7 @@ record ReplicationChange(
   }
 
   private boolean serves(Member member) {
-    return member.state() == Member.State.ACTIVE && facts.answers(member.storeId());
+    return member.state() == Member.State.ACTIVE && facts.serves(member.storeId());
   }
 
   private Optional<ClusterDecision> checkNodes(List<Member> holders) {
@@ -122,11 +122,11 @@ record ReplicationChange(
 
   private Optional<ClusterDecision> checkDisk(Member member, List<Move> moves) {
     List<Move> coming = moves.stream().filter(move -> member.storeId().equals(move.to())).toList();
-    if (!coming.isEmpty() && !facts.answers(member.storeId())) {
+    if (!coming.isEmpty() && !facts.serves(member.storeId())) {
       return Optional.of(
           refused(
               "NOT_PROVEN",
-              "node %s does not answer, so nothing proves that it has room for more replicas; nothing was changed. Start, drain or replace it first",
+              "node %s does not answer or is still starting, so nothing proves that it has room for more replicas; nothing was changed. Start, drain or replace it first",
               member.name()));
     }
     long bytes = coming.stream().mapToLong(move -> shardBytes.getOrDefault(move.shard(), 0L)).sum();

@@ -78,6 +78,14 @@ class ReplicationChangeTest {
   }
 
   @Test
+  void aStartingNodeIsNotTakenForAFullOne() {
+    var starting =
+        new AdminCommands.Facts(
+            facts(FIVE).answering(), Map.of(), facts(FIVE, "n4").bytesFree(), List.of());
+    refuses("NOT_PROVEN", AdminCommands.on(FIVE, 0).setReplication(5, starting, Map.of(0, 1L)));
+  }
+
+  @Test
   void whatCannotBeDoneNowIsRefused() {
     List.of(-1, 0, 2, 9).forEach(replicas -> refuses("LIMIT_EXCEEDED", set(FIVE, replicas)));
     refuses("TOO_FEW_NODES", set(FIVE, 7));
@@ -86,7 +94,8 @@ class ReplicationChangeTest {
     refuses("SPLIT_RUNNING", set(accepted(commands.split(0)), 5));
     refuses("MOVE_RUNNING", set(accepted(commands.drain("n0", facts(FIVE))), 1));
     var leaderless =
-        new AdminCommands.Facts(facts(FIVE).answering(), Map.of(), Map.of(), List.of(2));
+        new AdminCommands.Facts(
+            facts(FIVE).answering(), Map.of(), facts(FIVE).bytesFree(), List.of(2));
     refuses("QUORUM_LOST", commands.setReplication(1, leaderless, Map.of()));
   }
 

@@ -67,18 +67,25 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
     return answers;
   }
 
-  /// What a disk says that it holds; null when it could not be asked.
+  /// What a disk says that it holds; null when it could not be asked, or does not know yet.
   @Nullable List<Integer> heldBy(String storeId) {
-    StatusResponse answer = byStore.get(storeId);
+    StatusResponse answer = described().get(storeId);
     return answer == null ? null : answer.getHeldList();
+  }
+
+  /// A node that starts or stops answers without a word of its disk, which would look full and
+  /// empty at once.
+  private Map<String, StatusResponse> described() {
+    return Maps.filterValues(
+        byStore, answer -> answer.getReady() || answer.getDiskTotalBytes() > 0);
   }
 
   AdminCommands.Facts facts() {
     Set<Integer> led = leaders().map(ReplicaStatus::getShard).collect(Collectors.toSet());
     return new AdminCommands.Facts(
         List.copyOf(byStore.keySet()),
-        Maps.transformValues(byStore, NodeStatusSurvey::tableBytes),
-        Maps.transformValues(byStore, StatusResponse::getDiskFreeBytes),
+        Maps.transformValues(described(), NodeStatusSurvey::tableBytes),
+        Maps.transformValues(described(), StatusResponse::getDiskFreeBytes),
         IntStream.range(ClusterState.META, state.shards())
             .filter(shard -> !led.contains(shard))
             .boxed()
