@@ -73,7 +73,7 @@ record Converged(KvCluster cluster) {
     for (int i = 0; i < 3; i++) {
       all.add(pod(set, i));
       all.add(claim(i));
-      pods.add(new KubeView.Pod(i, member(i), "", null, null, true, false, "", null, null, NOW));
+      pods.add(new KubeView.Pod(i, member(i), "", null, null, true, false, "", null, null, 0, NOW));
     }
     String issuers =
         "{\"issuers\":[{\"issuer\":\"i\",\"audience\":\"ringhold://%s\",\"keys\":{\"keys\":[]}}]}"

@@ -104,6 +104,7 @@ public record KubeView(
       String revision,
       @Nullable Instant unschedulableSince,
       @Nullable String stuck,
+      int lastExitCode,
       Instant createdAt) {}
 
   /// @param boundTo hostname of the only machine that it can be reached from; null when there is no

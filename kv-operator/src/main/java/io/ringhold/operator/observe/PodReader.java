@@ -44,6 +44,7 @@ final class PodReader {
             .map(c -> Instant.parse(c.getLastTransitionTime()))
             .orElse(null),
         stuck(pod),
+        lastExitCode(pod),
         Instant.parse(pod.getMetadata().getCreationTimestamp()));
   }
 
@@ -51,6 +52,17 @@ final class PodReader {
     return pod.getStatus().getConditions().stream()
         .filter(condition -> condition.getType().equals(type))
         .findFirst();
+  }
+
+  /// Returns 0 if the server has not exited yet.
+  private static int lastExitCode(Pod pod) {
+    return pod.getStatus().getContainerStatuses().stream()
+        .filter(container -> container.getName().equals(ResourceNames.CONTAINER))
+        .findFirst()
+        .map(ContainerStatus::getLastState)
+        .map(state -> state.getTerminated())
+        .map(terminated -> terminated.getExitCode())
+        .orElse(0);
   }
 
   private static @Nullable String stuck(Pod pod) {

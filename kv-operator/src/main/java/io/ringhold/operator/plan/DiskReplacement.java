@@ -146,6 +146,7 @@ final class DiskReplacement {
       return Optional.of("spec.replaceDisks names it");
     }
     if (seen.spec().failover.mode == Mode.Manual
+        || RetainedDisks.contains(seen, volume)
         || old.filter(KvView.Member::answers).isPresent()) {
       return Optional.empty();
     }

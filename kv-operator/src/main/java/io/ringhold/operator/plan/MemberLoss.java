@@ -43,13 +43,14 @@ public final class MemberLoss {
         .isPresent();
   }
 
-  /// A volume that was wiped keeps its claim, and shows only in a founder that refuses to start.
+  /// A crash loop counts because it is the only sign of a volume that was wiped under its claim:
+  /// the founder exits with code 1 rather than found the cluster a second time.
   static boolean mayNeedToJoin(ObservedState seen, int ordinal) {
     return Planner.known(seen).member(seen.member(ordinal)).isEmpty()
         || isLost(seen, ordinal)
         || seen.kube()
             .pod(ordinal)
-            .filter(pod -> "CrashLoopBackOff".equals(pod.stuck()))
+            .filter(pod -> "CrashLoopBackOff".equals(pod.stuck()) && pod.lastExitCode() == 1)
             .isPresent();
   }
 

@@ -7,6 +7,8 @@ import io.ringhold.operator.api.RecoveryStatus;
 import io.ringhold.operator.api.RecoveryStatus.RecoveryState;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.ObservedState;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -15,10 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// Passes the plan in `spec.recover` to the survivors once, and adopts the cluster that they found.
 ///
 /// A plan that was not carried out matches again whenever the same members are down, if only for a
-/// restart. So a refusal is final, and a new KvCluster ignores the plan that it was created with.
+/// restart. So a request expires, a refusal is final, and a new KvCluster ignores the plan that it
+/// was created with.
 public final class Recovery {
   public static final String ADVICE =
       "If the disks of a majority are lost for good, run kv recover in a surviving pod, read its plan, and set spec.recover.planId";
+
+  public static final String CONDITION = "Recovered";
+
+  private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(15);
 
   private static final Set<String> REFUSALS =
       Set.of(
@@ -48,9 +55,29 @@ public final class Recovery {
       case Requested ->
           Optional.of(Plan.act(confirm, Operation.Type.Recover, "", "Confirm", now.message));
       case Confirmed ->
-          Optional.of(Plan.await(Operation.Type.Recover, "", "AwaitSurvivors", now.message));
+          Optional.of(
+              Plan.await(
+                  Operation.Type.Recover,
+                  "",
+                  "AwaitSurvivors",
+                  now.message + adviceOnOldCluster(seen)));
       case Refused, Recovered -> Optional.empty();
     };
+  }
+
+  private static String adviceOnOldCluster(ObservedState seen) {
+    return seen.kv() instanceof KvView.Known kv && kv.clusterId().equals(seen.status().clusterId)
+        ? ". The old cluster answers. If its members have returned and the survivors are lost, remove spec.recover, because nothing is repaired until then"
+        : "";
+  }
+
+  /// Whether the status gets the id of a recovered cluster in this round. A new KvCluster may not
+  /// know the plan, but only a recovery gives a cluster a name-based UUID (version 3).
+  static boolean isFirstSeen(ObservedState seen) {
+    return adopts(seen)
+        || (seen.status().clusterId == null
+            && seen.kv() instanceof KvView.Known kv
+            && kv.clusterId().matches(".{8}-.{4}-3.*"));
   }
 
   /// Whether the pods belong to the cluster of the plan, and the status does not have its id yet.
@@ -84,7 +111,12 @@ public final class Recovery {
       return before != null && before.state == RecoveryState.Refused ? null : before;
     }
     if (before != null && before.planId.equals(wanted.planId)) {
-      return before;
+      return before.state == RecoveryState.Requested && isExpired(seen)
+          ? refused(
+              before.planId,
+              "no surviving member has confirmed the plan within %d minutes, so the operator has stopped asking. An attempt that has begun may still recover the cluster"
+                  .formatted(REQUEST_TIMEOUT.toMinutes()))
+          : before;
     }
     return seen.status().observedGeneration == null
         ? refused(
@@ -94,6 +126,14 @@ public final class Recovery {
             RecoveryState.Requested,
             wanted.planId,
             "asks a surviving member to carry out the plan " + wanted.planId);
+  }
+
+  /// The time in `status.operation` would begin again after a pause or a hibernation.
+  private static boolean isExpired(ObservedState seen) {
+    return seen.status().conditions.stream()
+        .filter(condition -> condition.getType().equals(CONDITION))
+        .map(condition -> Instant.parse(condition.getLastTransitionTime()))
+        .anyMatch(since -> since.plus(REQUEST_TIMEOUT).isBefore(seen.now()));
   }
 
   public static RecoveryStatus confirmed(String planId) {

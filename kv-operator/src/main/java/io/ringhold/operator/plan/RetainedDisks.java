@@ -16,17 +16,17 @@ public final class RetainedDisks {
     return seen.kube().volumes().stream()
         .<String>flatMap(volume -> Stream.ofNullable(volume.storeId()))
         .filter(id ->
-            Recovery.adopts(seen)
+            Recovery.isFirstSeen(seen)
                 ? Planner.known(seen).belonging().stream().noneMatch(m -> m.storeId().equals(id))
                 : seen.status().retainedDisks.contains(id))
         .sorted()
         .toList();
   }
 
-  static boolean contains(ObservedState seen, KubeView.Volume volume) {
+  public static boolean contains(ObservedState seen, KubeView.Volume volume) {
     return !volume.terminating()
         && volume.storeId() instanceof String id
-        && seen.status().retainedDisks.contains(id)
+        && ids(seen).contains(id)
         && !seen.spec().replaceDisks.contains(id);
   }
 

@@ -43,11 +43,14 @@ final class Rollout {
     }
     Optional<String> hindrance = hindrance(seen, kv);
     if (hindrance.isPresent()) {
-      return Plan.await(
-          Operation.Type.Rollout,
-          target(seen),
-          isOverdue(seen) ? "Stuck" : "AwaitWhole",
-          "%s; waits: %s".formatted(progress, hindrance.get()));
+      // A pod on a retained volume never becomes ready by itself.
+      return RetainedDisks.blocking(seen)
+          .orElseGet(() ->
+              Plan.await(
+                  Operation.Type.Rollout,
+                  target(seen),
+                  isOverdue(seen) ? "Stuck" : "AwaitWhole",
+                  "%s; waits: %s".formatted(progress, hindrance.get())));
     }
     KubeView.Pod pod =
         old.stream()

@@ -6,8 +6,9 @@ import io.ringhold.operator.observe.ObservedState;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Deletes the volumes of removed disks. The cluster removes a disk only with proof that it holds
-/// nothing, and never takes it back. The next member of that name needs a new volume.
+/// Deletes the volumes of removed disks. Except in a recovery (see [RetainedDisks]), the cluster
+/// removes a disk only with proof that it holds nothing. It never takes it back. The next member of
+/// that name needs a new volume.
 final class VolumeCleanup {
   private VolumeCleanup() {}
 

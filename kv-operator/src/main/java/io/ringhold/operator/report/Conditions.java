@@ -41,12 +41,20 @@ record Conditions(ObservedState seen) {
   private Optional<Condition> recovered() {
     return Optional.ofNullable(Recovery.status(seen))
         .filter(_ -> seen.spec().recover != null)
-        .map(now ->
-            condition(
-                "Recovered",
-                now.state == RecoveryState.Recovered ? "True" : "False",
-                now.state.name(),
-                now.message));
+        .map(now -> {
+          Condition recovered =
+              condition(
+                  Recovery.CONDITION,
+                  now.state == RecoveryState.Recovered ? "True" : "False",
+                  now.state.name(),
+                  now.message);
+          var before = seen.status().recovery;
+          if (before == null || !before.planId.equals(now.planId)) {
+            // A request expires by this time, so it begins again with each plan.
+            recovered.setLastTransitionTime(seen.now().truncatedTo(ChronoUnit.SECONDS).toString());
+          }
+          return recovered;
+        });
   }
 
   private Condition available(Operation operation) {

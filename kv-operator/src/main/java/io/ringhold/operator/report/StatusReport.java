@@ -201,6 +201,8 @@ public final class StatusReport {
 
   private List<KvClusterStatus.LostMember> lostMembers() {
     return IntStream.range(0, seen.kube().size())
+        .filter(ordinal ->
+            seen.kube().volume(ordinal).filter(v -> RetainedDisks.contains(seen, v)).isEmpty())
         .boxed()
         .flatMap(ordinal ->
             MemberLoss.goneMachine(seen, ordinal)

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.RecoverySpec;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,15 @@ final class RecoveryTest {
     assertThat(world.cluster.getStatus().clusterId).isEqualTo(World.RECOVERED_ID);
     assertThat(world.hasReplicas(3)).isTrue();
     assertThat(world.violations).isEmpty();
+  }
+
+  private void requireRetainedUntilNamed(int disks) {
+    assertThat(run.taken).isEmpty();
+    assertThat(Planner.next(world.seen()).operation().step()).isEqualTo("DiskRetained");
+    assertThat(world.cluster.getStatus().retainedDisks).hasSize(disks);
+    spec.replaceDisks = world.cluster.getStatus().retainedDisks;
+    requireRecovery();
+    assertThat(world.isWhole()).isTrue();
   }
 
   private void requireNoRecovery() {
@@ -146,11 +157,98 @@ final class RecoveryTest {
   }
 
   @Test
-  void volumesOnMachinesThatAreGoneAreReplaced() {
+  void volumesOnMachinesThatAreGoneStayUntilTheyAreNamed() {
     world.disks.headMap(2).values().forEach(disk -> world.machines.remove(disk.machine));
     requireNoRecovery();
     confirm(World.PLAN);
+    run.looks(20);
+    requireRetainedUntilNamed(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void oldVolumesStayWithoutTheStatusAndThePlan(boolean isCreatedAgain) {
+    stopTwoMembers();
+    world.apply(new Action.ConfirmRecovery(World.PLAN));
+    run.looks(5);
+    world.cluster.setStatus(null);
+    assertThat(Planner.next(world.seen()).action()).isNotInstanceOf(Action.DeleteVolume.class);
+    if (isCreatedAgain) {
+      world.createAgain();
+    }
+    run.looks(30);
+    requireRetainedUntilNamed(2);
+  }
+
+  @Test
+  void aRolloutDoesNotHideTheRetainedVolumesOfAllFounders() {
+    spec.replicas = 5;
+    run.converge();
+    confirm(World.PLAN);
+    for (int look = 0; look < 30; look++) {
+      world.pods.headMap(3).values().forEach(pod -> pod.stuck = "CrashLoopBackOff");
+      run.looks(1);
+    }
+    requireRetainedUntilNamed(3);
+    assertThat(world.seen().status().members).hasSize(5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRequestExpiresButItsClusterIsStillAdopted(boolean isPaused) {
+    loseDisks(0, 1);
+    world.blind = true;
+    confirm(World.PLAN);
+    run.looks(3);
+    spec.paused = isPaused;
+    run.looks(1);
+    world.now = world.now.plus(Duration.ofMinutes(15));
+    spec.paused = false;
+    world.blind = false;
+    requireNoRecovery();
+    assertThat(recovered().getReason()).isEqualTo("Refused");
+    world.apply(new Action.ConfirmRecovery(World.PLAN));
     requireRecovery();
+  }
+
+  @Test
+  void anotherPlanGetsItsOwnTime() {
+    loseDisks(0, 1);
+    confirm("0".repeat(16));
+    requireNoRecovery();
+    world.now = world.now.plus(Duration.ofDays(1));
+    confirm(World.PLAN);
+    requireRecovery();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 137})
+  void onlyFoundersThatRefuseToStartMakeAllMembersFounders(int exitCode) {
+    spec.replicas = 5;
+    run.converge();
+    // The first three vote in the meta group, which must keep its majority.
+    world.members.sort(Comparator.comparing(World.Store::name).reversed());
+    for (World.Running pod : world.pods.headMap(3).values()) {
+      pod.stuck = "CrashLoopBackOff";
+      pod.lastExitCode = exitCode;
+    }
+    assertThat(ObjectSync.founders(world.seen())).isEqualTo(exitCode == 1 ? 5 : 3);
+  }
+
+  @Test
+  void aConfirmedRecoveryAdvisesRemovingTheFieldWhenTheOldClusterAnswers() {
+    confirm(World.PLAN);
+    world.cluster.getStatus().recovery = Recovery.confirmed(World.PLAN);
+    loseDisks(2);
+    world.blind = true;
+    run.looks(1);
+    assertThat(world.cluster.getStatus().message).doesNotContain("remove spec.recover");
+    world.blind = false;
+    run.looks(1);
+    assertThat(world.cluster.getStatus().message).contains("remove spec.recover");
+    spec.recover = null;
+    run.converge();
+    assertThat(world.isWhole()).isTrue();
   }
 
   @Test

@@ -68,6 +68,7 @@ final class World {
     @Nullable String machine;
     @Nullable Instant unschedulableSince;
     @Nullable String stuck;
+    int lastExitCode;
 
     /// It runs and votes, and something keeps it from being ready.
     boolean unready;
@@ -534,6 +535,7 @@ final class World {
         } else if (pod.founders == 1 && ordinal == 0) {
           // It would found the cluster a second time.
           pod.stuck = "CrashLoopBackOff";
+          pod.lastExitCode = 1;
         }
       }
     });
@@ -665,6 +667,7 @@ final class World {
                     e.getValue().revision,
                     e.getValue().unschedulableSince,
                     e.getValue().stuck,
+                    e.getValue().lastExitCode,
                     e.getValue().createdAt))
             .toList();
     List<KubeView.Volume> volumes =
