@@ -2,10 +2,8 @@ package io.ringhold.server.boot;
 
 import io.micrometer.core.instrument.Metrics;
 import io.ringhold.server.available.AvailableNode;
-import io.ringhold.server.cluster.ClusterDecision;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
-import io.ringhold.server.cluster.NodeRegistration;
 import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.disk.DiskRollbackMarker;
@@ -14,17 +12,13 @@ import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.peer.AvailableReplicaCalls;
 import io.ringhold.server.edge.peer.GrpcDocumentSearch;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
-import io.ringhold.server.edge.peer.HelloCalls;
 import io.ringhold.server.edge.peer.RaftPortCalls;
 import io.ringhold.server.edge.peer.RecoveryPeerCalls;
 import io.ringhold.server.failure.Causes;
-import io.ringhold.server.membership.ClusterBootstrap;
 import io.ringhold.server.membership.ClusterController;
-import io.ringhold.server.membership.ClusterJoin;
 import io.ringhold.server.membership.ClusterStateDiscovery;
 import io.ringhold.server.membership.ClusterStateFetcher;
 import io.ringhold.server.membership.ClusterView;
-import io.ringhold.server.membership.ConfiguredMember;
 import io.ringhold.server.membership.InitialCluster;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.NodeReconciler;
@@ -84,9 +78,6 @@ import java.util.function.LongSupplier;
 final class NodeBoot {
   private static final Logger LOG = System.getLogger(NodeBoot.class.getName());
 
-  /// A mounted ConfigMap follows a change within about a minute.
-  private static final Duration ZONE_TIMEOUT = Duration.ofSeconds(60);
-
   private final ServerConfig config;
   private final Timing timing;
   private final Optional<Certificates> certificates;
@@ -125,7 +116,8 @@ final class NodeBoot {
     Path root = configured.dataDirectory();
     DiskRewrite.finish(data);
     ClusterView view = ClusterView.under(root);
-    NodeSettings settings = configured.inZone(zone(configured, view, data.storeId()));
+    var entry = new ClusterEntry(config, holder);
+    NodeSettings settings = configured.inZone(entry.zone(configured, view, data.storeId()));
     ReplicaManifest manifest = ReplicaManifest.under(root);
     PeerClients peers = started(new PeerClients(new ClusterAddressBook(view), certificates));
     GrpcPeerCalls peerCalls = new GrpcPeerCalls(settings.cluster(), peers);
@@ -133,13 +125,15 @@ final class NodeBoot {
     DiskRollbackCheck rollback = started(new DiskRollbackCheck(settings, data, view, holder));
     if (DiskRollbackMarker.read(data.root()).orElse(null) instanceof DiskRollbackMarker marker) {
       holder.introduce(
-          introduction(settings.self(marker.nextStoreId()), settings, view, Optional.empty()));
+          ClusterEntry.introduction(
+              settings.self(marker.nextStoreId()), settings, view, Optional.empty()));
       rollback.awaitRecovery(marker, peerCalls);
       return false;
     }
     rollback.answerPeers();
     boolean isFirstStart = !view.isKnown();
-    Optional<InitialCluster> roster = enter(settings, self, data, view, manifest, peerCalls, peers);
+    Optional<InitialCluster> roster =
+        entry.enter(settings, self, data, view, manifest, peerCalls, peers);
     LogShardNames.takeFrom(view::state);
     // For a survivor that has stopped, the new cluster may be its own.
     boolean isStopped = Survivor.isStopped(root, view.state());
@@ -179,28 +173,6 @@ final class NodeBoot {
     return true;
   }
 
-  /// As configured, else from [ClusterInfo]. When that says nothing in time, the node stays where
-  /// the cluster knows it to be: without its zone it would take part in no spread over zones.
-  private String zone(NodeSettings settings, ClusterView view, String storeId)
-      throws IOException, InterruptedException {
-    if (!settings.zone().isEmpty() || config.machine().isEmpty()) {
-      return settings.zone();
-    }
-    String machine = config.machine().get();
-    holder.waiting("the node waits to be told the zone of machine " + machine);
-    Optional<String> told = settings.clusterInfo().awaitZone(machine, ZONE_TIMEOUT);
-    if (told.isPresent()) {
-      return told.get();
-    }
-    String before = view.isKnown() ? view.state().store(storeId).map(Member::zone).orElse("") : "";
-    LOG.log(
-        Level.WARNING,
-        "nobody says in which zone machine {0} is; going on {1}",
-        machine,
-        before.isEmpty() ? "without one" : "in " + before + " as before");
-    return before;
-  }
-
   private record Parts(
       ClusterView view,
       ReplicaManifest manifest,
@@ -208,59 +180,6 @@ final class NodeBoot {
       PeerClients peers,
       GrpcPeerCalls peerCalls,
       DiskGuard disk) {}
-
-  /// Blocks until the node belongs to the cluster: because it has before, founds it, or is let in.
-  private Optional<InitialCluster> enter(
-      NodeSettings settings,
-      Member self,
-      DataDirectory data,
-      ClusterView view,
-      ReplicaManifest manifest,
-      GrpcPeerCalls peerCalls,
-      PeerClients peers)
-      throws IOException, StartRefused, InterruptedException {
-    Optional<InitialCluster> written = InitialCluster.read(data.root());
-    holder.introduce(introduction(self, settings, view, written));
-    Optional<InitialCluster> roster = Optional.empty();
-    if (settings.founds() && (!view.isKnown() || written.isPresent())) {
-      var others = new HelloCalls(peers, settings.cluster(), settings.node());
-      roster =
-          new ClusterBootstrap(settings.founding(), data, others, settings.clusterInfo())
-              .awaitRoster();
-      holder.introduce(introduction(self, settings, view, roster));
-    }
-    if (roster.isPresent()) {
-      if (!manifest.isWritten()) {
-        manifest.found(
-            roster.get().groupsOf(settings.node()).stream().map(ShardGroup::shard).toList());
-      }
-      view.offer(roster.get().firstState(KeyspaceResolver.DEFAULT));
-    }
-    if (view.isKnown()) {
-      requireWelcome(view.state(), self, manifest);
-    } else {
-      holder.waiting("the node waits to be let into the cluster");
-      view.offer(new ClusterJoin(self, settings.seeds(), peerCalls).await());
-    }
-    return roster;
-  }
-
-  /// What the node knows of the cluster is enough to see that it cannot come back like this. A disk
-  /// that was removed may still be needed while it votes in shards that have not been moved yet;
-  /// after that it is nobody's.
-  private static void requireWelcome(ClusterState state, Member self, ReplicaManifest manifest)
-      throws StartRefused {
-    if (state.has(self.storeId(), Member.State.REMOVED)) {
-      if (manifest.held().isEmpty()) {
-        throw new StartRefused(ClusterJoin.removed(state, self));
-      }
-      return;
-    }
-    if (NodeRegistration.introduce(state, self)
-        instanceof ClusterDecision.Refused(var reason, var message)) {
-      throw new StartRefused(reason + ": " + message);
-    }
-  }
 
   private RaftNode raft(
       NodeSettings settings,
@@ -374,7 +293,7 @@ final class NodeBoot {
             available,
             new RecoveryCoordinator(
                 survivor, new RecoveryPeerCalls(parts.peers()), InstantSource.system()));
-    holder.serve(introduction(self, settings, view, roster), node);
+    holder.serve(ClusterEntry.introduction(self, settings, view, roster), node);
     return node;
   }
 
@@ -444,18 +363,6 @@ final class NodeBoot {
                 keyspaces, leaders, bounds, time, nowMs, Metrics.globalRegistry)),
         time,
         nowMs);
-  }
-
-  private static ClusterBootstrap.Introduction introduction(
-      Member self, NodeSettings settings, ClusterView view, Optional<InitialCluster> roster) {
-    return new ClusterBootstrap.Introduction(
-        settings.cluster(),
-        settings.node(),
-        self.storeId(),
-        self.zone(),
-        view.isKnown() || roster.isPresent(),
-        roster,
-        ConfiguredMember.text(settings.founders()));
   }
 
   private <T extends AutoCloseable> T started(T part) {

@@ -1,0 +1,120 @@
+package io.ringhold.server.boot;
+
+import io.ringhold.server.cluster.ClusterDecision;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.cluster.NodeRegistration;
+import io.ringhold.server.disk.DataDirectory;
+import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.edge.peer.GrpcPeerCalls;
+import io.ringhold.server.edge.peer.HelloCalls;
+import io.ringhold.server.membership.ClusterBootstrap;
+import io.ringhold.server.membership.ClusterJoin;
+import io.ringhold.server.membership.ClusterView;
+import io.ringhold.server.membership.ConfiguredMember;
+import io.ringhold.server.membership.InitialCluster;
+import io.ringhold.server.membership.ReplicaManifest;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.request.KeyspaceResolver;
+import io.ringhold.server.routing.PeerClients;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Finds the zone of a starting node, and lets it found, join or return to its cluster.
+record ClusterEntry(ServerConfig config, NodeHolder holder) {
+  private static final Logger LOG = System.getLogger(ClusterEntry.class.getName());
+
+  /// A mounted ConfigMap follows a change within about a minute.
+  private static final Duration ZONE_TIMEOUT = Duration.ofSeconds(60);
+
+  /// As configured, else from [ClusterInfo]. When that says nothing in time, the node stays where
+  /// the cluster knows it to be: without its zone it would take part in no spread over zones.
+  String zone(NodeSettings settings, ClusterView view, String storeId)
+      throws IOException, InterruptedException {
+    if (!settings.zone().isEmpty() || config.machine().isEmpty()) {
+      return settings.zone();
+    }
+    String machine = config.machine().get();
+    holder.waiting("the node waits to be told the zone of machine " + machine);
+    Optional<String> told = settings.clusterInfo().awaitZone(machine, ZONE_TIMEOUT);
+    if (told.isPresent()) {
+      return told.get();
+    }
+    String before = view.isKnown() ? view.state().store(storeId).map(Member::zone).orElse("") : "";
+    LOG.log(
+        Level.WARNING,
+        "nobody says in which zone machine {0} is; going on {1}",
+        machine,
+        before.isEmpty() ? "without one" : "in " + before + " as before");
+    return before;
+  }
+
+  /// Blocks until the node belongs to the cluster: because it has before, founds it, or is let in.
+  Optional<InitialCluster> enter(
+      NodeSettings settings,
+      Member self,
+      DataDirectory data,
+      ClusterView view,
+      ReplicaManifest manifest,
+      GrpcPeerCalls peerCalls,
+      PeerClients peers)
+      throws IOException, StartRefused, InterruptedException {
+    Optional<InitialCluster> written = InitialCluster.read(data.root());
+    holder.introduce(introduction(self, settings, view, written));
+    Optional<InitialCluster> roster = Optional.empty();
+    if (settings.founds() && (!view.isKnown() || written.isPresent())) {
+      var others = new HelloCalls(peers, settings.cluster(), settings.node());
+      roster =
+          new ClusterBootstrap(settings.founding(), data, others, settings.clusterInfo())
+              .awaitRoster();
+      holder.introduce(introduction(self, settings, view, roster));
+    }
+    if (roster.isPresent()) {
+      if (!manifest.isWritten()) {
+        manifest.found(
+            roster.get().groupsOf(settings.node()).stream().map(ShardGroup::shard).toList());
+      }
+      view.offer(roster.get().firstState(KeyspaceResolver.DEFAULT));
+    }
+    if (view.isKnown()) {
+      requireWelcome(view.state(), self, manifest);
+    } else {
+      holder.waiting("the node waits to be let into the cluster");
+      view.offer(new ClusterJoin(self, settings.seeds(), peerCalls).await());
+    }
+    return roster;
+  }
+
+  /// What the node knows of the cluster is enough to see that it cannot come back like this. A disk
+  /// that was removed may still be needed while it votes in shards that have not been moved yet;
+  /// after that it is nobody's.
+  private static void requireWelcome(ClusterState state, Member self, ReplicaManifest manifest)
+      throws StartRefused {
+    if (state.has(self.storeId(), Member.State.REMOVED)) {
+      if (manifest.held().isEmpty()) {
+        throw new StartRefused(ClusterJoin.removed(state, self));
+      }
+      return;
+    }
+    if (NodeRegistration.introduce(state, self)
+        instanceof ClusterDecision.Refused(var reason, var message)) {
+      throw new StartRefused(reason + ": " + message);
+    }
+  }
+
+  static ClusterBootstrap.Introduction introduction(
+      Member self, NodeSettings settings, ClusterView view, Optional<InitialCluster> roster) {
+    return new ClusterBootstrap.Introduction(
+        settings.cluster(),
+        settings.node(),
+        self.storeId(),
+        self.zone(),
+        view.isKnown() || roster.isPresent(),
+        roster,
+        ConfiguredMember.text(settings.founders()));
+  }
+}
