@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -149,7 +150,7 @@ final class TlsE2E {
         });
 
     cluster.requireVerdict();
-    assertThat(cluster.failures(beforeRotation)).isEmpty();
+    assertThat(cluster.failures(beforeRotation)).as(this::lastLogLines).isEmpty();
     client
         .pods()
         .inNamespace(cluster.namespace)
@@ -157,6 +158,13 @@ final class TlsE2E {
         .withTimeout(2, TimeUnit.MINUTES)
         .delete();
     cluster.awaitReady("a member has connected again");
+  }
+
+  /// They show when the members read new certificates, and whether they paused or held elections.
+  private String lastLogLines() {
+    return cluster.pods().stream()
+        .map(pod -> client.pods().resource(pod).tailingLines(20).getLog())
+        .collect(Collectors.joining("\n"));
   }
 
   private static HasMetadata yaml(String text) {
