@@ -300,10 +300,11 @@ public final class RaftNode implements AutoCloseable {
         .toList();
   }
 
-  /// Peer ids of the nodes that this one shares shards with.
-  private Set<String> neighbours() {
+  /// Peer ids of the nodes that this one shares shards with. Voters that are leaving count, because
+  /// an election may need them, and only neighbours get a new connection after an outage.
+  Set<String> neighbours() {
     Set<String> neighbours = new HashSet<>();
-    replicas().forEach(replica -> neighbours.addAll(replica.view().voters()));
+    voters().forEach(voter -> neighbours.add(voter.peerId()));
     neighbours.remove(options.self().peerId());
     return neighbours;
   }

@@ -83,6 +83,9 @@ class ChangingVotersTest {
         CatchUpTest.fill(cluster, leader, "before", 1);
         writer.awaitHeld();
         beginChange(cluster, leader, List.of(leader), leader);
+        assertThat(cluster.raft(leader).neighbours())
+            .as("the peers that are reconnected after an outage")
+            .containsExactly(cluster.replica(leaving).view().peerId());
         await()
             .during(TestCluster.TIMING.electionMin().dividedBy(2))
             .atMost(TestCluster.TIMEOUT)
