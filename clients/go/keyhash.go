@@ -15,6 +15,18 @@ func keyHash(key []byte) uint64 {
 	return murmur3(key)
 }
 
+// shareTag tells whether all keys of a range have the same {tag}. An empty end is open.
+func shareTag(start, end []byte) bool {
+	_, rest, _ := bytes.Cut(start, []byte("{"))
+	tag, behind, closed := bytes.Cut(rest, []byte("}"))
+	if !closed || len(tag) == 0 || len(end) == 0 {
+		return false
+	}
+	behindTag := bytes.Clone(start[:len(start)-len(behind)])
+	behindTag[len(behindTag)-1]++
+	return bytes.Compare(end, behindTag) <= 0
+}
+
 // murmur3 returns the first 64 bits of MurmurHash3 x64 128 with the seed 0, as the nodes compute them.
 func murmur3(data []byte) uint64 {
 	const c1, c2 = 0x87c37b91114253d5, 0x4cf5ad432745937f

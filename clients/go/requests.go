@@ -16,6 +16,10 @@ func routingKey(request proto.Message) []byte {
 	case *api.GetSiblingsRequest, *api.UpdateRequest: // AVAILABLE keyspaces have no leaders.
 	case interface{ GetKey() []byte }:
 		return r.GetKey()
+	case *api.ScanRequest:
+		if r.Snapshot == nil && shareTag(r.Start, r.End) { // A snapshot may have to pin other shards too.
+			return r.Start
+		}
 	case *api.BatchRequest:
 		var counters, others [][]byte
 		for _, one := range r.Operations {

@@ -26,6 +26,12 @@ func TestKeysHaveTheSameShardsAsOnTheNodes(t *testing.T) {
 	}
 }
 
+func TestARangeSharesATagOnlyUpToTheEndOfThatTag(t *testing.T) {
+	for end, want := range map[string]bool{"a{t}z": true, "a{t~": true, "a{t~\x00": false, "b": false, "": false} {
+		same(t, shareTag([]byte("a{t}k"), []byte(end)), want)
+	}
+}
+
 func TestAnOlderMapTakesNothingBack(t *testing.T) {
 	before := &shardMap{epoch: 1, shards: []shard{{leader: "a", term: 2}}}
 	after := &shardMap{epoch: 2, shards: []shard{{leader: "guess"}, {leader: "b", term: 1}}}
@@ -67,6 +73,17 @@ func TestRequestsGoToTheLeaderOfTheirKey(t *testing.T) {
 				f.store.Get(ctx, "k")
 			}
 			same(t, f.forwarded.Load(), 0)
+		}
+	})
+	onFake(t, "also a scan of one tag, but no other scan", func(t *testing.T, ctx context.Context, f *fake) {
+		f.lead("b:1")
+		forwardedPuts(t, ctx, f)
+		for prefix, want := range map[string]int{"{tag}/": 1, "{}": 0, "{tag": 0, "": 0} {
+			before := f.requestsAt("b:1")
+			for _, err := range f.client.Keyspace("default").Prefix("empty/" + prefix).Strings().Scan(ctx) {
+				is(t, err, nil)
+			}
+			same(t, f.requestsAt("b:1")-before, want)
 		}
 	})
 	onFake(t, "but not while it is frozen", func(t *testing.T, ctx context.Context, f *fake) {

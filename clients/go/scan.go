@@ -92,7 +92,7 @@ func (s Store[V]) pages(ctx context.Context, keys Range, wanted content, limit i
 			}
 			request.Snapshot = new("")
 		}
-		pages := stream[api.ScanPage]{client: s.keys.client, life: ctx}
+		pages := stream[api.ScanPage]{client: s.keys.client, life: ctx, key: routingKey(request)}
 		pages.open = func(ctx context.Context, kv api.KvClient) (grpc.ServerStreamingClient[api.ScanPage], error) {
 			return kv.Scan(ctx, request)
 		}

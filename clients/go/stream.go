@@ -17,6 +17,7 @@ type stream[R any] struct {
 	client *Client
 	life   context.Context
 	grace  time.Duration // how long a healthy node may have nothing to say
+	key    []byte        // If it is set, the leader of this key is asked first.
 	// open continues after the last response that next has returned.
 	open func(context.Context, api.KvClient) (grpc.ServerStreamingClient[R], error)
 
@@ -26,7 +27,7 @@ type stream[R any] struct {
 }
 
 func (s *stream[R]) next() (response *R, err error) {
-	err = s.client.retry(s.life, policy{patience: longPatience, grace: s.grace, first: s.node}, func(attempt context.Context, from *node) (sent bool, err error) {
+	err = s.client.retry(s.life, policy{patience: longPatience, grace: s.grace, first: s.node, key: s.key}, func(attempt context.Context, from *node) (sent bool, err error) {
 		response, sent, err = s.receive(attempt, from)
 		if err == io.EOF { // a healthy node ends a watch now and then, to check the login again
 			response, sent, err = s.receive(attempt, from)

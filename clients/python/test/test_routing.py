@@ -16,6 +16,7 @@ import ringhold
 from ringhold import Store, aio
 from ringhold._channel import Headers
 from ringhold._runtime import finish
+from ringhold._shard_map import routing_key
 from ringhold.v1 import kv_pb2 as wire
 
 # These keys are in the first and in the second half of the ring.
@@ -108,6 +109,22 @@ def test_requests_find_their_leaders_and_then_need_no_map(network: Network) -> N
         network.maps, network.time = 0, 5
         assert (network.settled(store), network.maps) == ("bd", 0)
     assert all(connection.closed for connection in network.connections)
+
+
+@pytest.mark.parametrize(
+    ("start", "end", "is_routed"),
+    [
+        (b"a{t}k", b"a{t}z", True),
+        (b"a{t}", b"a{t~", True),
+        (b"a{t}", b"a{t~\0", False),
+        (b"a{t}", b"", False),
+        (b"a{}", b"a{~", False),
+        (b"a{t", b"a{u", False),
+    ],
+)
+def test_only_a_scan_of_one_tag_goes_to_a_leader(start: bytes, end: bytes, is_routed: bool) -> None:
+    assert routing_key(wire.ScanRequest(start=start, end=end)) == (start if is_routed else None)
+    assert routing_key(wire.ScanRequest(start=start, end=end, snapshot="")) is None
 
 
 def default_nodes(network: Network, monkeypatch: pytest.MonkeyPatch, endpoints: str) -> str:

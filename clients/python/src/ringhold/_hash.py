@@ -14,6 +14,14 @@ def key_hash(key: bytes) -> int:
     return murmur3(tag if tag and brace else key)
 
 
+def share_tag(start: bytes, end: bytes) -> bool:
+    """Whether all keys of a range have the same `{tag}`. An empty end is open."""
+    before, _, rest = start.partition(b"{")
+    tag, brace, _ = rest.partition(b"}")
+    # The byte that follows "}" is "~".
+    return bool(tag and brace and end) and end <= before + b"{" + tag + b"~"
+
+
 def murmur3(data: bytes) -> int:
     """The first 64 bits of MurmurHash3 x64 128, with the seed 0."""
     h1 = h2 = 0

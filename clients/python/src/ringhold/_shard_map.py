@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from google.protobuf.message import Message
 
-from ._hash import RING, key_hash
+from ._hash import RING, key_hash, share_tag
 from ._settings import ENDPOINT
 from .v1 import kv_pb2 as wire
 
@@ -35,6 +35,9 @@ def routing_key(request: Message) -> bytes | None:
             counters = [one.key for one in request.writes if one.HasField("increment") and len(request.writes) > 1]
             keys = [check.key for check in request.checks] + [one.key for one in request.writes]
             return anchor(ranges or counters or keys)
+        # A snapshot may have to pin other shards too.
+        case wire.ScanRequest() if not request.HasField("snapshot") and share_tag(request.start, request.end):
+            return request.start
         case wire.TurnRequest():
             return request.key
     return None

@@ -4,7 +4,7 @@ import io.grpc.ManagedChannelBuilder;
 import java.util.function.Function;
 
 /// The client's channels and cached map for one cluster. None of its calls runs in another cluster.
-record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache) {
+record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache, ScanRouter scanRouter) {
   static ClusterConnection open(
       KvClientOptions options,
       Function<String, ManagedChannelBuilder<?>> connecting,
@@ -18,8 +18,8 @@ record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache) {
             traces,
             options.attemptTimeout(),
             ChannelPool.CONNECT_TIME_MAX);
-    return new ClusterConnection(
-        channels, new ClusterMapCache(channels, epochs, options.endpoints()));
+    var mapCache = new ClusterMapCache(channels, epochs, options.endpoints());
+    return new ClusterConnection(channels, mapCache, new ScanRouter(mapCache));
   }
 
   /// The id is empty if the nodes are older, and do not tell it to this user.

@@ -151,7 +151,7 @@ final class ClusterMapCache {
   }
 
   /// @param first the address to ask before the others
-  private void refresh(@Nullable String first) {
+  void refresh(@Nullable String first) {
     long now = System.nanoTime();
     long due = nextRefresh.get();
     if (now - due >= 0 && nextRefresh.compareAndSet(due, now + BETWEEN_REFRESHES.toNanos())) {

@@ -39,6 +39,9 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   private final HeldSnapshot snapshot;
   private boolean hasEndedRange;
 
+  /// Set while the first page is fetched.
+  private ScanRouter.@Nullable Route firstRoute;
+
   /// The request that opened the stream.
   private @Nullable ScanRequest opening;
 
@@ -140,6 +143,11 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     } catch (InterruptedException e) {
       close();
       throw ShardCaller.interrupted(e);
+    } finally {
+      if (firstRoute != null) {
+        firstRoute.onFirstPage().run();
+        firstRoute = null;
+      }
     }
   }
 
@@ -174,10 +182,15 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       ClusterConnection connection, ScanRequest rest, Deadline deadline)
       throws AttemptException, InterruptedException {
     if (stream == null) {
-      connection.mapCache().clusterMap(deadline);
-      RpcTarget target = connection.mapCache().anyone(address);
-      address = target.address();
+      ClusterMap map = connection.mapCache().clusterMap(deadline);
+      if (address == null) {
+        firstRoute = connection.scanRouter().route(map, rest);
+        address = firstRoute.address();
+      } else {
+        address = connection.mapCache().anyone(address).address();
+      }
       opening = rest;
+      var target = new RpcTarget(address, false);
       stream = connection.channels().stream(target, KvGrpc.getScanMethod(), rest, deadline);
     }
     return stream;

@@ -65,6 +65,47 @@ class ScanTest {
   }
 
   @Test
+  void aScanOfOneTagGoesToTheLeaderOfItsShard() {
+    for (String leader : List.of("a", "b", "c")) {
+      cluster.lead(leader);
+      cluster.seen.clear();
+      try (var client = cluster.client()) {
+        keys(client, ScanRange.prefix("{tag}".getBytes(UTF_8)));
+      }
+      assertThat(askedNodes()).containsExactly(leader);
+    }
+  }
+
+  @Test
+  void aScanOfOneTagGoesOnWithoutTheLeader() {
+    cluster.put("{tag}k".getBytes(UTF_8), ProtoMapper.bytes(new byte[0]));
+    cluster.node("a").stop();
+    try (var client = cluster.client()) {
+      assertThat(keys(client, ScanRange.prefix("{tag}".getBytes(UTF_8)))).containsExactly("{tag}k");
+    }
+  }
+
+  @Test
+  void scansOfAllShardsAndStaleScansAreSpreadOverTheNodes() {
+    try (var client = cluster.client()) {
+      IntStream.range(0, 100).forEach(_ -> keys(client, ScanRange.prefix("x".getBytes(UTF_8))));
+      assertThat(askedNodes()).contains("a", "b", "c");
+      cluster.seen.clear();
+      var tag = ScanRange.prefix("{tag}".getBytes(UTF_8));
+      for (int i = 0; i < 100; i++) {
+        try (var scan = client.scan("", tag, ReadLevel.STALE)) {
+          assertThat(scan.hasNext()).isFalse();
+        }
+      }
+      assertThat(askedNodes()).contains("a", "b", "c");
+    }
+  }
+
+  private List<String> askedNodes() {
+    return cluster.seen(ScanRequest.class).stream().map(FakeCluster.Seen::node).toList();
+  }
+
+  @Test
   void hasTheReceiptsOfEachPage() {
     breakEveryNode();
     var keys = new ArrayList<String>();

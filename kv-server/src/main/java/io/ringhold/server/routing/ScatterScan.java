@@ -180,8 +180,11 @@ public final class ScatterScan {
     if (empty.isEmpty()) {
       return;
     }
+    // For a single read, another thread would only add two thread switches.
     List<QueryResult.Page> pages =
-        FanOut.run(empty, part -> reader.nodeOf(part.shard), part -> read(part, perAsk));
+        empty.size() == 1
+            ? List.of(read(empty.getFirst(), perAsk))
+            : FanOut.run(empty, part -> reader.nodeOf(part.shard), part -> read(part, perAsk));
     for (int i = 0; i < pages.size(); i++) {
       take(empty.get(i), pages.get(i), receipts);
     }
