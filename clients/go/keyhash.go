@@ -15,16 +15,16 @@ func keyHash(key []byte) uint64 {
 	return murmur3(key)
 }
 
-// shareTag tells whether all keys of a range have the same {tag}. An empty end is open.
+// shareTag tells whether all keys of a range have the same {tag}. That is false for a range without an end.
 func shareTag(start, end []byte) bool {
 	_, rest, _ := bytes.Cut(start, []byte("{"))
-	tag, behind, closed := bytes.Cut(rest, []byte("}"))
+	tag, suffix, closed := bytes.Cut(rest, []byte("}"))
 	if !closed || len(tag) == 0 || len(end) == 0 {
 		return false
 	}
-	behindTag := bytes.Clone(start[:len(start)-len(behind)])
-	behindTag[len(behindTag)-1]++
-	return bytes.Compare(end, behindTag) <= 0
+	// The byte after "}" is "~", so this is the first key behind all that begin with the tag.
+	limit := append(bytes.Clone(start[:len(start)-len(suffix)-1]), '~')
+	return bytes.Compare(end, limit) <= 0
 }
 
 // murmur3 returns the first 64 bits of MurmurHash3 x64 128 with the seed 0, as the nodes compute them.

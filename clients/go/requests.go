@@ -17,7 +17,8 @@ func routingKey(request proto.Message) []byte {
 	case interface{ GetKey() []byte }:
 		return r.GetKey()
 	case *api.ScanRequest:
-		if r.Snapshot == nil && shareTag(r.Start, r.End) { // A snapshot may have to pin other shards too.
+		// A snapshot is not routed, because taking it can involve all shards.
+		if r.Snapshot == nil && shareTag(r.Start, r.End) {
 			return r.Start
 		}
 	case *api.BatchRequest:

@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
 
 	"ringhold.io/ringhold/internal/api"
 )
@@ -75,17 +77,6 @@ func TestRequestsGoToTheLeaderOfTheirKey(t *testing.T) {
 			same(t, f.forwarded.Load(), 0)
 		}
 	})
-	onFake(t, "also a scan of one tag, but no other scan", func(t *testing.T, ctx context.Context, f *fake) {
-		f.lead("b:1")
-		forwardedPuts(t, ctx, f)
-		for prefix, want := range map[string]int{"{tag}/": 1, "{}": 0, "{tag": 0, "": 0} {
-			before := f.requestsAt("b:1")
-			for _, err := range f.client.Keyspace("default").Prefix("empty/" + prefix).Strings().Scan(ctx) {
-				is(t, err, nil)
-			}
-			same(t, f.requestsAt("b:1")-before, want)
-		}
-	})
 	onFake(t, "but not while it is frozen", func(t *testing.T, ctx context.Context, f *fake) {
 		f.lead("b:1")
 		forwardedPuts(t, ctx, f)
@@ -93,6 +84,45 @@ func TestRequestsGoToTheLeaderOfTheirKey(t *testing.T) {
 		f.plan("ClusterMap", always(hangs)...)
 		Must(f.store.Put(ctx, "k", "v"))
 		same(t, forwardedPuts(t, ctx, f), 21)
+	})
+}
+
+func TestAScanOfOneTag(t *testing.T) {
+	scan := func(ctx context.Context, f *fake, prefix string) (keys []string) {
+		for key, err := range f.client.Keyspace("default").Prefix(prefix).Strings().Keys(ctx) {
+			keys = append(keys, Must(key, err))
+		}
+		return keys
+	}
+	onFake(t, "goes to its leader, unlike other scans", func(t *testing.T, ctx context.Context, f *fake) {
+		f.lead("b:1")
+		forwardedPuts(t, ctx, f)
+		for prefix, want := range map[string]int{"{tag}/": 1, "{}": 0, "{tag": 0, "none": 0} {
+			before := f.requestsAt("b:1")
+			scan(ctx, f, prefix)
+			same(t, f.requestsAt("b:1")-before, want)
+		}
+	})
+	onFake(t, "has time for another node if the leader is frozen", func(t *testing.T, ctx context.Context, f *fake) {
+		f.lead("b:1")
+		forwardedPuts(t, ctx, f)
+		Must(f.store.Put(ctx, "{tag}k", "v"))
+		f.plan("Scan", hangs)
+		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		same(t, scan(ctx, f, "p/{tag}"), []string{"k"})
+	})
+	onFake(t, "leaves a leader that fails a later page", func(t *testing.T, ctx context.Context, f *fake) {
+		f.lead("b:1")
+		forwardedPuts(t, ctx, f)
+		Must(f.store.Put(ctx, "{tag}k", "v"))
+		f.plan("Scan", func(_ context.Context, sendPage func() error) error {
+			sendPage()
+			return Must(status.Convert(no("NO_LEADER")).WithDetails(&errdetails.RetryInfo{})).Err()
+		})
+		before := f.requestsAt("b:1")
+		same(t, scan(ctx, f, "p/{tag}"), []string{"k"})
+		same(t, f.requestsAt("b:1")-before, 1)
 	})
 }
 

@@ -17,7 +17,7 @@ type stream[R any] struct {
 	client *Client
 	life   context.Context
 	grace  time.Duration // how long a healthy node may have nothing to say
-	key    []byte        // If it is set, the leader of this key is asked first.
+	key    []byte        // If it is set, the leader of this key is asked for the first response.
 	// open continues after the last response that next has returned.
 	open func(context.Context, api.KvClient) (grpc.ServerStreamingClient[R], error)
 
@@ -27,7 +27,13 @@ type stream[R any] struct {
 }
 
 func (s *stream[R]) next() (response *R, err error) {
-	err = s.client.retry(s.life, policy{patience: longPatience, grace: s.grace, first: s.node, key: s.key}, func(attempt context.Context, from *node) (sent bool, err error) {
+	p := policy{patience: longPatience, grace: s.grace, first: s.node}
+	if s.key != nil {
+		// A leader gets no more time than for a get, so that a frozen one leaves time for another node.
+		// Later responses are not routed, or a retry would return to the leader that has just failed.
+		p.key, p.patience, s.key = s.key, 0, nil
+	}
+	err = s.client.retry(s.life, p, func(attempt context.Context, from *node) (sent bool, err error) {
 		response, sent, err = s.receive(attempt, from)
 		if err == io.EOF { // a healthy node ends a watch now and then, to check the login again
 			response, sent, err = s.receive(attempt, from)

@@ -46,8 +46,20 @@ class Connection:
         shard = len(network.shards) - 1 if wire.GetRequest.FromString(request).key == HIGH.encode() else 0
         return wire.PutResponse(receipt=wire.Receipt(shard=shard, term=network.term)).SerializeToString()
 
+    def stream(self, path: str, request: bytes, headers: Headers, seconds: float) -> "EmptyPage":
+        self.network.served_by = self.node
+        return EmptyPage()
+
     def close(self) -> None:
         self.closed = True
+
+
+class EmptyPage:
+    def __next__(self) -> bytes:
+        return b""
+
+    def cancel(self) -> None:
+        pass
 
 
 def error(fault: Fault) -> grpc.RpcError:
@@ -125,6 +137,16 @@ def test_requests_find_their_leaders_and_then_need_no_map(network: Network) -> N
 def test_only_a_scan_of_one_tag_goes_to_a_leader(start: bytes, end: bytes, is_routed: bool) -> None:
     assert routing_key(wire.ScanRequest(start=start, end=end)) == (start if is_routed else None)
     assert routing_key(wire.ScanRequest(start=start, end=end, snapshot="")) is None
+
+
+def test_scans_alone_follow_a_new_leader(network: Network, store: Store[str]) -> None:
+    for term, replicas in enumerate(["ba", "ab"], start=1):
+        network.shards, network.term = [replicas], term
+        for _ in range(3):
+            network.pass_time(11)
+            for _ in range(5):
+                assert list(store.scan("{tag}")) == []
+        assert network.served_by == replicas[0]
 
 
 def default_nodes(network: Network, monkeypatch: pytest.MonkeyPatch, endpoints: str) -> str:

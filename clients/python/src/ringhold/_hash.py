@@ -15,10 +15,10 @@ def key_hash(key: bytes) -> int:
 
 
 def share_tag(start: bytes, end: bytes) -> bool:
-    """Whether all keys of a range have the same `{tag}`. An empty end is open."""
+    """Whether all keys of a range have the same `{tag}`. That is false for a range without an end."""
     before, _, rest = start.partition(b"{")
     tag, brace, _ = rest.partition(b"}")
-    # The byte that follows "}" is "~".
+    # The byte after "}" is "~", so the bound is the first key behind all that begin with the tag.
     return bool(tag and brace and end) and end <= before + b"{" + tag + b"~"
 
 

@@ -119,7 +119,7 @@ class Nodes:
             content, headers = request.SerializeToString(), self._headers(link.cluster)
             headers += trace_headers(self._traceparent)
             call = self.runtime.stream(link.channel, SERVICE + method, content, headers, until - self.runtime.now())
-            answers = Answers(self, link, call, operation, since)
+            answers = Answers(self, link, call, operation, since, is_watch=method == "Watch")
             self._links.share(link)
             self._streams[answers] = True
             return answers
@@ -269,13 +269,16 @@ class Nodes:
 class Answers:
     """The messages of one stream. Closing it never waits, so that is safe wherever its reader ends."""
 
-    def __init__(self, nodes: Nodes, link: Link, call: Stream, operation: Operation, since: float) -> None:
+    def __init__(
+        self, nodes: Nodes, link: Link, call: Stream, operation: Operation, since: float, *, is_watch: bool
+    ) -> None:
         self._nodes = nodes
         self._link = link
         self._call = call
         self._operation = operation
         self._since = since
-        self._has_answered = False
+        # Even a node that reaches no shard gives the first answer of a watch.
+        self._next_shows_health = not is_watch
 
     async def next(self, seconds: float) -> bytes:
         nodes, link, call = self._nodes, self._link, self._call
@@ -288,9 +291,9 @@ class Answers:
             if self._call is not None:  # The node has not failed if we have closed the stream ourselves.
                 nodes._failed(link, failure, self._since)
             raise
-        if self._has_answered:  # Even a node that reaches no shard gives the first answer of a watch.
+        if self._next_shows_health:
             nodes._links.succeeded(link)
-        self._since, self._has_answered = nodes.runtime.now(), True
+        self._since, self._next_shows_health = nodes.runtime.now(), True
         self._operation.bind(link.cluster)
         return message
 

@@ -35,7 +35,7 @@ def routing_key(request: Message) -> bytes | None:
             counters = [one.key for one in request.writes if one.HasField("increment") and len(request.writes) > 1]
             keys = [check.key for check in request.checks] + [one.key for one in request.writes]
             return anchor(ranges or counters or keys)
-        # A snapshot may have to pin other shards too.
+        # A snapshot is not routed, because taking it can involve all shards.
         case wire.ScanRequest() if not request.HasField("snapshot") and share_tag(request.start, request.end):
             return request.start
         case wire.TurnRequest():

@@ -145,7 +145,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       throw ShardCaller.interrupted(e);
     } finally {
       if (firstRoute != null) {
-        firstRoute.onFirstPage().run();
+        firstRoute.afterFirstFetch().run();
         firstRoute = null;
       }
     }

@@ -7,11 +7,13 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /// Picks the node that a scan asks first.
 ///
-/// A scan of one shard goes where a get would go, because any other node has to forward it or ask
-/// the leader for a read index. A scan of several shards can be merged by any node.
+/// A scan of one shard goes to that shard's quickest replica. That is usually the leader, because
+/// other nodes have to forward the scan or ask for a read index. Any node is as good for a scan of
+/// several shards, for a snapshot, which can involve all shards, and for a stale scan.
 final class ScanRouter {
-  /// @param onFirstPage must be run when the first page has come or has failed, from whichever node
-  record Route(String address, Runnable onFirstPage) {}
+  /// @param afterFirstFetch must be run once the first page has come or the scan has failed, even
+  ///   if other nodes had to be asked
+  record Route(String address, Runnable afterFirstFetch) {}
 
   private final ClusterMapCache mapCache;
 
@@ -32,7 +34,8 @@ final class ScanRouter {
     int shard = map.shardOf(start);
     List<String> replicas = mapCache.replicas(shard);
     if (replicas.isEmpty()) {
-      // The node that answers has found the leader by then, and its map names it.
+      // The leader is unknown or out of reach. A node has to find it to serve the scan, so that
+      // node's map is asked for afterwards.
       String address = mapCache.target(shard, null).address();
       return new Route(address, () -> mapCache.refresh(address));
     }
