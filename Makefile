@@ -1,7 +1,7 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := ./mvnw -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run test-build test test-side-by-side test-server test-protocols test-modules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
+.PHONY: menu run test-build test test-side-by-side test-server test-protocols test-modules test-processes soak release-check quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
@@ -11,6 +11,7 @@ menu:
 	@echo "make test-processes  the other tests with real servers"
 	@echo "make test-dist  the archive with only a JRE: three nodes, a load and a killed leader; needs Linux, helm and Python"
 	@echo "make soak    both at full size and with the timeouts of production, and upgrades from released commits"
+	@echo "make release-check  every soak and Kubernetes slice that has yet to pass, for hours; RELEASE=--help lists its options"
 	@echo "make quick   only the fast unit tests"
 	@echo "make verify  12 minutes of load and faults on real servers, every answer judged (as root also network faults)"
 	@echo "make interfaces  tests of the console in a browser, the shell and the HTTP API; need chromium and Python"
@@ -68,6 +69,10 @@ test-processes: test-build
 soak: test-build
 	@$(MVN) test $(FAILSAFE) -Dringhold.soak=true $(if $(TESTS),-Dtest='$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false)
 
+# make release-check RELEASE="--minutes 90 --again WatchIT"
+release-check:
+	@.ci/release-check $(RELEASE)
+
 quick:
 	@$(MVN) -q test-compile surefire:test@default-test -Dgroups='!slow & !architecture'
 
@@ -80,6 +85,7 @@ check:
 	@rm -rf kv-*/target/maven-status */kv-*/target/maven-status
 	@$(MVN) -q -Plint spotless:check test-compile surefire:test@default-test -Dgroups=architecture
 	@tools/lint
+	@tools/python .ci/test_release_check.py -q
 	@tools/manifests --check
 	@$(MAKE) --no-print-directory check-docs
 	@tools/charts

@@ -1,0 +1,127 @@
+"""Runs release-check with the real .ci/run and .ci/report, in a checkout whose slices are fakes."""
+
+import fcntl
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+# A slice notes that it ran, and then does what the file of its name says.
+FAKE = """#!/bin/sh
+echo "$1" >>ran
+rm -rf target/fake-reports
+mkdir target/fake-reports
+report() { echo "<testcase classname=\\"Fake\\" name=\\"test\\">$1</testcase>" >target/fake-reports/TEST-fake.xml; }
+case $(cat "$1" 2>/dev/null) in
+  fails) report '<failure message="planted"/>' ;;
+  skips) report '<skipped message="planted"/>' ;;
+  is-empty) ;;
+  exits) report; exit 1 ;;
+  is-killed) kill -KILL 0 ;;
+  *) report ;;
+esac
+# Files that are written within one tick of the clock would not count as newer than the start.
+touch -c -d tomorrow target/fake-reports/TEST-fake.xml
+"""
+FILES = {
+    "fake": FAKE,
+    "examples/test": "#!/bin/sh\n",
+    ".ci/on-kubernetes": '#!/bin/sh\nexec ./fake "$E2E_TESTS"\n',
+    ".ci/soak-slices": "# A comment.\n./fake one\n\n./fake two\n",
+    ".ci/release-soak-slices": "./fake long\n",
+    ".ci/e2e-slices": "Pods\n",
+    ".ci/release-e2e-slices": "Chaos\n",
+}
+ALL = ["one", "two", "long", "ClusterE2E#itGrowsAndShrinks", "Pods", "Chaos"]
+
+
+class ReleaseCheck(unittest.TestCase):
+    def setUp(self) -> None:
+        # One level down, so that there is no ../shared.
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()), "checkout")
+        for name, text in FILES.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+            (self.root / name).chmod(0o755)
+        for script in ("release-check", "run", "report"):
+            shutil.copy(Path(__file__).with_name(script), self.root / ".ci")
+        self.git("init", "-q")
+        self.git("add", ".")
+        self.commit()
+
+    def git(self, *arguments: str) -> str:
+        return subprocess.check_output(["git", "-c", "user.name=test", "-c", "user.email=test", *arguments], cwd=self.root, text=True)
+
+    def commit(self) -> str:
+        self.git("commit", "-q", "-a", "--allow-empty", "--no-gpg-sign", "-m", "change")
+        return self.git("rev-parse", "HEAD")[:8]
+
+    def check(self, *arguments: str, **behaviours: str) -> list[str]:
+        """Returns the slices that ran."""
+        for name, text in {"ran": "", **behaviours}.items():
+            (self.root / name).write_text(text)
+        command = [str(self.root / ".ci/release-check"), *arguments]
+        environment = os.environ | {"KUBECONFIG": str(self.root / "none")}
+        self.last = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, start_new_session=True)
+        return (self.root / "ran").read_text().split()
+
+    def test_every_slice_runs_once_and_a_pass_outlasts_its_commit(self) -> None:
+        self.assertEqual(self.check(), ALL)
+        self.commit()
+        self.assertEqual(self.check(), [])
+        self.assertEqual(self.last.returncode, 0)
+
+    def test_a_failure_a_skip_no_test_and_an_exit_code_are_no_pass(self) -> None:
+        self.check("--json", one="fails", two="skips", long="is-empty", Pods="exits")
+        self.assertEqual([one["passed"] for one in json.loads(self.last.stdout)["slices"]], [False, False, False, True, False, True])
+        self.assertEqual(self.last.returncode, 1)
+
+    def test_a_known_script_needs_no_report(self) -> None:
+        (self.root / ".ci/soak-slices").write_text("examples/test\n")
+        self.commit()
+        self.check("--only", "examples")
+        self.assertIn("1 of 5 slices have passed", self.last.stdout)
+
+    def test_a_failure_is_repeated_only_by_name_and_stays_in_the_report(self) -> None:
+        self.check("--only", "one")
+        self.check("--again", "one", one="fails")
+        self.assertEqual(self.check("--only", "one", one="passes"), [])
+        self.assertEqual(self.check("--again", "one"), ["one"])
+        self.assertRegex(self.last.stdout, r"failed on \w{8}: soak: ./fake one: 0 passed, 1 failed.*002.log\n.*1 of them after a failure")
+        self.assertIn("planted", (self.root / "target/release-check/002.log").read_text())
+
+    def test_after_a_fix_only_the_failure_is_repeated(self) -> None:
+        broken = self.commit()
+        self.check(two="fails")
+        fixed = self.commit()
+        self.assertEqual(self.check(two="passes"), ["two"])
+        self.assertRegex(self.last.stdout, f"failed on {broken} +passed on {fixed} +2 .* ./fake two")
+        self.assertEqual(self.last.returncode, 0)
+
+    def test_a_killed_run_continues(self) -> None:
+        self.assertEqual(self.check(two="is-killed"), ALL[:2])
+        self.assertEqual(self.check(two="passes"), ALL[1:])
+        self.assertRegex(self.last.stdout, r"unfinished on \w+ +passed on")
+
+    def test_a_repetition_that_the_time_limit_has_put_off_is_remembered(self) -> None:
+        self.check()
+        self.assertEqual(self.check("--again", "two", "Pods", "--minutes", "0"), [])
+        self.assertEqual(self.last.returncode, 1)
+        self.assertEqual(self.check(), ["two", "Pods"])
+
+    def test_a_wrong_name_uncommitted_changes_and_a_second_run_are_refused(self) -> None:
+        self.assertEqual(self.check("--again", "one", "three"), [])
+        self.assertIn("no slice has 'three'", self.last.stderr)
+        self.assertEqual(self.check(fake=FAKE + "\n"), [])
+        self.assertIn("uncommitted changes", self.last.stderr)
+        with (self.root / "target/release-check/lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertEqual(self.check(), [])
+        self.assertIn("another run", self.last.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
