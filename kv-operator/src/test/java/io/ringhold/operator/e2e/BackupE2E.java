@@ -61,7 +61,7 @@ final class BackupE2E {
         await()
             .atMost(Duration.ofMinutes(2))
             .pollInterval(Duration.ofSeconds(2))
-            .until(() -> logEnd(cluster).isAfter(written));
+            .until(() -> logEnd(cluster, repository.url).isAfter(written));
         atTheEnd = cluster.kv(DIGEST);
       }
       assertThat(atTheEnd).isNotEqualTo(atTheMoment);
@@ -94,16 +94,16 @@ final class BackupE2E {
   }
 
   /// Asks the repository, because a kubelet may have deleted the output of the pod.
-  private Instant logEnd(TestCluster cluster) {
+  static Instant logEnd(TestCluster cluster, String repository) {
     String follow =
-        client.pods().inNamespace(cluster.namespace).list().getItems().stream()
+        cluster.client.pods().inNamespace(cluster.namespace).list().getItems().stream()
             .map(pod -> pod.getMetadata().getName())
             .filter(name -> name.startsWith("nightly-follow-"))
             .findFirst()
             .orElseThrow();
     Matcher end =
         Pattern.compile("The log ends at (\\S+),")
-            .matcher(cluster.in(follow, "kv", "kv backup list " + repository.url));
+            .matcher(cluster.in(follow, "kv", "kv backup list " + repository));
     return end.find() ? Instant.parse(end.group(1)) : Instant.MIN;
   }
 
