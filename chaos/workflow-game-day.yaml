@@ -64,6 +64,7 @@ spec:
           app.kubernetes.io/name: ringhold
           app.kubernetes.io/instance: orders
           app.kubernetes.io/component: server
+          statefulset.kubernetes.io/pod-name: orders-1
   - name: busy
     templateType: StressChaos
     deadline: 1m
@@ -77,6 +78,9 @@ spec:
           app.kubernetes.io/name: ringhold
           app.kubernetes.io/instance: orders
           app.kubernetes.io/component: server
+        # The frozen pod has no running container that could be stressed.
+        expressionSelectors:
+        - {key: statefulset.kubernetes.io/pod-name, operator: NotIn, values: [orders-1]}
   - name: recover
     templateType: Suspend
     deadline: 2m
