@@ -1,10 +1,10 @@
 package io.ringhold.operator.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -18,13 +18,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The experiments of `chaos/`, one after the other, each under load that is judged. What this
@@ -32,12 +33,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ChaosE2E {
   private static final Path EXPERIMENTS = Path.of("..", "chaos");
   private static final String MAJORITY = "partition-majority.yaml";
+  private static final String SCHEDULE = "schedule-soak.yaml";
+  private static final String GAME_DAY = "workflow-game-day.yaml";
+  private static final List<String> POD_FAULTS =
+      List.of("container-kill.yaml", "pod-failure.yaml", "pod-kill.yaml");
+  private static final List<String> PARTITIONS =
+      List.of(MAJORITY, "partition-minority.yaml", "partition-one-way.yaml");
+  private static final List<String> SHORTAGES =
+      List.of("bandwidth.yaml", "cpu-stress.yaml", "memory-stress.yaml");
   private static final Duration HELD = Duration.ofSeconds(45);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
 
   /// By a webhook, or by an admission policy; both look at what has passed the schema.
-  private static final Pattern REFUSED = Pattern.compile("denied (the )?request");
+  private static final String REFUSED = "denied (the )?request";
 
   private static KubernetesClient client;
   private static TestCluster cluster;
@@ -66,72 +75,166 @@ final class ChaosE2E {
     client.close();
   }
 
-  static List<String> files() throws IOException {
+  @ParameterizedTest
+  @FieldSource("POD_FAULTS")
+  void podsFail(String file) throws IOException {
+    survive(file);
+  }
+
+  @ParameterizedTest
+  @FieldSource("PARTITIONS")
+  void theNetworkIsPartitioned(String file) throws IOException {
+    survive(file);
+  }
+
+  @ParameterizedTest
+  @FieldSource("SHORTAGES")
+  void resourcesAreShort(String file) throws IOException {
+    survive(file);
+  }
+
+  /// These need parts of Chaos Mesh or of the kernel that not every installation has.
+  @ParameterizedTest
+  @MethodSource("otherFiles")
+  void otherFaultsAreSurvivedUnlessRefused(String file) throws IOException {
+    try {
+      client.resource(read(file)).dryRun().create();
+    } catch (KubernetesClientException e) {
+      assertThat(e).hasMessageFindingMatch(REFUSED);
+      System.out.printf("e2e: %s: not injected here: %s%n", file, e.getStatus().getMessage());
+      return;
+    }
+    survive(file);
+  }
+
+  static List<String> otherFiles() throws IOException {
+    List<String> named =
+        Stream.of(
+                POD_FAULTS,
+                PARTITIONS,
+                SHORTAGES,
+                List.of(SCHEDULE, GAME_DAY, "kustomization.yaml"))
+            .flatMap(List::stream)
+            .toList();
     try (Stream<Path> files = Files.list(EXPERIMENTS)) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(".yaml") && !name.equals("kustomization.yaml"))
+          .filter(name -> name.endsWith(".yaml") && !named.contains(name))
           .sorted()
           .toList();
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("files")
-  void theClusterSurvives(String file) throws IOException {
-    var experiment =
-        Serialization.unmarshal(
-            Files.readString(EXPERIMENTS.resolve(file)), GenericKubernetesResource.class);
-    experiment.getMetadata().setNamespace(cluster.namespace);
-    requireTaken(file, experiment);
-    if (List.of("Schedule", "Workflow").contains(experiment.getKind())) {
-      abort(file + ": taken; it repeats what the others do and is not run here");
+  @Test
+  void theScheduleKillsAgainAndAgain() throws IOException {
+    var schedule = read(SCHEDULE);
+    // At the pace of the file, two kills would take six minutes.
+    schedule.<Map<String, Object>>get("spec").put("schedule", "@every 40s");
+    int before = restarts();
+    underLoad(schedule, () -> cluster.await("two kills", _ -> restarts() >= before + 2));
+  }
+
+  @Test
+  void theClusterRecoversFromEachFaultOfTheGameDay() throws IOException {
+    var workflow = read(GAME_DAY);
+    underLoad(
+        workflow,
+        () -> {
+          awaitFaultsAndRecovery("kill");
+          awaitFaultsAndRecovery("cut-off");
+          awaitFaultsAndRecovery("frozen", "busy");
+          cluster.await(
+              "the end of the workflow",
+              _ -> Injection.isTrue(client.resource(workflow).get(), "Accomplished"));
+        });
+  }
+
+  /// @param steps of a workflow, which run at the same time and give their names to their faults
+  private static void awaitFaultsAndRecovery(String... steps) {
+    for (String step : steps) {
+      cluster.await(
+          step + ", until injected",
+          _ ->
+              faults().stream()
+                  .filter(fault -> fault.getMetadata().getName().startsWith(step + "-"))
+                  .anyMatch(Injection::isComplete));
     }
+    cluster.await("until that is over", _ -> faults().isEmpty());
+    cluster.awaitReady("and until ready");
+    assertThat(faults()).as("faults that began before the cluster had recovered").isEmpty();
+  }
+
+  private static List<GenericKubernetesResource> faults() {
+    return Stream.of("PodChaos", "NetworkChaos", "StressChaos")
+        .map(kind -> client.genericKubernetesResources("chaos-mesh.org/v1alpha1", kind))
+        .flatMap(kind -> kind.inNamespace(cluster.namespace).list().getItems().stream())
+        .toList();
+  }
+
+  private static void survive(String file) throws IOException {
+    var experiment = read(file);
     if (file.equals(MAJORITY)) {
       // A duration counts from the creation, and on a busy machine the injection can take most of
       // it. Without one, the partition lasts until this test deletes it.
       Map<String, Object> spec = experiment.get("spec");
       spec.remove("duration");
     }
-    Set<String> volumes = volumes();
-    cluster.beginChecking(SEED);
-    client.resource(experiment).create();
-    try {
-      cluster.await(file + ", until injected", _ -> isInjected(experiment));
-      if (file.equals(MAJORITY)) {
-        cluster.await("until the operator says so", _ -> !cluster.is("Available"));
-      }
-      Instant until = Instant.now().plus(HELD);
-      Awaitility.await().atMost(TIMEOUT).until(() -> Instant.now().isAfter(until));
-    } finally {
-      client.resource(experiment).delete();
-      Awaitility.await("the experiment is over")
-          .atMost(TIMEOUT)
-          .until(() -> client.resource(experiment).get() == null);
-    }
-    cluster.await(file + " over, until available", _ -> cluster.is("Available"));
-    cluster.awaitReady("and until ready");
-    JsonNode summary = cluster.requireVerdict();
+    JsonNode summary =
+        underLoad(
+            experiment,
+            () -> {
+              cluster.await(file + ", until injected", _ -> isInjected(experiment));
+              if (file.equals(MAJORITY)) {
+                cluster.await("until the operator says so", _ -> !cluster.is("Available"));
+              }
+              Instant until = Instant.now().plus(HELD);
+              Awaitility.await().atMost(TIMEOUT).until(() -> Instant.now().isAfter(until));
+            });
     if (file.equals(MAJORITY)) {
       // Or nothing was cut off.
       assertThat(summary.path("longest_write_pause_ms"))
           .as("the pause of each shard")
           .anyMatch(pause -> pause.asLong() >= 10_000);
     }
-    cluster.requireWhole();
-    assertThat(volumes()).isEqualTo(volumes);
   }
 
-  private static void requireTaken(String file, GenericKubernetesResource experiment) {
+  /// Keeps the experiment until `lasting` returns, and requires what must be true after each one.
+  ///
+  /// @return the checker's `summary.json`
+  private static JsonNode underLoad(GenericKubernetesResource experiment, Runnable lasting) {
+    Set<String> volumes = volumes();
+    cluster.beginChecking(SEED);
+    client.resource(experiment).create();
     try {
-      client.resource(experiment).dryRun().create();
-    } catch (KubernetesClientException e) {
-      if (REFUSED.matcher(String.valueOf(e.getMessage())).find()) {
-        System.out.printf("e2e: %s: not injected here: %s%n", file, e.getMessage());
-        abort(file + ": not injected here: " + e.getMessage());
-      }
-      throw e;
+      lasting.run();
+    } finally {
+      client.resource(experiment).delete();
+      Awaitility.await("the experiment is over")
+          .atMost(TIMEOUT)
+          .until(() -> client.resource(experiment).get() == null);
     }
+    String name = experiment.getMetadata().getName();
+    cluster.await(name + " over, until available", _ -> cluster.is("Available"));
+    cluster.awaitReady("and until ready");
+    JsonNode summary = cluster.requireVerdict();
+    cluster.requireWhole();
+    assertThat(volumes()).isEqualTo(volumes);
+    return summary;
+  }
+
+  private static GenericKubernetesResource read(String file) throws IOException {
+    var experiment =
+        Serialization.unmarshal(
+            Files.readString(EXPERIMENTS.resolve(file)), GenericKubernetesResource.class);
+    experiment.getMetadata().setNamespace(cluster.namespace);
+    return experiment;
+  }
+
+  private static int restarts() {
+    return cluster.pods().stream()
+        .flatMap(pod -> pod.getStatus().getContainerStatuses().stream())
+        .mapToInt(ContainerStatus::getRestartCount)
+        .sum();
   }
 
   private static boolean isInjected(GenericKubernetesResource experiment) {

@@ -14,7 +14,7 @@ final class Injection {
     return isTrue(experiment, "Selected") && isTrue(experiment, "AllInjected");
   }
 
-  private static boolean isTrue(GenericKubernetesResource experiment, String type) {
+  static boolean isTrue(GenericKubernetesResource experiment, String type) {
     List<Map<String, Object>> conditions = experiment.get("status", "conditions");
     return conditions != null
         && conditions.stream()

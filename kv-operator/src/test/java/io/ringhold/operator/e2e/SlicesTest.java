@@ -18,23 +18,24 @@ import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/// CI runs the tests on Kubernetes and the soak in turns. One that no slice names would never run.
+/// CI runs the tests on Kubernetes and the soak in turns, and the longest wait for a release. One
+/// that no slice names would never run.
 class SlicesTest {
   private static final Path SLICES = Path.of("..", ".ci", "e2e-slices");
+  private static final Path RELEASE_SLICES = Path.of("..", ".ci", "release-e2e-slices");
   private static final String IN_EVERY_RUN = "ClusterE2E#itGrowsAndShrinks";
   private static final Pattern PROCESS_TEST = Pattern.compile("\\b\\w+IT\\b");
 
   @Test
   void eachTestOnKubernetesHasOneTurn() throws IOException {
     List<String> named =
-        Stream.concat(Stream.of(IN_EVERY_RUN), Files.readAllLines(SLICES).stream())
+        Stream.of(IN_EVERY_RUN, Files.readString(SLICES), Files.readString(RELEASE_SLICES))
+            .flatMap(String::lines)
             .filter(line -> !line.startsWith("#"))
             .flatMap(line -> Arrays.stream(line.split(",", -1)))
             .flatMap(SlicesTest::expand)
             .toList();
-    // It needs Chaos Mesh, and half an hour.
-    List<String> all = tests().filter(test -> !test.startsWith("ChaosE2E#")).toList();
-    assertThat(named).isNotEmpty().containsExactlyInAnyOrderElementsOf(all);
+    assertThat(named).isNotEmpty().containsExactlyInAnyOrderElementsOf(tests().toList());
     assertThat(Path.of("../.ci/run")).content().contains("e2e=" + IN_EVERY_RUN + ",");
   }
 
