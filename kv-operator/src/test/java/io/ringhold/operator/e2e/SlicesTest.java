@@ -18,8 +18,8 @@ import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/// CI runs the tests on Kubernetes and the soak in turns, and the longest wait for a release. One
-/// that no slice names would never run.
+/// CI runs the tests on Kubernetes and the soak in turns, and the release check runs the others
+/// too. A test that no slice names would never run.
 class SlicesTest {
   private static final Path SLICES = Path.of("..", ".ci", "e2e-slices");
   private static final Path RELEASE_SLICES = Path.of("..", ".ci", "release-e2e-slices");
@@ -41,7 +41,9 @@ class SlicesTest {
 
   @Test
   void theSoakNamesEachProcessTestAndNoOther() throws IOException {
-    String slices = Files.readString(Path.of("..", ".ci", "soak-slices"));
+    String slices =
+        Files.readString(SLICES.resolveSibling("soak-slices"))
+            + Files.readString(SLICES.resolveSibling("release-soak-slices"));
     try (Stream<Path> files = Files.walk(Path.of("../testing/kv-system-tests/src/test/java"))) {
       assertThat(processTests(slices)).isEqualTo(processTests(files.toList().toString()));
     }
