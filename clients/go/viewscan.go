@@ -6,7 +6,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"ringhold.io/ringhold/internal/api"
 )
@@ -22,12 +21,6 @@ type countedRange struct {
 
 func (r countedRange) contains(at place) bool {
 	return at.keyspace == r.keyspace && at.key >= r.from && (r.to == "" || at.key < r.to)
-}
-
-func (r countedRange) isInOneTag() bool {
-	before, rest, _ := strings.Cut(r.from, "{")
-	tag, _, isClosed := strings.Cut(rest, "}")
-	return isClosed && tag != "" && r.to != "" && r.to <= before+"{"+tag+"~" // The byte after } is ~.
 }
 
 // Scan returns the keys and values of the first entries of a range, after the transaction's writes so
@@ -80,7 +73,7 @@ func (v View[V]) readRange(keys Range, limit int) (countedRange, error) {
 			limit++
 		}
 	}
-	if !read.isInOneTag() {
+	if !shareTag([]byte(read.from), []byte(read.to)) {
 		return read, refusal("INVALID_RANGE", "a transaction can scan only within one {tag}, because other keys are spread over all shards; give the keys a common tag, and scan with a prefix such as '{jobs}/'")
 	}
 	// A start that is too long for a key has no queue. Any other refusal comes again from the scan.

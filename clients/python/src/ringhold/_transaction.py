@@ -1,7 +1,6 @@
 """A transaction lives in the client: it reads, keeps its writes, and sends them with a check of all that it has read."""
 
 import inspect
-import re
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from copy import copy
@@ -10,6 +9,7 @@ from typing import TypeAlias, TypeVar
 
 from ._calls import Calls
 from ._errors import ConditionFailed, Indeterminate, Refused, Unavailable
+from ._hash import share_tag
 from ._nodes import Operation
 from ._reads import entries_wanted, pages
 from ._store import Store
@@ -219,8 +219,7 @@ class Transaction:
 
 
 def require_one_tag(request: wire.ScanRequest) -> None:
-    up_to_tag = re.match(rb"([^{]*\{[^}]+)\}", request.start)
-    if not up_to_tag or not b"" < request.end <= up_to_tag[1] + b"~":  # The byte after } is ~.
+    if not share_tag(request.start, request.end):
         raise Refused(
             "INVALID_RANGE",
             "a transaction can scan only within one {tag}, because other keys are spread over all shards; "
