@@ -39,6 +39,8 @@ type policy struct {
 	grace    time.Duration // added to the client's timeout
 	first    *node         // nil: the current node
 	key      []byte        // If it is set, the leader of this key is asked first.
+
+	leaderPatience time.Duration // If it is set, it replaces patience for an attempt at that leader.
 }
 
 // An attempt sends a request to one node.
@@ -61,6 +63,10 @@ func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
 	for ; ctx.Err() == nil && c.life.Err() == nil; p.first = nil {
 		limited, cancel := context.WithTimeout(ctx, cmp.Or(p.patience, patience))
 		to, failed := c.choose(limited, p)
+		if to.direct && p.leaderPatience > 0 {
+			cancel()
+			limited, cancel = context.WithTimeout(ctx, p.leaderPatience)
+		}
 		if failed == nil {
 			failed = c.try(limited, to, p.effect, attempt)
 		}

@@ -112,6 +112,16 @@ func TestAScanOfOneTag(t *testing.T) {
 		defer cancel()
 		same(t, scan(ctx, f, "p/{tag}"), []string{"k"})
 	})
+	onFake(t, "gets a first page that is slow on every node", func(t *testing.T, ctx context.Context, f *fake) {
+		f.lead("b:1")
+		forwardedPuts(t, ctx, f)
+		Must(f.store.Put(ctx, "{tag}k", "v"))
+		f.plan("Scan", always(func(ctx context.Context, sendPage func() error) error {
+			sleep(ctx, 5*time.Second)
+			return sendPage()
+		})...)
+		same(t, scan(ctx, f, "p/{tag}"), []string{"k"})
+	})
 	onFake(t, "leaves a leader that fails a later page", func(t *testing.T, ctx context.Context, f *fake) {
 		f.lead("b:1")
 		forwardedPuts(t, ctx, f)

@@ -28,11 +28,10 @@ type stream[R any] struct {
 
 func (s *stream[R]) next() (response *R, err error) {
 	p := policy{patience: longPatience, grace: s.grace, first: s.node}
-	if s.key != nil {
-		// A leader gets no more time than for a get, so that a frozen one leaves time for another node.
-		// Later responses are not routed, or a retry would return to the leader that has just failed.
-		p.key, p.patience, s.key = s.key, 0, nil
-	}
+	// The leader gets no more time than for a get, so that a frozen one leaves time for another node.
+	p.key, p.leaderPatience = s.key, usualPatience
+	// Later responses are not routed, or a retry would return to the leader that has just failed.
+	s.key = nil
 	err = s.client.retry(s.life, p, func(attempt context.Context, from *node) (sent bool, err error) {
 		response, sent, err = s.receive(attempt, from)
 		if err == io.EOF { // a healthy node ends a watch now and then, to check the login again
