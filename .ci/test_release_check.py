@@ -21,6 +21,7 @@ case $(cat "$1" 2>/dev/null) in
   is-empty) ;;
   exits) report; exit 1 ;;
   is-killed) kill -KILL 0 ;;
+  adds-a-file) report; touch forgotten ;;
   *) report ;;
 esac
 # Files that are written within one tick of the clock would not count as newer than the start.
@@ -28,6 +29,7 @@ touch -c -d tomorrow target/fake-reports/TEST-fake.xml
 """
 FILES = {
     "fake": FAKE,
+    ".gitignore": "target\nran\none\ntwo\nlong\nPods\n",
     "examples/test": "#!/bin/sh\n",
     ".ci/on-kubernetes": '#!/bin/sh\nexec ./fake "$E2E_TESTS"\n',
     ".ci/soak-slices": "# A comment.\n./fake one\n\n./fake two\n",
@@ -100,6 +102,13 @@ class ReleaseCheck(unittest.TestCase):
         self.assertEqual(self.check(two="passes"), ["two"])
         self.assertRegex(self.last.stdout, f"failed on {broken} +passed on {fixed} +2 .* ./fake two")
         self.assertEqual(self.last.returncode, 0)
+
+    def test_a_pass_does_not_count_with_a_file_that_the_commit_lacks(self) -> None:
+        self.assertEqual(self.check(one="adds-a-file"), ["one"])
+        self.assertEqual(self.check(), [])
+        self.assertIn("new files", self.last.stderr)
+        self.check("--report")
+        self.assertRegex(self.last.stdout, r"unfinished on \w+ +1 .* ./fake one")
 
     def test_a_killed_run_continues(self) -> None:
         self.assertEqual(self.check(two="is-killed"), ALL[:2])
