@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// `-Dringhold.shards=` over how many shards.
 class LogTruncationIT {
   private static final long LOG_BYTES_MAX = 64 << 20;
-  private static final long SEGMENT_BYTES_MAX = 8 << 20;
+  private static final long SEGMENT_BYTES_MAX = 2 << 20;
   private static final int WRITES = Integer.getInteger("ringhold.writes", Soak.or(15_000, 150_000));
   private static final int SHARDS = Integer.getInteger("ringhold.shards", 1);
   private static final int BATCH = Soak.or(50, 500);

@@ -25,7 +25,9 @@ public final class RaftSettings {
   /// often for it.
   public static final int ENTRIES_PER_SYNC_MAX = 8;
 
-  public static final int SEGMENT_BYTES = 8 * 1024 * 1024;
+  /// Ratis keeps every entry of the open segment on the heap, where small entries take several
+  /// times their size on disk. An entry that is larger than a segment is written whole.
+  public static final int SEGMENT_BYTES = 2 * 1024 * 1024;
 
   private RaftSettings() {}
 

@@ -27,4 +27,18 @@ class LogRetentionTest {
     assertThat(new LogRetention(logs, group, 0, () -> Long.MAX_VALUE).cut(200, NOT_KNOWN))
         .isEqualTo(200);
   }
+
+  @Test
+  void manySmallEntriesAreKeptForATransferButNotForAReplicaThatIsAway() throws Exception {
+    LogDirectories logs = LogDirectories.under(root);
+    UUID group = UUID.randomUUID();
+    Path segments = logs.served().resolve(group.toString()).resolve("current");
+    Files.createDirectories(segments);
+    Files.writeString(segments.resolve("log_0-80000"), "far below the bound on bytes");
+    long bytes = LogRetention.BYTES_FOR_LATE_MAX;
+    var withoutTransfer = new LogRetention(logs, group, bytes, () -> Long.MAX_VALUE);
+    assertThat(withoutTransfer.cut(40_000, 10)).isEqualTo(10);
+    assertThat(withoutTransfer.cut(80_000, 10)).isEqualTo(30_000);
+    assertThat(new LogRetention(logs, group, bytes, () -> 100).cut(80_000, 10)).isEqualTo(99);
+  }
 }
