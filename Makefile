@@ -143,7 +143,7 @@ bench:
 bench-storage:
 	@testing/kv-bench/bench storage $(BENCH)
 
-# make image TAG=0.1.0 IMAGES=kv-server
+# make image TAG=0.2.0 IMAGES=kv-server
 TAG ?= dev
 image:
 	@deploy/images/build $(TAG) $(IMAGES)

@@ -2365,7 +2365,7 @@ spec:
                     type: "string"
                 type: "object"
               version:
-                description: "Tag of the server's image, for example 0.1.0. If you change it, the members are restarted one by one, each only while every shard has all its replicas. A version that is too old for the data does not start."
+                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one, each only while every shard has all its replicas. A version that is too old for the data does not start."
                 maxLength: 128
                 pattern: "^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$"
                 type: "string"
@@ -3517,7 +3517,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: kv-operator
-        image: ringhold/kv-operator:0.1.0
+        image: ringhold/kv-operator:0.2.0
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false

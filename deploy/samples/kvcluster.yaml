@@ -4,7 +4,7 @@ kind: KvCluster
 metadata:
   name: orders
 spec:
-  version: "0.1.0"
+  version: "0.2.0"
   replicas: 3
   resources:
     requests: {cpu: 250m, memory: 768Mi}

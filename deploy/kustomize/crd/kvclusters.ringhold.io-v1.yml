@@ -2357,7 +2357,7 @@ spec:
                     type: "string"
                 type: "object"
               version:
-                description: "Tag of the server's image, for example 0.1.0. If you change it, the members are restarted one by one, each only while every shard has all its replicas. A version that is too old for the data does not start."
+                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one, each only while every shard has all its replicas. A version that is too old for the data does not start."
                 maxLength: 128
                 pattern: "^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$"
                 type: "string"

@@ -55,7 +55,7 @@ public final class KvClusterSpec {
   // Defaults stand in the schema, so a resource that the API server has taken has a value
   // everywhere but where `@Nullable` says otherwise.
 
-  /// Tag of the server's image, for example 0.1.0. If you change it, the members are restarted one
+  /// Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one
   /// by one, each only while every shard has all its replicas. A version that is too old for the
   /// data does not start.
   @Required
