@@ -14,11 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// Reads keys and blocks from an open SSTable file. Opening checks its filter and index as a whole;
 /// from then on they are read in pages, through the cache.
 final class OpenTable implements Closeable {
+  /// After this many, a get expects its key, and reads no pages of the filter before its block.
+  private static final int FOUND_IN_A_ROW_MAX = 4;
+
   private final PartReader parts;
   private final TableInfo info;
   private final @Nullable PagedFilter filter;
   private final BlockIndex index;
   private final BlockCache cache;
+
+  /// Counts the latest gets that the cache could not answer and that found their key. It only
+  /// chooses the order of reads, so threads may overwrite each other's updates.
+  private int foundInARow;
 
   private OpenTable(
       PartReader parts,
@@ -115,15 +122,22 @@ final class OpenTable implements Closeable {
   /// @param answer of [#askCache]
   boolean get(byte[] key, long hash, PagedFilter.Answer answer, Entry found) throws IOException {
     int number = index.pageOf(key);
-    if (filter != null && answer == PagedFilter.Answer.NOT_CACHED) {
-      // A hot key would else need three pages of the filter beside its block.
-      if (getIfCached(number, key, hash, found)) {
-        return true;
-      }
-      if (!filter.mayContain(hash)) {
-        return false;
-      }
+    if (filter == null || answer != PagedFilter.Answer.NOT_CACHED) {
+      return getFromBlock(number, key, hash, found);
     }
+    // A hot key would else need three pages of the filter beside its block.
+    if (getIfCached(number, key, hash, found)) {
+      return true;
+    }
+    // The filter saves reads only if the key is absent, which in the last level it seldom is.
+    boolean isFound =
+        (foundInARow == FOUND_IN_A_ROW_MAX || filter.mayContain(hash))
+            && getFromBlock(number, key, hash, found);
+    foundInARow = isFound ? Math.min(foundInARow + 1, FOUND_IN_A_ROW_MAX) : 0;
+    return isFound;
+  }
+
+  private boolean getFromBlock(int number, byte[] key, long hash, Entry found) throws IOException {
     var page = index.page(number, CachePolicy.ASKED);
     return block(page, page.floor(key), CachePolicy.ASKED).get(key, hash, found);
   }

@@ -68,6 +68,21 @@ class PagedTableTest {
   }
 
   @Test
+  void getsThatKeepFindingTheirKeysReadNoFilterUntilOneIsAbsent() throws IOException {
+    var keys = numbered(30_000);
+    var table = write(keys, new BlockCache(0));
+    var key = keys.get(500);
+    getAll(table, keys.subList(0, 4));
+    long withoutFilter = bytesToGet(table, key);
+    assertThat(has(table, absentAfter(key))).isFalse();
+    assertThat(bytesToGet(table, key)).isGreaterThan(withoutFilter + 8_000);
+  }
+
+  private static Bytes absentAfter(Bytes key) {
+    return key.concat(Bytes.utf8("x"));
+  }
+
+  @Test
   void aKeyInACachedBlockNeedsNoFilter() throws IOException {
     var keys = numbered(3);
     var table = write(keys, new BlockCache(100_000));
@@ -122,6 +137,8 @@ class PagedTableTest {
     for (long at : new long[] {fingerprint, head, row}) {
       byte[] damaged = intact.clone();
       damaged[(int) at] ^= 1;
+      // After an absent key, the next get reads the filter.
+      assertThat(has(table, absentAfter(keys.getFirst()))).isFalse();
       files.overwrite(table.path(), damaged);
       assertThatThrownBy(() -> getAll(table, keys))
           .isInstanceOf(CorruptFileException.class)
