@@ -94,6 +94,29 @@
           </execution>
         </executions>
       </plugin>
+      <!-- No jar of an older version may stay in lib. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>lib/*</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- What testing/kv-bench/bench needs beside the jar. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
