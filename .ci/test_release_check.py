@@ -21,6 +21,7 @@ case $(cat "$1" 2>/dev/null) in
   is-empty) ;;
   exits) report; exit 1 ;;
   is-killed) kill -KILL 0 ;;
+  is-refused) report; echo "e2e: loss.yaml: not injected here: no netem" ;;
   adds-a-file) report; touch forgotten ;;
   *) report ;;
 esac
@@ -29,7 +30,7 @@ touch -c -d tomorrow target/fake-reports/TEST-fake.xml
 """
 FILES = {
     "fake": FAKE,
-    ".gitignore": "target\nran\none\ntwo\nlong\nPods\n",
+    ".gitignore": "target\nran\none\ntwo\nlong\nPods\nChaos\n",
     "examples/test": "#!/bin/sh\n",
     ".ci/on-kubernetes": '#!/bin/sh\nexec ./fake "$E2E_TESTS"\n',
     ".ci/soak-slices": "# A comment.\n./fake one\n\n./fake two\n",
@@ -80,6 +81,10 @@ class ReleaseCheck(unittest.TestCase):
         self.check("--json", one="fails", two="skips", long="is-empty", Pods="exits")
         self.assertEqual([one["passed"] for one in json.loads(self.last.stdout)["slices"]], [False, False, False, True, False, True])
         self.assertEqual(self.last.returncode, 1)
+
+    def test_a_pass_names_the_faults_that_were_not_injected(self) -> None:
+        self.check("--only", "Chaos", Chaos="is-refused")
+        self.assertIn("not injected: e2e: Chaos: loss.yaml\n", self.last.stdout)
 
     def test_a_known_script_needs_no_report(self) -> None:
         (self.root / ".ci/soak-slices").write_text("examples/test\n")
