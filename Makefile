@@ -1,7 +1,7 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := ./mvnw -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run test-build test test-side-by-side test-server test-protocols test-modules test-processes soak release-check quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
+.PHONY: menu run test-build test test-side-by-side test-server test-protocols test-modules test-processes soak release-check quick verify check check-docs fmt bench bench-storage performance image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
@@ -29,6 +29,7 @@ menu:
 	@echo "make alerts  check the alert rules and run their tests; needs promtool"
 	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when Go or etcd is installed"
 	@echo "make bench-storage  ns and garbage of our storage engine, beside RocksDB"
+	@echo "make performance  measure the figures of docs/reference/performance.md and write them there, in about 40 minutes"
 	@echo "./kv --help  the command line"
 
 run:
@@ -142,6 +143,10 @@ bench:
 # make bench-storage BENCH="--shapes random --keys 10000000"
 bench-storage:
 	@testing/kv-bench/bench storage $(BENCH)
+
+# make performance PERFORMANCE="--results DIR"
+performance:
+	@python3 tools/performance/measure.py $(PERFORMANCE)
 
 # make image TAG=0.2.0 IMAGES=kv-server
 TAG ?= dev
