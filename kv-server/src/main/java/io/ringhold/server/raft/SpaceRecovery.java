@@ -69,8 +69,7 @@ public final class SpaceRecovery {
     }
     // Without room for the flush, earlier deletes can still be reclaimed.
     var _ = raft.flusher().flush(replica);
-    String store = ShardGroup.storeName(replica.shard());
-    replica.store().reclaim(raft.transfers().checkpoints().heldFrom(store) != Long.MAX_VALUE);
+    replica.store().reclaim(raft.transfers().hasCheckpoint(replica.shard()));
   }
 
   /// Values and the rows of transactions expire only when an entry moves the shard's time on. And
