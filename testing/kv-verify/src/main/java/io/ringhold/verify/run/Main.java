@@ -75,21 +75,29 @@ public final class Main {
         new CommandLine(command)
             .setUsageHelpWidth(100)
             .setParameterExceptionHandler((e, _) ->
-                report(console, json, ExitCode.USAGE, e.getMessage() + " (see: kv verify --help)"))
+                report(
+                    console,
+                    json,
+                    ExitCode.USAGE,
+                    "USAGE",
+                    e.getMessage() + " (see: kv verify --help)"))
             .setExecutionExceptionHandler((e, _, _) ->
                 report(
                     console,
                     json,
                     e instanceof Failure failure ? failure.exitCode() : ExitCode.UNAVAILABLE,
+                    "FAILURE",
                     e instanceof Failure ? String.valueOf(e.getMessage()) : e.toString()))
             .execute(arguments);
     console.flush();
     return exitCode;
   }
 
-  private static int report(Console console, boolean json, int exitCode, String message) {
+  private static int report(
+      Console console, boolean json, int exitCode, String reason, String message) {
     String line = message.lines().findFirst().orElse("");
-    var error = Json.object().with("exit_code", exitCode).with("message", line);
+    var error =
+        Json.object().with("exit_code", exitCode).with("reason", reason).with("message", line);
     console.say(json ? Json.object().with("error", error).toString() : "kv: " + line);
     return exitCode;
   }

@@ -59,6 +59,12 @@ class MainTest {
   }
 
   @Test
+  void anErrorInJsonHasAReason() {
+    assertThat(run("--json", "--nodes", "many")).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("\"reason\":\"USAGE\"");
+  }
+
+  @Test
   void aMalformedHistoryAndUnknownWordsAreMisuse() throws Exception {
     assertThat(check("no history\n")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("line 1");
