@@ -21,8 +21,8 @@ import picocli.CommandLine.Command;
     description = {
       "Asks every node. node? means that the node does not answer, node- that its replica does not",
       "vote. LAG is how many log entries the slowest replica is behind.",
-      "Exits 0 when all shards are whole, 1 when a shard is at risk (it works, but one more",
-      "failure would stop it), 3 when a shard takes no writes or when nobody knows."
+      "Exits 0 when all shards are whole, 1 when a shard is at risk (it works, but has too few",
+      "healthy replicas), 3 when a shard takes no writes or when nobody knows."
     })
 public final class HealthCommand extends ClientCommand {
 
