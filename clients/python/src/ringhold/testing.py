@@ -43,7 +43,7 @@ def ringhold_client(ringhold_endpoint: str) -> Iterator[Client]:
 
 def _local(kv: str, home: str, *arguments: str) -> None:
     # The user's variables are for another cluster, and later commands of kv must not take this node for it.
-    variables = {name: value for name, value in os.environ.items() if not name.startswith("RINGHOLD_")}
+    variables = {name: value for name, value in os.environ.items() if not name.startswith(("RINGHOLD_", "QUARKUS_"))}
     variables["XDG_STATE_HOME"] = home
     command = [kv, "local", *arguments, "--data", str(Path(home, "data"))]
     done = subprocess.run(command, env=variables, capture_output=True, errors="replace", check=False)
