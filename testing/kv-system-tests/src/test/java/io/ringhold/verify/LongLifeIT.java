@@ -37,8 +37,7 @@ class LongLifeIT {
   /// The sessions are the last to level off. Transaction records are kept for 10 minutes.
   private static final int SETTLING_MINUTES = 24;
 
-  /// A log segment fills in about 4 minutes, and each third of the judged time needs two such
-  /// teeth.
+  /// Each third of the judged time needs several flushes and compactions, which take minutes.
   private static final int MINUTES_MIN = SETTLING_MINUTES + 3 * 8;
 
   @RegisterExtension final Clusters clusters = new Clusters();
