@@ -14,6 +14,7 @@ import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.KvClusterStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -141,22 +142,29 @@ final class RulesE2E {
   }
 
   private static KvCluster change(String name, Consumer<KvClusterSpec> how) {
-    KvCluster there = client.resources(KvCluster.class).inNamespace(NAMESPACE).withName(name).get();
-    how.accept(there.getSpec());
-    return client.resource(there).dryRun().update();
+    return Conflicts.retry(() -> {
+      KvCluster there =
+          client.resources(KvCluster.class).inNamespace(NAMESPACE).withName(name).get();
+      how.accept(there.getSpec());
+      return client.resource(there).dryRun().update();
+    });
   }
 
   @Test
   void aSizeThatNoVolumeGotCanBeTakenBack() {
     KvCluster grown = cluster("grown", spec -> spec.paused = true);
     grown.getSpec().storage.size = new Quantity("3Gi");
-    client
-        .resource(client.resource(grown).serverSideApply())
-        .editStatus(cluster -> {
-          cluster.setStatus(new KvClusterStatus());
-          cluster.getStatus().volumeSize = new Quantity("2Gi");
-          return cluster;
-        });
+    client.resource(grown).serverSideApply();
+    var resource = client.resources(KvCluster.class).inNamespace(NAMESPACE).withName("grown");
+    // The operator's first status would replace that of this test.
+    resource.waitUntilCondition(cluster -> cluster.getStatus() != null, 1, TimeUnit.MINUTES);
+    var _ =
+        Conflicts.retry(() ->
+            resource.editStatus(cluster -> {
+              cluster.setStatus(new KvClusterStatus());
+              cluster.getStatus().volumeSize = new Quantity("2Gi");
+              return cluster;
+            }));
     assertThat(change("grown", spec -> spec.storage.size = new Quantity("2Gi"))).isNotNull();
     assertThatThrownBy(() -> change("grown", spec -> spec.storage.size = new Quantity("1Gi")))
         .hasMessageContaining("not below it");
@@ -165,6 +173,10 @@ final class RulesE2E {
   /// Where it is written without a unit and without quotes.
   @Test
   void aSizeCanBeANumberOfBytes() {
+    assertThat(Conflicts.retry(RulesE2E::changeSizeToANumber)).isNotNull();
+  }
+
+  private static GenericKubernetesResource changeSizeToANumber() {
     GenericKubernetesResource there =
         client
             .genericKubernetesResources("ringhold.io/v1alpha1", "KvCluster")
@@ -172,7 +184,7 @@ final class RulesE2E {
             .withName("there")
             .get();
     there.<Map<String, Object>>get("spec", "storage").put("size", 2L << 30);
-    assertThat(client.resource(there).dryRun().update()).isNotNull();
+    return client.resource(there).dryRun().update();
   }
 
   private static KvCluster cluster(String name, Consumer<KvClusterSpec> how) {

@@ -123,11 +123,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   void edit(Consumer<KvCluster> change) {
-    resource()
-        .edit(cluster -> {
-          change.accept(cluster);
-          return cluster;
-        });
+    var _ = Conflicts.retry(() -> resource().accept(change));
   }
 
   Resource<KvCluster> resource() {
