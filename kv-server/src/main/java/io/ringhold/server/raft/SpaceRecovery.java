@@ -69,7 +69,7 @@ public final class SpaceRecovery {
     }
     // Without room for the flush, earlier deletes can still be reclaimed.
     var _ = raft.flusher().flush(replica);
-    replica.store().reclaim(raft.transfers().hasCheckpoint(replica.shard()));
+    replica.store().reclaim();
   }
 
   /// Values and the rows of transactions expire only when an entry moves the shard's time on. And

@@ -83,22 +83,6 @@ class DeletedSpaceTest {
     }
   }
 
-  /// A full disk would otherwise rewrite tables that the backup still links, and free nothing.
-  @Test
-  void theCheckpointOfABackupCountsUntilItIsClosed() throws Exception {
-    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      write(cluster, new Operation.Put(Bytes.utf8("k"), Bytes.utf8("v"), new Condition.None()));
-      String leader = cluster.awaitLeader();
-      var replica = cluster.replica(leader);
-      var transfers = cluster.raft(leader).transfers();
-      String checkpoint = transfers.openForBackup(replica, "backup");
-      assertThat(transfers.hasCheckpoint(replica.shard())).isTrue();
-      assertThat(transfers.hasCheckpoint(replica.shard() + 1)).isFalse();
-      transfers.checkpoints().close(checkpoint, "backup");
-      assertThat(transfers.hasCheckpoint(replica.shard())).isFalse();
-    }
-  }
-
   private static void write(TestCluster cluster, Operation operation) {
     write(cluster, new Command.Write(null, List.of(operation)));
   }

@@ -356,7 +356,7 @@ public final class LocalStore implements AutoCloseable {
       }
       log.release(shard.durable().index());
       log.deleteSpares();
-      shard.reclaim(false);
+      shard.reclaim();
     } catch (IOException e) {
       stop(e, "deleting from the write-ahead log");
       checkUsable();

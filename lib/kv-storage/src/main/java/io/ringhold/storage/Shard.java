@@ -250,10 +250,9 @@ public final class Shard implements AutoCloseable {
   /// Rewrites, in the background, each table that has a deleted, replaced or expired entry, as far
   /// as the last flush knows. That needs little room but much work, so it is for a full disk.
   ///
-  /// @param hasCheckpoint whether a checkpoint links the tables. Then none is rewritten, because
-  ///   that would take room and free none
-  public void reclaim(boolean hasCheckpoint) {
-    upkeep.reclaim(hasCheckpoint);
+  /// Tables that a [#checkpoint] links are left alone, because their rewrite would free nothing.
+  public void reclaim() {
+    upkeep.reclaim();
   }
 
   /// Leaves the rest of what [#reclaim] has begun to the usual merges.

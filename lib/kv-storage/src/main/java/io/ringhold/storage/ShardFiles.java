@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
@@ -33,6 +35,9 @@ final class ShardFiles {
   private final Manifest manifest;
   private final AtomicLong nextNumber;
   private Map<Long, Table> tables = new HashMap<>();
+
+  /// The directories of checkpoints. Their owners delete or rename them without telling the shard.
+  private final Set<Path> checkpoints = ConcurrentHashMap.newKeySet();
 
   private ShardFiles(
       FileSystem files, Path directory, BlockCache cache, Manifest manifest, long nextNumber) {
@@ -153,6 +158,14 @@ final class ShardFiles {
       deleteTree(files, target);
       throw e;
     }
+    checkpoints.removeIf(earlier -> !files.exists(earlier));
+    checkpoints.add(target);
+  }
+
+  /// Whether a checkpoint would keep this table on the disk after the shard has deleted it.
+  boolean isInCheckpoint(Table table) {
+    var name = table.info().fileName();
+    return checkpoints.stream().anyMatch(checkpoint -> files.exists(checkpoint.resolve(name)));
   }
 
   void close() throws IOException {

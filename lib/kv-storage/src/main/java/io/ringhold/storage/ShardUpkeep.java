@@ -76,7 +76,7 @@ final class ShardUpkeep {
             output(bytes -> rate.compacted(bytes, () -> !shard.isOpen())),
             options.threads(),
             slice -> background.compact(slice, Duration.ZERO));
-    reclaimer = new Reclaimer(compactor.merged(), options.tableBytesMax());
+    reclaimer = new Reclaimer(compactor.merged(), options.tableBytesMax(), files::isInCheckpoint);
     flushing = new SerialTask(background::flush, this::flush);
     compacting = new SerialTask(background::compact, this::compact);
   }
@@ -101,8 +101,8 @@ final class ShardUpkeep {
   }
 
   /// See [Shard#reclaim].
-  void reclaim(boolean hasCheckpoint) {
-    isReclaiming = !hasCheckpoint;
+  void reclaim() {
+    isReclaiming = true;
     isPassAsked.set(true);
     compactSoon();
   }

@@ -37,7 +37,7 @@ enum Kind {
   FLUSH(5, History::flush),
   FLUSH_ALL(2, History::flushAll),
   COMPACT(3, History::compact),
-  RECLAIM(6, on(replica -> replica.shard.reclaim(false))),
+  RECLAIM(6, on(replica -> replica.shard.reclaim())),
   CHECKPOINT(2, History::checkpoint),
   INSTALL(2, History::install),
   ADD_SHARD(2, History::addShard),

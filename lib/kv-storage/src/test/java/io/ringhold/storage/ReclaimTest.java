@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.MemoryFileSystem;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class ReclaimTest {
   private static final int KEYS = 200;
   private static final int VALUE_BYTES = 300;
+  private static final Path CHECKPOINT = Model.ROOT.resolve("checkpoint");
 
   private final MemoryFileSystem files = new MemoryFileSystem();
   private final BackgroundInTurns background = new BackgroundInTurns(new Random(1));
@@ -55,7 +57,7 @@ class ReclaimTest {
 
     // A table that changes its level during a pass is left to the next one.
     for (int pass = 0; pass < 3; pass++) {
-      shard.reclaim(false);
+      shard.reclaim();
       work();
     }
 
@@ -65,7 +67,7 @@ class ReclaimTest {
           .containsExactly(-1, -1, 0, VALUE_BYTES);
     }
     long written = shard.stats().compactions();
-    shard.reclaim(false);
+    shard.reclaim();
     work();
     assertThat(shard.stats().compactions()).as("clean tables stay as they are").isEqualTo(written);
   }
@@ -75,7 +77,7 @@ class ReclaimTest {
     long before = bytes();
     IntStream.range(0, KEYS).forEach(i -> shard.write(new WriteBatch().delete(key(i).next())));
     flushAt(0);
-    shard.reclaim(false);
+    shard.reclaim();
     work();
     assertThat(bytes()).isEqualTo(before);
   }
@@ -89,7 +91,7 @@ class ReclaimTest {
       flushAt(0);
       work();
       long free = files.usableBytes(Model.ROOT);
-      shard.reclaim(false);
+      shard.reclaim();
       work();
 
       assertThat(free - files.usableBytes(Model.ROOT)).isLessThan(KEYS * VALUE_BYTES / 4);
@@ -100,20 +102,30 @@ class ReclaimTest {
   }
 
   @Test
-  void underACheckpointNothingIsRewritten() {
+  void theTablesOfACheckpointAreRewrittenOnlyAfterItIsDeleted() throws IOException {
     expireOneOfManySmallValues();
-    assertThat(rewritesOfAPass(true)).isZero();
-    assertThat(rewritesOfAPass(false)).isPositive();
+    shard.checkpoint(CHECKPOINT);
+    assertThat(rewritesOfAPass()).isZero();
+    ShardFiles.deleteTree(files, CHECKPOINT);
+    assertThat(rewritesOfAPass()).isPositive();
+  }
+
+  @Test
+  void tablesThatAreNewerThanACheckpointAreRewritten() {
+    files.setFreeBytes(1 << 30);
+    shard.checkpoint(CHECKPOINT);
+    expireOneOfManySmallValues();
+    assertThat(rewritesOfAPass()).isPositive();
   }
 
   @Test
   void afterAPassThatFreedLittleOnlyALargeDeleteIsFreedAtOnce() {
     expireOneOfManySmallValues();
-    assertThat(rewritesOfAPass(false)).isPositive();
+    assertThat(rewritesOfAPass()).isPositive();
     flushAt(2);
     work();
-    assertThat(rewritesOfAPass(false)).isZero();
-    assertThat(IntStream.range(0, 60).mapToLong(_ -> rewritesOfAPass(false)).sum()).isOne();
+    assertThat(rewritesOfAPass()).isZero();
+    assertThat(IntStream.range(0, 60).mapToLong(_ -> rewritesOfAPass()).sum()).isOne();
 
     files.setFreeBytes(Model.TINY.memtableBudgetBytes() - 1);
     long before = bytes();
@@ -122,7 +134,7 @@ class ReclaimTest {
     }
     flushAt(2);
     work();
-    assertThat(rewritesOfAPass(false)).isPositive();
+    assertThat(rewritesOfAPass()).isPositive();
     assertThat(bytes()).isLessThan(before * 3 / 4);
   }
 
@@ -140,9 +152,9 @@ class ReclaimTest {
     work();
   }
 
-  private long rewritesOfAPass(boolean hasCheckpoint) {
+  private long rewritesOfAPass() {
     long before = shard.stats().compactions();
-    shard.reclaim(hasCheckpoint);
+    shard.reclaim();
     work();
     return shard.stats().compactions() - before;
   }

@@ -150,18 +150,7 @@ public final class ReplicaTransfers implements AutoCloseable {
 
   /// Keeps a checkpoint under a name of its own, so that a long backup does not hold the log.
   public String openForBackup(Replica replica, String reader) {
-    return checkpoints.open(
-        backupName(replica.shard()), replica.store(), () -> flush.accept(replica), reader);
-  }
-
-  /// Whether a checkpoint for another node or for a backup links the tables of this shard.
-  public boolean hasCheckpoint(int shard) {
-    return !checkpoints.inUse(ShardGroup.storeName(shard)).isEmpty()
-        || !checkpoints.inUse(backupName(shard)).isEmpty();
-  }
-
-  private static String backupName(int shard) {
-    return "backup of " + ShardGroup.storeName(shard);
+    return checkpoints.open("backup", replica.store(), () -> flush.accept(replica), reader);
   }
 
   /// Fetches a shard that this node does not have, and commits it as the one to open.

@@ -43,6 +43,7 @@ public final class Reclaimer {
   private record Step(int level, @Nullable Table table) {}
 
   private final TableOutput output;
+  private final Predicate<Table> isInCheckpoint;
   private final Deque<Step> pass = new ArrayDeque<>();
 
   /// Saves reading all tables again in each pass while the disk stays full.
@@ -56,9 +57,10 @@ public final class Reclaimer {
   private int backoffPasses;
 
   /// @param enoughDeadBytes a pass that finds as many ends the backoff
-  public Reclaimer(TableOutput output, long enoughDeadBytes) {
+  public Reclaimer(TableOutput output, long enoughDeadBytes, Predicate<Table> isInCheckpoint) {
     this.enoughDeadBytes = enoughDeadBytes;
     this.output = output;
+    this.isInCheckpoint = isInCheckpoint;
   }
 
   public boolean isInPass() {
@@ -93,6 +95,9 @@ public final class Reclaimer {
           version.level(level).stream()
               .filter(table -> wanted == null || table.equals(wanted))
               .toList();
+      if (tables.stream().allMatch(isInCheckpoint)) {
+        continue;
+      }
       var above =
           IntStream.range(0, Math.max(1, level))
               .mapToObj(version::level)
