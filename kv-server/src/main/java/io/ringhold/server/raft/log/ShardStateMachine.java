@@ -69,6 +69,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private final SplitHandler onSplit;
   private final Runnable onInstall;
   private final LogRetention retention;
+  private final CatchUpTracker catchUps = new CatchUpTracker();
 
   /// Makes one writer of the store out of the thread that applies and callers of [#publishAside].
   private final ReentrantLock writing = new ReentrantLock();
@@ -339,7 +340,9 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       RaftServer.Division division = getServer().join().getDivision(getGroupId());
       publish(division.getRaftLog());
       long durable = store.durable().index();
-      long cut = retention.cut(durable, keepsLogForPeers ? neededByNobody(division) : durable - 1);
+      long unneeded = keepsLogForPeers ? neededByNobody(division) : durable - 1;
+      long cut =
+          retention.cut(durable, unneeded, catchUps.slowestAdvancing(division.getCommitInfos()));
       if (cut > cutAt) {
         RaftConfiguration voters = division.getRaftConf();
         if (voters.getLogEntryIndex() <= cut) {
