@@ -158,9 +158,17 @@ record Rounds(
     return subjects.stream().map(subject -> CpuTime.of(subject.pids())).toList();
   }
 
+  /// Returns the run with the median throughput, but with the failed requests of all runs.
   static Figures median(List<Figures> runs) {
     var sorted =
         runs.stream().sorted(Comparator.comparingDouble(Figures::operationsPerSecond)).toList();
-    return sorted.get((sorted.size() - 1) / 2);
+    Figures median = sorted.get((sorted.size() - 1) / 2);
+    return new Figures(
+        median.operationsPerSecond(),
+        median.p50Micros(),
+        median.p99Micros(),
+        median.cpuMicros(),
+        median.switches(),
+        runs.stream().mapToLong(Figures::errors).sum());
   }
 }

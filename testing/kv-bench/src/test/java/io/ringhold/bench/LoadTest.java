@@ -120,6 +120,12 @@ class LoadTest {
     assertThat(Rounds.median(List.of(at(2), at(1)))).isEqualTo(at(1));
   }
 
+  @Test
+  void failuresCountInWhicheverRunTheyHappen() {
+    var failing = new Figures(1, 1, 1, OptionalDouble.empty(), OptionalDouble.empty(), 7);
+    assertThat(Rounds.median(List.of(at(30), failing, at(20))).errors()).isEqualTo(7);
+  }
+
   private static Figures at(double operationsPerSecond) {
     return new Figures(
         operationsPerSecond, 1, 1, OptionalDouble.empty(), OptionalDouble.empty(), 0);
