@@ -77,6 +77,15 @@ class ReleaseCheck(unittest.TestCase):
         self.assertEqual(self.check(), [])
         self.assertEqual(self.last.returncode, 0)
 
+    def test_a_clone_continues_with_the_committed_results(self) -> None:
+        self.check("--only", "soak:")
+        self.git("add", ".")
+        self.commit()
+        self.git("clone", "-q", ".", "../clone")
+        self.root = self.root.with_name("clone")
+        self.assertEqual(self.check(), ALL[3:])
+        self.assertEqual(self.last.returncode, 0)
+
     def test_a_failure_a_skip_no_test_and_an_exit_code_are_no_pass(self) -> None:
         self.check("--json", one="fails", two="skips", long="is-empty", Pods="exits")
         self.assertEqual([one["passed"] for one in json.loads(self.last.stdout)["slices"]], [False, False, False, True, False, True])
@@ -97,7 +106,7 @@ class ReleaseCheck(unittest.TestCase):
         self.check("--again", "one", one="fails")
         self.assertEqual(self.check("--only", "one", one="passes"), [])
         self.assertEqual(self.check("--again", "one"), ["one"])
-        self.assertRegex(self.last.stdout, r"failed on \w{8}: soak: ./fake one: 0 passed, 1 failed.*002.log\n.*1 of them after a failure")
+        self.assertRegex(self.last.stdout, r"failed on \w{8}: soak: ./fake one: 0 passed, 1 failed.*Fake.test.*002.log\n.*1 of them after a failure")
         self.assertIn("planted", (self.root / "target/release-check/002.log").read_text())
 
     def test_after_a_fix_only_the_failure_is_repeated(self) -> None:
