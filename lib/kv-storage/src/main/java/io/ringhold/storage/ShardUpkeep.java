@@ -314,9 +314,10 @@ final class ShardUpkeep {
         instanceof Reclaimer.Rewrite(var compaction, var liveBytes))) {
       return null;
     }
-    // While somebody holds the old tables, a rewrite takes room and gives none back.
+    // While a snapshot or a checkpoint holds old tables, a rewrite may take more room than it
+    // frees.
     long spareBytes =
-        reclaimer.isHeldUp()
+        reclaimer.isHeldUp() || compaction.inputs().anyMatch(files::isInCheckpoint)
             ? 2 * engine.options().memtableBudgetBytes()
             : engine.options().tableBytesMax() / 4;
     long ofAll = engine.mergingBytes().addAndGet(liveBytes);

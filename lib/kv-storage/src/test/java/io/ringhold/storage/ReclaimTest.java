@@ -110,6 +110,20 @@ class ReclaimTest {
     assertThat(rewritesOfAPass()).isPositive();
   }
 
+  /// Level 0 is rewritten as a whole, so a new table there would take the linked ones along.
+  @Test
+  void theLastRoomIsNotSpentOnALevelZeroThatACheckpointLinksInPart() throws IOException {
+    expireOneOfManySmallValues();
+    shard.checkpoint(CHECKPOINT);
+    shard.write(new WriteBatch().delete(key(KEYS)));
+    flushAt(1);
+    files.setFreeBytes(Model.TINY.memtableBudgetBytes() - 1);
+    work();
+    assertThat(rewritesOfAPass()).isZero();
+    ShardFiles.deleteTree(files, CHECKPOINT);
+    assertThat(rewritesOfAPass()).isPositive();
+  }
+
   @Test
   void tablesThatAreNewerThanACheckpointAreRewritten() {
     files.setFreeBytes(1 << 30);
