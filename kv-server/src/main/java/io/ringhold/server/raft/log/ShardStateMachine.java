@@ -341,8 +341,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       publish(division.getRaftLog());
       long durable = store.durable().index();
       long unneeded = keepsLogForPeers ? neededByNobody(division) : durable - 1;
-      long cut =
-          retention.cut(durable, unneeded, catchUps.slowestAdvancing(division.getCommitInfos()));
+      long catchingUpAt = catchUps.slowestAdvancing(division.getCommitInfos(), System.nanoTime());
+      long cut = retention.cut(durable, unneeded, catchingUpAt);
       if (cut > cutAt) {
         RaftConfiguration voters = division.getRaftConf();
         if (voters.getLogEntryIndex() <= cut) {
