@@ -9,11 +9,12 @@ LABEL org.opencontainers.image.title="Ringhold operator" \
       org.opencontainers.image.version="$VERSION" \
       org.opencontainers.image.revision="$REVISION"
 
-COPY kv-operator/target/quarkus-app/lib /opt/ringhold/operator/lib
-COPY kv-operator/target/quarkus-app/quarkus /opt/ringhold/operator/quarkus
-COPY kv-operator/target/quarkus-app/app /opt/ringhold/operator/app
-COPY kv-operator/target/quarkus-app/quarkus-run.jar /opt/ringhold/operator/
-COPY deploy/images/kv-operator/operator.jvm deploy/images/dns.security /opt/ringhold/
+# Without --chmod, a strict umask in the checkout would hide the files from the user of the image.
+COPY --chmod=755 kv-operator/target/quarkus-app/lib /opt/ringhold/operator/lib
+COPY --chmod=755 kv-operator/target/quarkus-app/quarkus /opt/ringhold/operator/quarkus
+COPY --chmod=755 kv-operator/target/quarkus-app/app /opt/ringhold/operator/app
+COPY --chmod=755 kv-operator/target/quarkus-app/quarkus-run.jar /opt/ringhold/operator/
+COPY --chmod=755 deploy/images/kv-operator/operator.jvm deploy/images/dns.security /opt/ringhold/
 
 EXPOSE 7700
 USER 10001:10001

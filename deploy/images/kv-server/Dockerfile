@@ -9,13 +9,14 @@ LABEL org.opencontainers.image.title="Ringhold server" \
       org.opencontainers.image.version="$VERSION" \
       org.opencontainers.image.revision="$REVISION"
 
-COPY kv-server/target/quarkus-app/lib /opt/ringhold/server/lib
-COPY kv-server/target/quarkus-app/quarkus /opt/ringhold/server/quarkus
-COPY kv-cli/target/lib /opt/ringhold/cli/lib
-COPY kv-server/target/quarkus-app/app /opt/ringhold/server/app
-COPY kv-server/target/quarkus-app/quarkus-run.jar /opt/ringhold/server/
-COPY kv-cli/target/kv-cli.jar kv-cli/backup.jvm /opt/ringhold/cli/
-COPY kv-server/server.jvm deploy/images/kv-server/pod.jvm deploy/images/dns.security /opt/ringhold/
+# Without --chmod, a strict umask in the checkout would hide the files from the user of the image.
+COPY --chmod=755 kv-server/target/quarkus-app/lib /opt/ringhold/server/lib
+COPY --chmod=755 kv-server/target/quarkus-app/quarkus /opt/ringhold/server/quarkus
+COPY --chmod=755 kv-cli/target/lib /opt/ringhold/cli/lib
+COPY --chmod=755 kv-server/target/quarkus-app/app /opt/ringhold/server/app
+COPY --chmod=755 kv-server/target/quarkus-app/quarkus-run.jar /opt/ringhold/server/
+COPY --chmod=755 kv-cli/target/kv-cli.jar kv-cli/backup.jvm /opt/ringhold/cli/
+COPY --chmod=755 kv-server/server.jvm deploy/images/kv-server/pod.jvm deploy/images/dns.security /opt/ringhold/
 COPY --chmod=755 deploy/images/kv-server/kv /usr/local/bin/kv
 
 # A user that the platform assigns is in group 0.
