@@ -93,7 +93,7 @@ class DiskFileSystemTest {
             DiskFileSystemTest.class.getName());
     writer.environment().putAll(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"));
     try (var out = writer.redirectErrorStream(true).start().inputReader()) {
-      assertThat(out.readLine()).contains("NoSpaceException");
+      assertThat(out.lines()).anyMatch(line -> line.contains("NoSpaceException"));
     }
   }
 

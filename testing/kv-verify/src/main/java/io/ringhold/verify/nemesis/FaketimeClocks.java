@@ -129,7 +129,8 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
       for (Path file : files.toList()) {
         Matcher name = OF_PROCESS.matcher(file.getFileName().toString());
         if (name.matches() && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()) {
-          Files.deleteIfExists(file);
+          // The files of other users cannot be deleted, and are theirs to clean up.
+          var _ = file.toFile().delete();
         }
       }
     }

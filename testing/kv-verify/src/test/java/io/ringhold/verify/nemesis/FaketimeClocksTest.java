@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.verify.NodeEnvironment;
 import java.io.BufferedReader;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,7 @@ class FaketimeClocksTest {
               "-cp",
               System.getProperty("java.class.path"),
               Observer.class.getName()));
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      Process process = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
       pid = process.pid();
       try (var lines = process.inputReader()) {
         awaitOffset(lines, Duration.ZERO);
