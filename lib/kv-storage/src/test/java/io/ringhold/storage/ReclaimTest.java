@@ -113,11 +113,11 @@ class ReclaimTest {
   /// Level 0 is rewritten as a whole, so a new table there would take the linked ones along.
   @Test
   void theLastRoomIsNotSpentOnALevelZeroThatACheckpointLinksInPart() throws IOException {
-    expireOneOfManySmallValues();
+    shard.write(new WriteBatch().put(key(0), key(0)).put(key(KEYS - 1), key(1)));
+    flushAt(0);
     shard.checkpoint(CHECKPOINT);
-    shard.write(new WriteBatch().delete(key(KEYS)));
-    flushAt(1);
-    files.setFreeBytes(Model.TINY.memtableBudgetBytes() - 1);
+    shard.write(new WriteBatch().delete(key(0)));
+    flushAt(0);
     work();
     assertThat(rewritesOfAPass()).isZero();
     ShardFiles.deleteTree(files, CHECKPOINT);
