@@ -29,7 +29,7 @@ menu:
 	@echo "make alerts  check the alert rules and run their tests; needs promtool"
 	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when Go or etcd is installed"
 	@echo "make bench-storage  ns and garbage of our storage engine, beside RocksDB"
-	@echo "make performance  measure the figures of docs/reference/performance.md and write them there, in about 40 minutes"
+	@echo "make performance  measure the figures of docs/reference/performance.md and write them there, in about an hour"
 	@echo "./kv --help  the command line"
 
 run:

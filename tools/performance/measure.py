@@ -1,6 +1,6 @@
 """Measures the figures of docs/reference/performance.md, and writes them and the plot into the manual.
 
-It needs Linux, Go, openssl, a quiet machine and about 40 minutes. A second call continues where the first one stopped.
+It needs Linux, Go, openssl, a quiet machine and about an hour. A second call continues where the first one stopped.
 """
 
 import argparse
@@ -23,7 +23,7 @@ ROUNDS = "--json --keys 2000 --rounds 7 --seconds 0.5 --warm-up 0.2"
 RUNS = {
     "one-shard": f"{BENCH} {ROUNDS} --prime 140 --go-clients 64,1,0 --outstanding 64,1 --workloads put,get,transfer"
     " --only warmup,throughput,ycsb,locks,overload,roll,failover",
-    "three-shards": f"{BENCH} {ROUNDS} --prime 100 --outstanding 64 --workloads put,get,transfer --only throughput --shards 3",
+    "three-shards": f"{BENCH} {ROUNDS} --prime 280 --outstanding 64 --workloads put,get,transfer --only throughput --shards 3",
     "twelve-shards": f"{BENCH} {ROUNDS} --prime 100 --outstanding 64 --workloads put,get,transfer --only throughput --shards 12",
     "variants": f"{BENCH} {ROUNDS} --prime 70 --go-clients 64,0 --outstanding 64 --workloads put,get --tls --available --shards 3",
     "scaling": f"{BENCH} --json --keys 2000 --rounds 8 --seconds 1 --warm-up 0.3 --prime 40 --only scaling"
