@@ -59,7 +59,9 @@ class ReleaseCheck(unittest.TestCase):
         return subprocess.check_output(["git", "-c", "user.name=test", "-c", "user.email=test", *arguments], cwd=self.root, text=True)
 
     def commit(self) -> str:
-        self.git("commit", "-q", "-a", "--allow-empty", "--no-gpg-sign", "-m", "change")
+        with (self.root / "fake").open("a") as fake:
+            fake.write("\n")
+        self.git("commit", "-q", "-a", "--no-gpg-sign", "-m", "change")
         return self.git("rev-parse", "HEAD")[:8]
 
     def check(self, *arguments: str, **behaviours: str) -> list[str]:
@@ -77,14 +79,14 @@ class ReleaseCheck(unittest.TestCase):
         self.assertEqual(self.check(), [])
         self.assertEqual(self.last.returncode, 0)
 
-    def test_a_clone_continues_with_the_committed_results(self) -> None:
-        self.check("--only", "soak:")
+    def test_a_clone_continues_with_the_committed_results_and_repeats_no_failure(self) -> None:
+        self.check("--only", "soak:", two="fails")
         self.git("add", ".")
-        self.commit()
+        self.git("commit", "-q", "--no-gpg-sign", "-m", "results")
         self.git("clone", "-q", ".", "../clone")
         self.root = self.root.with_name("clone")
         self.assertEqual(self.check(), ALL[3:])
-        self.assertEqual(self.last.returncode, 0)
+        self.assertIn("5 of 6 slices have passed", self.last.stdout)
 
     def test_a_failure_a_skip_no_test_and_an_exit_code_are_no_pass(self) -> None:
         self.check("--json", one="fails", two="skips", long="is-empty", Pods="exits")
@@ -138,7 +140,7 @@ class ReleaseCheck(unittest.TestCase):
     def test_a_wrong_name_uncommitted_changes_and_a_second_run_are_refused(self) -> None:
         self.assertEqual(self.check("--again", "one", "three"), [])
         self.assertIn("no slice has 'three'", self.last.stderr)
-        self.assertEqual(self.check(fake=FAKE + "\n"), [])
+        self.assertEqual(self.check(fake=FAKE + "# An edit.\n"), [])
         self.assertIn("uncommitted changes", self.last.stderr)
         with (self.root / "target/release-check/lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
