@@ -250,7 +250,7 @@ public final class Shard implements AutoCloseable {
   /// Rewrites, in the background, each table that has a deleted, replaced or expired entry, as far
   /// as the last flush knows. That needs little room but much work, so it is for a full disk.
   ///
-  /// The last room is not spent on tables that a [#checkpoint] links, which would stay on the disk.
+  /// On a nearly full disk it skips tables that a [#checkpoint] links, because their files stay.
   public void reclaim() {
     upkeep.reclaim();
   }

@@ -16,8 +16,8 @@ final class CatchUpTracker {
 
   private Map<String, Progress> progressByPeer = Map.of();
 
-  /// Returns the lowest commit index that was first seen less than a minute ago, or
-  /// [Long#MAX_VALUE] if there is none.
+  /// Returns the lowest commit index among the replicas that have appeared or advanced in the last
+  /// minute, or [Long#MAX_VALUE] if there is none.
   long slowestAdvancing(Collection<CommitInfoProto> replicas, long nowNanos) {
     var current = new HashMap<String, Progress>();
     for (CommitInfoProto replica : replicas) {
