@@ -127,6 +127,7 @@ final class TlsE2E {
     cluster.in("orders-0", "cp $RINGHOLD_CERT $RINGHOLD_CERT_KEY /tmp");
     String withOldCertificate = "kv put stolen x --cert /tmp/tls.crt --cert-key /tmp/tls.key";
     cluster.in("orders-0", withOldCertificate);
+    String oldAuthority = trustedAuthorities();
 
     cluster.beginCheckingWithTls(2104);
     // Cold JVMs are slow enough for timeouts, the checker's too.
@@ -144,13 +145,15 @@ final class TlsE2E {
         .pollInterval(Duration.ofSeconds(15))
         .until(() -> {
           application("kv put order:1 x"); // on a new connection
+          // Any other failure, such as a timeout, says nothing about the certificate.
           return cluster
-              .in("orders-0", withOldCertificate + " || echo REFUSED")
-              .contains("REFUSED");
+              .in("orders-0", withOldCertificate + " || true")
+              .contains("this call needs credentials");
         });
+    assertThat(trustedAuthorities()).doesNotContain(oldAuthority);
 
     cluster.requireVerdict();
-    assertThat(cluster.failures(beforeRotation)).as(this::lastLogLines).isEmpty();
+    assertThat(cluster.failures(beforeRotation)).as(this::logsWithoutAudit).isEmpty();
     client
         .pods()
         .inNamespace(cluster.namespace)
@@ -160,10 +163,15 @@ final class TlsE2E {
     cluster.awaitReady("a member has connected again");
   }
 
+  private String trustedAuthorities() {
+    return cluster.in("orders-0", "cat $RINGHOLD_CACERT").strip();
+  }
+
   /// They show when the members read new certificates, and whether they paused or held elections.
-  private String lastLogLines() {
+  private String logsWithoutAudit() {
     return cluster.pods().stream()
-        .map(pod -> client.pods().resource(pod).tailingLines(20).getLog())
+        .flatMap(pod -> client.pods().resource(pod).getLog().lines())
+        .filter(line -> !line.contains("[audit]"))
         .collect(Collectors.joining("\n"));
   }
 
