@@ -18,6 +18,7 @@ report() { echo "<testcase classname=\\"Fake\\" name=\\"test\\">$1</testcase>" >
 case $(cat "$1" 2>/dev/null) in
   fails) report '<failure message="planted"/>' ;;
   skips) report '<skipped message="planted"/>' ;;
+  fails-in-*) report; echo "<testcase classname=\\"io.Life\\" name=\\"$(cut -d- -f3 "$1")\\"><error></error></testcase>" >>target/fake-reports/TEST-fake.xml; exit 1 ;;
   is-empty) ;;
   exits) report; exit 1 ;;
   is-killed) kill -KILL 0 ;;
@@ -30,7 +31,7 @@ touch -c -d tomorrow target/fake-reports/TEST-fake.xml
 """
 FILES = {
     "fake": FAKE,
-    ".gitignore": "target\nran\none\ntwo\nlong\nPods\nChaos\n",
+    ".gitignore": "target\nran\none\ntwo\nlong\nPods\nChaos\nLife*\n",
     "examples/test": "#!/bin/sh\n",
     ".ci/on-kubernetes": '#!/bin/sh\nexec ./fake "$E2E_TESTS"\n',
     ".ci/soak-slices": "# A comment.\n./fake one\n\n./fake two\n",
@@ -95,7 +96,23 @@ class ReleaseCheck(unittest.TestCase):
 
     def test_a_pass_names_the_faults_that_were_not_injected(self) -> None:
         self.check("--only", "Chaos", Chaos="is-refused")
-        self.assertIn("not injected: e2e: Chaos: loss.yaml\n", self.last.stdout)
+        self.assertIn("not injected: loss.yaml\n", self.last.stdout)
+
+    def test_the_slices_of_a_class_run_together_and_only_the_failed_one_is_repeated(self) -> None:
+        (self.root / ".ci/e2e-slices").write_text("Life#grows\nPods\nLife#sleeps+wakes\n")
+        self.commit()
+        both = "Life#grows,Life#sleeps+wakes"
+        self.assertEqual(self.check("--only", "Life", **{both: "fails-in-wakes(String)[1]"}), [both])
+        self.commit()
+        self.assertEqual(self.check("--only", "Life"), ["Life#sleeps+wakes"])
+
+    def test_a_failure_outside_their_tests_counts_against_all_slices_of_a_class(self) -> None:
+        (self.root / ".ci/e2e-slices").write_text("Life#grows\nLife#wakes\n")
+        both = "Life#grows,Life#wakes"
+        for behaviour in ("fails-in-executionError", "exits", "skips", "is-empty"):
+            self.commit()
+            self.assertEqual(self.check("--only", "Life", **{both: behaviour}), [both])
+            self.assertIn("0 of 7 slices have passed", self.last.stdout)
 
     def test_a_known_script_needs_no_report(self) -> None:
         (self.root / ".ci/soak-slices").write_text("examples/test\n")
