@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -48,6 +49,16 @@ final class TestCluster implements AutoCloseable {
 
   /// With fewer, the rarest kinds of operation may be missing, and the run is VOID.
   private static final int OPERATIONS_MIN = 15_000;
+
+  private static final int OPERATIONS_PER_SECOND = 200;
+
+  /// The servers of a test live for minutes and share a few processors. The optimizing compiler
+  /// would take a third of their time, so they use only the quick one, as in `kv verify`.
+  private static final EnvVar QUICK_COMPILER =
+      new EnvVar(
+          "JDK_JAVA_OPTIONS",
+          "-XX:TieredStopAtLevel=1 -XX:CICompilerCount=8 -XX:-UseDynamicNumberOfCompilerThreads -XX:ReservedCodeCacheSize=256m",
+          null);
 
   final KubernetesClient client;
   final String namespace;
@@ -98,6 +109,7 @@ final class TestCluster implements AutoCloseable {
     spec.storage.size = new Quantity("1Gi");
     spec.failover.afterSeconds = 10;
     spec.pod.assignedUser = true; // deploy/e2e assigns one
+    spec.pod.env = List.of(QUICK_COMPILER);
     spec.resources.setRequests(
         Map.of("cpu", new Quantity("100m"), "memory", new Quantity("512Mi")));
     spec.resources.setLimits(Map.of("memory", new Quantity("1Gi")));
@@ -191,6 +203,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   String in(String pod, String container, String command) {
+    // Otherwise `kv` would begin its output with a note about this variable.
+    String script = "unset %s; %s".formatted(QUICK_COMPILER.getName(), command);
     var out = new ByteArrayOutputStream();
     try (ExecWatch watch =
         client
@@ -200,7 +214,7 @@ final class TestCluster implements AutoCloseable {
             .inContainer(container)
             .writingOutput(out)
             .writingError(out)
-            .exec("sh", "-c", command)) {
+            .exec("sh", "-c", script)) {
       Integer exit = watch.exitCode().get(5, TimeUnit.MINUTES);
       String said = out.toString(StandardCharsets.UTF_8);
       assertThat(exit).as("%s: %s", command, said).isZero();
@@ -257,15 +271,19 @@ final class TestCluster implements AutoCloseable {
   /// Begins to load and to judge the cluster from inside, until [#requireVerdict]. Returns when the
   /// load is under way: what was disturbed and mended before would show nothing.
   void beginChecking(long seed) {
-    beginChecking(seed, "");
+    beginChecking(seed, OPERATIONS_PER_SECOND, "");
   }
 
   /// The same as an administrator, over TLS.
   void beginCheckingWithTls(long seed) {
-    beginChecking(seed, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
+    beginCheckingWithTls(seed, OPERATIONS_PER_SECOND);
   }
 
-  private void beginChecking(long seed, String options) {
+  void beginCheckingWithTls(long seed, int rate) {
+    beginChecking(seed, rate, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
+  }
+
+  private void beginChecking(long seed, int rate, String options) {
     System.out.println("e2e: checking with seed " + seed);
     if (client.pods().inNamespace(namespace).withName(CHECKER).get() == null) {
       client.resource(checker()).create();
@@ -275,8 +293,8 @@ final class TestCluster implements AutoCloseable {
     in(
         CHECKER,
         CHECKER,
-        "rm -rf /tmp/*; (%s %s --endpoints %s:7400 --minutes 30 --until /tmp/done --seed %d --clients 32 --rate 200 --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
-            .formatted("/opt/ringhold/verify/verify", options, NAME, seed));
+        "rm -rf /tmp/*; (%s %s --endpoints %s:7400 --minutes 30 --until /tmp/done --seed %d --clients 32 --rate %d --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
+            .formatted("/opt/ringhold/verify/verify", options, NAME, seed, rate));
     Awaitility.await("the load is under way")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))

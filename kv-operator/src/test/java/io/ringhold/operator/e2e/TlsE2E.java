@@ -129,11 +129,13 @@ final class TlsE2E {
     cluster.in("orders-0", withOldCertificate);
     String oldAuthority = trustedAuthorities();
 
-    cluster.beginCheckingWithTls(2104);
+    // The usual rate can fill two processors, and then requests miss their deadline of one second
+    // with or without a rotation.
+    cluster.beginCheckingWithTls(2104, 100);
     // Cold JVMs are slow enough for timeouts, the checker's too.
     int beforeRotation =
         await()
-            .atMost(Duration.ofMinutes(2))
+            .atMost(Duration.ofMinutes(3))
             .pollInterval(Duration.ofSeconds(2))
             .until(cluster::operations, count -> count > 6_000);
     System.out.println("e2e: failures before the rotation: " + cluster.failures(0).size());
