@@ -14,7 +14,8 @@ FAKE = """#!/bin/sh
 echo "$1" >>ran
 rm -rf target/fake-reports
 mkdir target/fake-reports
-report() { echo "<testcase classname=\\"Fake\\" name=\\"test\\">$1</testcase>" >target/fake-reports/TEST-fake.xml; }
+methods=$(echo "$1" | grep -o '[#+][a-zA-Z]*' | cut -c2- | grep -vx renamed)
+report() { for name in ${methods:-test}; do echo "<testcase classname=\\"Fake\\" name=\\"$name\\">$1</testcase>"; done >target/fake-reports/TEST-fake.xml; }
 case $(cat "$1" 2>/dev/null) in
   fails) report '<failure message="planted"/>' ;;
   skips) report '<skipped message="planted"/>' ;;
@@ -113,6 +114,12 @@ class ReleaseCheck(unittest.TestCase):
             self.commit()
             self.assertEqual(self.check("--only", "Life", **{both: behaviour}), [both])
             self.assertIn("0 of 7 slices have passed", self.last.stdout)
+
+    def test_a_slice_whose_method_did_not_run_does_not_pass_with_the_others(self) -> None:
+        (self.root / ".ci/e2e-slices").write_text("Life#grows\nLife#wakes+renamed\n")
+        self.commit()
+        self.check("--only", "Life")
+        self.assertRegex(self.last.stdout, "passed on .*Life#grows\nfailed on .*Life#wakes")
 
     def test_a_known_script_needs_no_report(self) -> None:
         (self.root / ".ci/soak-slices").write_text("examples/test\n")
