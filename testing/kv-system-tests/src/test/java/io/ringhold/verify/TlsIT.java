@@ -88,7 +88,8 @@ class TlsIT extends WithUsers {
             () -> PeerGrpc.newBlockingStub(channel("")).hello(HelloRequest.getDefaultInstance()))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("UNAUTHENTICATED")
-        .hasMessageContaining("this call needs credentials");
+        .hasMessageContaining("this call needs credentials")
+        .hasMessageContaining("its authority is in the node's ca.crt");
   }
 
   private static void note(List<String> let, String who, boolean answered) {
