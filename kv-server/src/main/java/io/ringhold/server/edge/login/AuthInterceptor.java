@@ -327,10 +327,10 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
       return;
     }
     if (caller.equals(Identity.ANONYMOUS)) {
-      // A TLS client may withhold a certificate whose authority the node does not name in the
-      // handshake, so the node cannot tell such a caller from one without a certificate.
+      // The node lists its authorities in the TLS handshake. A client with a certificate from
+      // another authority may then send none, and looks anonymous.
       throw Errors.unauthenticated(
-          "this call needs credentials: a user with its password, a token, or a certificate. If you gave a certificate, check that it is for this cluster, and that its authority is in the node's ca.crt");
+          "this call needs credentials: a user with its password, a token, or a certificate. If you gave a certificate, check that its URI names this cluster, and that its authority is in the node's ca.crt");
     }
     throw required == MethodPermission.USER
         ? Errors.denied(
