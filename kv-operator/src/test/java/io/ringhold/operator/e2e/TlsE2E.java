@@ -124,10 +124,12 @@ final class TlsE2E {
         "checkout",
         "roles: [writer], applicationNamespace: ringhold-web, serviceAccount: checkout");
     startApplication();
-    cluster.in("orders-0", "cp $RINGHOLD_CERT $RINGHOLD_CERT_KEY /tmp");
+    // In a server's container, each start of `kv` would take from that server's processor share.
+    copyToApplication("$RINGHOLD_CERT", "/tmp/tls.crt");
+    copyToApplication("$RINGHOLD_CERT_KEY", "/tmp/tls.key");
     String withOldCertificate = "kv put stolen x --cert /tmp/tls.crt --cert-key /tmp/tls.key";
-    cluster.in("orders-0", withOldCertificate);
-    String oldAuthority = trustedAuthorities();
+    application(withOldCertificate);
+    String oldAuthority = trustedAuthorities("orders-0");
 
     // The usual rate can fill two processors, and then requests miss their deadline of one second
     // with or without a rotation.
@@ -148,11 +150,15 @@ final class TlsE2E {
         .until(() -> {
           application("kv put order:1 x"); // on a new connection
           // Any other failure, such as a timeout, says nothing about the certificate.
-          return cluster
-              .in("orders-0", withOldCertificate + " || true")
+          return application(withOldCertificate + " || true")
               .contains("this call needs credentials");
         });
-    assertThat(trustedAuthorities()).doesNotContain(oldAuthority);
+    // Each member gets its new files at another time, and any of them may have refused.
+    assertThat(membersTrusting(oldAuthority)).isLessThan(3);
+    await("no member trusts the old authority")
+        .atMost(Duration.ofMinutes(3))
+        .pollInterval(Duration.ofSeconds(5))
+        .until(() -> membersTrusting(oldAuthority) == 0);
 
     cluster.requireVerdict();
     assertThat(cluster.failures(beforeRotation)).as(this::logsWithoutAudit).isEmpty();
@@ -165,8 +171,18 @@ final class TlsE2E {
     cluster.awaitReady("a member has connected again");
   }
 
-  private String trustedAuthorities() {
-    return cluster.in("orders-0", "cat $RINGHOLD_CACERT").strip();
+  private void copyToApplication(String memberFile, String target) {
+    application("echo '%s' >%s".formatted(cluster.in("orders-0", "cat " + memberFile), target));
+  }
+
+  private long membersTrusting(String authority) {
+    return cluster.pods().stream()
+        .filter(pod -> trustedAuthorities(pod.getMetadata().getName()).contains(authority))
+        .count();
+  }
+
+  private String trustedAuthorities(String member) {
+    return cluster.in(member, "cat $RINGHOLD_CACERT").strip();
   }
 
   /// They show when the members read new certificates, and whether they paused or held elections.
