@@ -50,7 +50,7 @@ final class TestCluster implements AutoCloseable {
   /// With fewer, the rarest kinds of operation may be missing, and the run is VOID.
   private static final int OPERATIONS_MIN = 15_000;
 
-  private static final int OPERATIONS_PER_SECOND = 200;
+  private static final String USUAL_LOAD = "--rate 200";
 
   /// The servers of a test live for minutes and share a few processors. The optimizing compiler
   /// would take a third of their time, so they use only the quick one, as in `kv verify`.
@@ -271,19 +271,20 @@ final class TestCluster implements AutoCloseable {
   /// Begins to load and to judge the cluster from inside, until [#requireVerdict]. Returns when the
   /// load is under way: what was disturbed and mended before would show nothing.
   void beginChecking(long seed) {
-    beginChecking(seed, OPERATIONS_PER_SECOND, "");
+    beginChecking(seed, USUAL_LOAD);
   }
 
   /// The same as an administrator, over TLS.
   void beginCheckingWithTls(long seed) {
-    beginCheckingWithTls(seed, OPERATIONS_PER_SECOND);
+    beginCheckingWithTls(seed, USUAL_LOAD);
   }
 
-  void beginCheckingWithTls(long seed, int rate) {
-    beginChecking(seed, rate, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
+  /// @param load the options of `kv verify` that choose the load
+  void beginCheckingWithTls(long seed, String load) {
+    beginChecking(seed, load + " --cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
   }
 
-  private void beginChecking(long seed, int rate, String options) {
+  private void beginChecking(long seed, String options) {
     System.out.println("e2e: checking with seed " + seed);
     if (client.pods().inNamespace(namespace).withName(CHECKER).get() == null) {
       client.resource(checker()).create();
@@ -293,8 +294,8 @@ final class TestCluster implements AutoCloseable {
     in(
         CHECKER,
         CHECKER,
-        "rm -rf /tmp/*; (%s %s --endpoints %s:7400 --minutes 30 --until /tmp/done --seed %d --clients 32 --rate %d --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
-            .formatted("/opt/ringhold/verify/verify", options, NAME, seed, rate));
+        "rm -rf /tmp/*; (%s %s --endpoints %s:7400 --minutes 30 --until /tmp/done --seed %d --clients 32 --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
+            .formatted("/opt/ringhold/verify/verify", options, NAME, seed));
     Awaitility.await("the load is under way")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))

@@ -124,16 +124,15 @@ final class TlsE2E {
         "checkout",
         "roles: [writer], applicationNamespace: ringhold-web, serviceAccount: checkout");
     startApplication();
-    // In a server's container, each start of `kv` would take from that server's processor share.
-    copyToApplication("$RINGHOLD_CERT", "/tmp/tls.crt");
-    copyToApplication("$RINGHOLD_CERT_KEY", "/tmp/tls.key");
+    cluster.in("orders-0", "cp $RINGHOLD_CERT $RINGHOLD_CERT_KEY /tmp");
     String withOldCertificate = "kv put stolen x --cert /tmp/tls.crt --cert-key /tmp/tls.key";
-    application(withOldCertificate);
+    cluster.in("orders-0", withOldCertificate);
     String oldAuthority = trustedAuthorities("orders-0");
 
-    // The usual rate can fill two processors, and then requests miss their deadline of one second
-    // with or without a rotation.
-    cluster.beginCheckingWithTls(2104, 100);
+    // The usual load can fill two processors, and then requests miss their deadline of one second
+    // with or without a rotation. The rate does not limit the transactions, and their snapshots
+    // pause all writes.
+    cluster.beginCheckingWithTls(2104, "--rate 100 --no-transactions");
     // Cold JVMs are slow enough for timeouts, the checker's too.
     int beforeRotation =
         await()
@@ -150,7 +149,8 @@ final class TlsE2E {
         .until(() -> {
           application("kv put order:1 x"); // on a new connection
           // Any other failure, such as a timeout, says nothing about the certificate.
-          return application(withOldCertificate + " || true")
+          return cluster
+              .in("orders-0", withOldCertificate + " || true")
               .contains("this call needs credentials");
         });
     // Each member gets its new files at another time, and any of them may have refused.
@@ -169,10 +169,6 @@ final class TlsE2E {
         .withTimeout(2, TimeUnit.MINUTES)
         .delete();
     cluster.awaitReady("a member has connected again");
-  }
-
-  private void copyToApplication(String memberFile, String target) {
-    application("echo '%s' >%s".formatted(cluster.in("orders-0", "cat " + memberFile), target));
   }
 
   private long membersTrusting(String authority) {
