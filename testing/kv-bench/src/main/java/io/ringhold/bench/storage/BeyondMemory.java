@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 /// Reads of records that are ten times as large as heap and cache together. Even their indexes and
 /// filters are larger than the cache. A second JVM, which has that heap, does the reading.
@@ -13,6 +14,9 @@ public final class BeyondMemory {
   private static final long CACHE_BYTES = 4 << 20;
   private static final int RECORD_BYTES = 16 + 100;
   private static final double GOAL = 1;
+
+  /// The second JVM starts cold, and the warm-up of [Turns] can be too short for its compiler.
+  private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private BeyondMemory() {}
 
@@ -60,6 +64,7 @@ public final class BeyondMemory {
       List<Contender> engines = List.of(ours, theirs);
       System.out.println(Line.head(engines));
       for (Workload workload : Workload.SMALL_CACHE) {
+        engines.forEach(engine -> workload.measure(engine, data, WARM_UP_NANOS, -1));
         var figures = turns.measure(workload, engines, data, nanos);
         System.out.println(new Line(workload.title() + ", 10 x", GOAL, figures));
       }
