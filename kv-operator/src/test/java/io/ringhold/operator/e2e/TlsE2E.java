@@ -130,8 +130,8 @@ final class TlsE2E {
     String oldAuthority = trustedAuthorities("orders-0");
 
     // The usual load can fill two processors, and then requests miss their deadline of one second
-    // with or without a rotation. The rate does not limit the transactions, and their snapshots
-    // pause all writes.
+    // with or without a rotation. So the rate is halved, and transactions are left out: the rate
+    // does not limit them, and their snapshots pause all writes.
     cluster.beginCheckingWithTls(2104, "--rate 100 --no-transactions");
     // Cold JVMs are slow enough for timeouts, the checker's too.
     int beforeRotation =
@@ -153,7 +153,8 @@ final class TlsE2E {
               .in("orders-0", withOldCertificate + " || true")
               .contains("this call needs credentials");
         });
-    // Each member gets its new files at another time, and any of them may have refused.
+    // Members get the new ca.crt at different times. The refusal shows only that at least one of
+    // the three has dropped the old authority.
     assertThat(membersTrusting(oldAuthority)).isLessThan(3);
     await("no member trusts the old authority")
         .atMost(Duration.ofMinutes(3))
