@@ -330,7 +330,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
       // The node lists its authorities in the TLS handshake. A client with a certificate from
       // another authority may then send none, and looks anonymous.
       throw Errors.unauthenticated(
-          "this call needs credentials: a user with its password, a token, or a certificate. If you gave a certificate, check that its URI names this cluster, and that its authority is in the node's ca.crt");
+          "this call needs credentials: a user with its password, a token, or a certificate. If you gave a certificate, check that it has the URI ringhold://CLUSTER/user/NAME or ringhold://CLUSTER/admin, and that its authority is in the node's ca.crt");
     }
     throw required == MethodPermission.USER
         ? Errors.denied(
