@@ -114,7 +114,7 @@ def throughput(run: Run) -> str:
         for workload in ("put", "get"):
             ours, theirs = (run.cell(store, workload, *kind) for store in STORES)
             rows.append([f"{workload}, {name}", rate(ours), rate(theirs), run.ratio("etcd", workload, *kind), p99(ours), p99(theirs)])
-    return table([f"beside etcd {next(one['version'] for one in run.findings if 'version' in one)}", "a second", "etcd", "times etcd", "p99, ms", "etcd's p99, ms"], rows)
+    return table([f"beside etcd {next(one['version'] for one in run.findings if 'version' in one)}", "operations a second", "etcd", "times etcd", "p99, ms", "etcd's p99, ms"], rows)
 
 
 def ycsb(run: Run) -> str:
@@ -122,7 +122,7 @@ def ycsb(run: Run) -> str:
         return [rate(run.cell("ringhold", workload, 0, callers)), run.ratio("etcd", workload, 0, callers)]
 
     rows = [[letter.upper(), *columns(f"ycsb-{letter}", 64), *columns(f"ycsb-{letter}", 1)] for letter in "abcdef"]
-    return table(["workload", "64 callers, a second", "times etcd", "one caller, a second", "times etcd"], rows)
+    return table(["workload", "64 callers, operations a second", "times etcd", "one caller, operations a second", "times etcd"], rows)
 
 
 def locks(run: Run) -> str:
@@ -162,7 +162,7 @@ def shards(runs: Mapping[int, Run], workloads: Sequence[str]) -> str:
             ours = run.cell("ringhold", workload)
             processor = f"{ours['server_cpu_micros_per_operation']:,.0f}"
             rows.append([f"{workload}, {count} {'shard' if count == 1 else 'shards'}", rate(ours), run.ratio("etcd", workload), p99(ours), processor])
-    return table([CALLERS[0, 64], "a second", "times etcd", "p99, ms", "processor time of the servers, µs"], rows)
+    return table([CALLERS[0, 64], "operations a second", "times etcd", "p99, ms", "processor time of the servers, µs"], rows)
 
 
 def scaling(run: Run) -> str:
@@ -195,7 +195,7 @@ def available(run: Run) -> str:
         for clients in (64, 0)
         for workload in ("put", "get")
     ]
-    return table(["a second", "AVAILABLE", "STRONG, three shards"], rows)
+    return table(["operations a second", "AVAILABLE", "STRONG, three shards"], rows)
 
 
 def tls(run: Run) -> str:
@@ -204,7 +204,7 @@ def tls(run: Run) -> str:
         for clients in (64, 0)
         for workload in ("put", "get")
     ]
-    return table(["three shards", "a second with TLS", "share of the plain cluster's rate"], rows)
+    return table(["three shards", "operations a second with TLS", "share of the plain cluster's rate"], rows)
 
 
 def backup(found: Finding) -> str:
