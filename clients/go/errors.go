@@ -30,7 +30,7 @@ const (
 	HistoryGone      Reason = "HISTORY_GONE"      // a watch cannot continue without a gap
 	KeyMissing       Reason = "KEY_MISSING"       // Update found no key
 	SnapshotEnded    Reason = "SNAPSHOT_ENDED"    // a snapshot cannot be read to its end
-	NotApplied       Reason = "NOT_APPLIED"       // conflicts have used up the time of a transaction
+	NotApplied       Reason = "NOT_APPLIED"       // conflicts have used up the time of an update or a transaction
 	PartiallyApplied Reason = "PARTIALLY_APPLIED" // a delete of many keys, or a statement, stopped halfway
 	CodecFailed      Reason = "CODEC_FAILED"      // a value could not be encoded or decoded
 	WrongCluster     Reason = "WRONG_CLUSTER"     // the call relies on another cluster than the endpoints lead to

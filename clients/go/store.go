@@ -3,6 +3,7 @@ package ringhold
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"ringhold.io/ringhold/internal/api"
@@ -85,7 +86,8 @@ func (s Store[V]) Delete(ctx context.Context, key string, options ...Option) (ex
 }
 
 // Update replaces a value with what change makes of it, returns that, and keeps the time to live.
-// If another write comes between, it calls change again. A missing key is refused with [KeyMissing].
+// If another write comes between, it calls change again, and fails with [NotApplied] when time runs short.
+// A missing key is refused with [KeyMissing].
 func (s Store[V]) Update(ctx context.Context, key string, change func(V) V, options ...Option) (V, error) {
 	return s.update(ctx, key, nil, change, options)
 }
@@ -112,7 +114,10 @@ func (s Store[V]) update(ctx context.Context, key string, initial *string, chang
 	}
 	ctx, cancel := withDeadline(ctx, s.keys.client.timeout)
 	defer cancel()
-	for pauses := (pauses{}); ; sleep(ctx, pauses.next(0)) {
+	deadline, _ := ctx.Deadline()
+	var pauses pauses
+	for runs := 1; ; runs++ {
+		began := time.Now()
 		old, found, err := s.Entry(ctx, key)
 		unchanged := IfVersion(old.Version)
 		if err == nil && !found {
@@ -132,6 +137,13 @@ func (s Store[V]) update(ctx context.Context, key string, initial *string, chang
 		if !isRefused(err, ConditionFailed) {
 			return none, err
 		}
+		// A put that the deadline cuts off would turn a clear failure into a doubt.
+		pause := pauses.next(0)
+		if time.Until(deadline) < pause+2*time.Since(began) {
+			message := fmt.Sprintf("others changed %q in each of the %d runs of the update, so it wrote nothing; allow more time, or use Increment for a counter", s.keys.absolute(key), runs)
+			return none, &Error{Kind: ErrUnavailable, Reason: NotApplied, Message: message}
+		}
+		sleep(ctx, pause)
 	}
 }
 

@@ -18,6 +18,14 @@ func TestUpdate(t *testing.T) {
 		is(t, errorOf(f.store.Update(ctx, "k", exclaim)), ErrRefused, KeyMissing)
 		same(t, Must(f.store.UpdateOr(ctx, "k", "new", exclaim)), "new!")
 	})
+	onFake(t, "names the conflicts that use up its time", func(t *testing.T, ctx context.Context, f *fake) {
+		_, err := f.store.UpdateOr(ctx, "k", "", func(old string) string {
+			Must(f.store.Put(ctx, "k", "other"))
+			return exclaim(old)
+		})
+		is(t, err, ErrUnavailable, NotApplied)
+		same(t, f.value("k"), "other")
+	})
 	onFake(t, "loses no write that comes between", func(t *testing.T, ctx context.Context, f *fake) {
 		Must(f.store.UpdateOr(ctx, "k", "", func(old string) string {
 			if len(old) < 2 {
