@@ -57,6 +57,7 @@ func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
 	defer cancel()
 	last := failure{reason: "INTERRUPTED", message: "the context ended before the request was sent"}
 	var doubt *failure
+	var lastCause string // the message of the last failure that was no timeout
 	var pauses pauses
 	missing := map[string]bool{}
 	patience := usualPatience
@@ -82,6 +83,12 @@ func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
 			return last.as(ErrIndeterminate, nil)
 		case last.verdict == inDoubt && p.effect != reads:
 			doubt = new(last)
+		}
+		// The last attempt gets only the rest of the deadline, so it can time out before it meets the real cause again.
+		if !last.isTimeout() {
+			lastCause = last.message
+		} else if lastCause != "" {
+			last.message += "; before that: " + lastCause
 		}
 		// A quota, a locked key, or a caller who gives up, says nothing against the node.
 		if last.reason != "QUOTA_EXCEEDED" && last.reason != "LOCKED" && !errors.Is(ctx.Err(), context.Canceled) {

@@ -4,8 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc/status"
 
 	"ringhold.io/ringhold/internal/api"
 )
@@ -64,6 +67,19 @@ func TestAnErrorSaysWhetherTheWriteWasApplied(t *testing.T) {
 		f.plan("Put", hangs)
 		is(t, errorOf(f.store.Put(ctx, "k", "v")), ErrIndeterminate, context.Canceled)
 		is(t, errorOf(f.store.Put(ctx, "k", "v")), ErrUnavailable, context.Canceled)
+	})
+	onFake(t, "a last attempt that times out hides no cause", func(t *testing.T, ctx context.Context, f *fake) {
+		f.plan("Get", append([]fault{isOverloaded}, always(hangs)...)...)
+		_, _, err := f.store.Get(ctx, "k")
+		is(t, err, ErrUnavailable, Reason("TIMEOUT"))
+		same(t, strings.Count(err.Error(), "; before that: "), 1)
+		same(t, diagnose(status.FromContextError(context.DeadlineExceeded).Err(), false, "a:1").isTimeout(), true)
+	})
+	onFake(t, "a write in doubt names no earlier failure", func(t *testing.T, ctx context.Context, f *fake) {
+		f.plan("Put", append([]fault{isOverloaded}, always(hangs)...)...)
+		err := errorOf(f.store.Put(ctx, "k", "v"))
+		is(t, err, ErrIndeterminate)
+		same(t, strings.Contains(err.Error(), "before that"), false)
 	})
 	onFake(t, "a wrong endpoint fails at once", func(t *testing.T, ctx context.Context, f *fake) {
 		f.servers["a:1"].Stop()

@@ -49,6 +49,12 @@ func (f failure) isMisrouted() bool {
 	return f.verdict == notNow && slices.Contains([]Reason{"NOT_LEADER", "SHARD_MOVED", "SHARD_SPLIT"}, f.reason)
 }
 
+// isTimeout reports whether the attempt's context ended before there was a connection or an answer.
+// A connection that has failed is UNREACHABLE too, but has the verdict absent.
+func (f failure) isTimeout() bool {
+	return f.reason == "TIMEOUT" || f.reason == "UNREACHABLE" && f.verdict == notNow
+}
+
 // isOutage reports whether the node may be unable to answer any request.
 func (f failure) isOutage() bool {
 	return slices.Contains([]Reason{"TIMEOUT", "CONNECTION_LOST", "UNREACHABLE", "NOT_RINGHOLD", "NOT_READY"}, f.reason)

@@ -9,7 +9,7 @@ from fake_node import LOST, NO_LEADER, FakeCluster, Fault
 import ringhold
 from ringhold import Client, ConditionFailed, Error, Indeterminate, Refused, Store, Unavailable
 from ringhold._attempts import Attempts, Effect
-from ringhold._failure import Failure, Verdict, timed_out
+from ringhold._failure import Failure, Verdict, timed_out, unreachable
 from ringhold._identity import WINDOW, RequestIds
 from ringhold.v1 import kv_pb2 as wire
 
@@ -57,6 +57,19 @@ def test_a_doubt_about_a_write_lasts_until_the_deadline(effect: Effect, kind: ty
     assert attempts.pause_after(busy, left=6) >= 2
     with pytest.raises(kind):
         attempts.pause_after(busy, left=1)
+
+
+@pytest.mark.parametrize("is_connected", [True, False])
+def test_a_last_attempt_that_times_out_hides_no_cause(is_connected: bool) -> None:
+    attempts, last = Attempts(Effect.NONE, usual=3), timed_out("node")
+    if not is_connected:
+        last = unreachable("node", last.message)
+        last.__cause__ = timed_out("node")
+    attempts.pause_after(Failure(Verdict.NOT_NOW, "NO_LEADER", "the real cause"), left=7)
+    attempts.pause_after(last, left=4)
+    with pytest.raises(Unavailable, match="in time; before that: the real cause") as raised:
+        attempts.pause_after(last, left=0)
+    assert raised.value.reason == last.reason
 
 
 def test_a_forgotten_client_begins_again(cluster: FakeCluster, store: Store[str]) -> None:

@@ -35,6 +35,7 @@ class Attempts:
         self._pauses = pauses()
         self._doubt: Failure | None = None
         self._timed_out = False
+        self._last_cause = ""
 
     def patience(self, left: float) -> float:
         """After a timeout a slow cluster gets more time. The node may be dead instead, so a usual attempt is kept."""
@@ -51,10 +52,14 @@ class Attempts:
         if failure.verdict is Verdict.IN_DOUBT and self._effect is not Effect.NONE:
             self._doubt = failure
         self._timed_out |= failure.reason == "TIMEOUT"
+        if not failure.is_timeout():
+            self._last_cause = failure.message
         pause = max(next(self._pauses), failure.retry_after * random.uniform(1, 1.25))
         could_double = self._doubt and self._effect is Effect.EACH_TIME
         if not could_double and failure.verdict is not Verdict.UNABLE and pause + SHORTEST_SECONDS < left:
             return pause
         if self._doubt:
             raise Indeterminate(self._doubt.reason, self._doubt.message, self._doubt.metadata) from None
-        raise Unavailable(failure.reason, failure.message, failure.metadata) from None
+        # The last attempt gets only the rest of the deadline, so it can time out before it meets the real cause again.
+        before = f"; before that: {self._last_cause}" if failure.is_timeout() and self._last_cause else ""
+        raise Unavailable(failure.reason, failure.message + before, failure.metadata) from None

@@ -47,6 +47,10 @@ class Failure(Exception):
     metadata: dict[str, str] = field(default_factory=dict)
     retry_after: float = 0
 
+    def is_timeout(self) -> bool:
+        """Also true for UNREACHABLE if the first request on a connection has timed out."""
+        return self.reason == "TIMEOUT" or (isinstance(self.__cause__, Failure) and self.__cause__.is_timeout())
+
 
 def diagnose(error: grpc.RpcError, address: str) -> Failure:
     trailers: Any = error.trailing_metadata() or ()  # pairs, though the type stubs of gRPC say otherwise

@@ -61,6 +61,7 @@ record AnyNodeCaller(
     ClusterMapCache mapCache = connection.mapCache();
     boolean changes = effect != Effect.NONE;
     var backoff = new Backoff();
+    var history = new FailureHistory();
     if (staysWithOneNode) {
       mapCache.clusterMap(end);
     }
@@ -102,9 +103,10 @@ record AnyNodeCaller(
                 && failure.verdict() != AttemptFailure.Verdict.UNREACHABLE
                 && !failure.reason().equals(AttemptFailure.WRONG_CLUSTER)
                 && end.remaining().compareTo(attemptTimeout) < 0;
+        AttemptFailure last = history.add(failure);
         boolean inVain = mapCache.isInVain(target.address(), failure);
         if (inVain || tooLate || !paused(end, backoff.next(failure.retryAfter()))) {
-          throw givenUp(told == null ? failure : told, doubt);
+          throw givenUp(told == null ? last : told, doubt);
         }
       }
     }

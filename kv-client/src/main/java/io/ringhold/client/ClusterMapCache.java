@@ -32,6 +32,11 @@ final class ClusterMapCache {
   private final Set<String> deserted = ConcurrentHashMap.newKeySet();
   private final Set<String> formerMembers = new HashSet<>();
   private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
+
+  /// By address, and shared by all callers: one that has waited for another's fetch has no time
+  /// left to find the cause itself.
+  private final Map<String, FailureHistory> histories = new ConcurrentHashMap<>();
+
   private volatile boolean reached;
   private volatile @Nullable String favourite;
   private volatile @Nullable ClusterMap known;
@@ -76,7 +81,8 @@ final class ClusterMapCache {
           if (e.failure().verdict() == Verdict.REFUSED) { // whoever calls may not even see the map
             throw e.failure().as(KvException.Kind.REFUSED);
           }
-          failures.add(e.failure());
+          var history = histories.computeIfAbsent(address, unused -> new FailureHistory());
+          failures.add(history.add(e.failure()));
           reachability.failed(address);
           inVain = isInVain(address, e.failure());
         }
@@ -105,6 +111,7 @@ final class ClusterMapCache {
   private ClusterMap ask(String address, Duration timeout) throws AttemptException {
     var answer = channels.mapAt(address, Deadline.in(timeout));
     heardFrom(address);
+    histories.remove(address);
     for (var shard : answer.getShardsList()) {
       guessedLeaders.put(shard.getShard(), shard.getGuessedLeader());
     }
@@ -132,6 +139,7 @@ final class ClusterMapCache {
     map.nodes().forEach(node -> kept.add(node.address()));
     channels.retain(kept);
     reachability.retain(kept);
+    histories.keySet().retainAll(kept);
   }
 
   // Null: it has become doubtful who leads.

@@ -136,10 +136,11 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
 
   private void fetchFrom(ClusterConnection connection, ScanRequest rest, Deadline deadline) {
     var backoff = new Backoff();
+    var history = new FailureHistory();
     try {
       // Of its own: a page waits for the slowest shard, which says little about other calls.
       var timeouts = new AdaptiveTimeout(options.attemptTimeout(), System::nanoTime);
-      while (!attempt(connection, rest, deadline, backoff, timeouts)) {}
+      while (!attempt(connection, rest, deadline, backoff, history, timeouts)) {}
     } catch (InterruptedException e) {
       close();
       throw ShardCaller.interrupted(e);
@@ -156,6 +157,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       ScanRequest rest,
       Deadline deadline,
       Backoff backoff,
+      FailureHistory history,
       AdaptiveTimeout timeouts)
       throws InterruptedException {
     ClusterMapCache mapCache = connection.mapCache();
@@ -167,12 +169,13 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       return true;
     } catch (AttemptException e) {
       drop();
-      if (e.failure().reason().equals("TIMEOUT") && address != null) {
+      AttemptFailure failure = history.add(e.failure());
+      if (failure.reason().equals("TIMEOUT") && address != null) {
         timeouts.timedOut();
         mapCache.unanswered(address, beganAtNanos, timeouts.usual());
-        pause(e.failure(), deadline, backoff);
+        pause(failure, deadline, backoff);
       } else {
-        recover(e.failure(), mapCache, address, deadline, backoff);
+        recover(failure, mapCache, address, deadline, backoff);
       }
       return false;
     }

@@ -41,6 +41,7 @@ final class ShardRetryLoop {
   private final Deadline deadline;
   private final AdaptiveTimeout timeouts;
   private final Backoff backoff = new Backoff();
+  private final FailureHistory history = new FailureHistory();
 
   private @Nullable AttemptFailure doubt;
   private @Nullable String avoid;
@@ -82,7 +83,7 @@ final class ShardRetryLoop {
       } catch (AttemptException e) {
         try {
           learn(target, e.failure());
-          pause(target, e.failure(), method);
+          pause(target, history.add(e.failure()), method);
         } catch (InterruptedException interrupted) {
           Thread.currentThread().interrupt();
           throw givenUp(e.failure());

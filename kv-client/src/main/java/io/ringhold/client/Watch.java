@@ -90,6 +90,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
 
   private List<Change> nextPageFrom(ClusterConnection connection, Deadline deadline) {
     var backoff = new Backoff();
+    var history = new FailureHistory();
     try {
       while (!closed) {
         try {
@@ -104,8 +105,9 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
         } catch (AttemptException e) {
           drop();
           if (!closed) {
-            outage.failed(e.failure());
-            Scan.recover(e.failure(), connection.mapCache(), address, deadline, backoff);
+            AttemptFailure failure = history.add(e.failure());
+            outage.failed(failure);
+            Scan.recover(failure, connection.mapCache(), address, deadline, backoff);
           }
         }
       }
