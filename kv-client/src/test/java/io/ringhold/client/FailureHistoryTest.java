@@ -2,7 +2,6 @@ package io.ringhold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.grpc.CallOptions;
@@ -69,15 +68,16 @@ class FailureHistoryTest {
     return Stream.of(
         arguments("ClusterMap", get),
         // This call stands for one that has waited while another found the cause.
-        arguments("ClusterMap", ignoringFailure(get).andThen(get)),
+        arguments("ClusterMap", expectingFailure(get).andThen(get)),
         arguments("Get", get),
         arguments("Scan", scan),
         arguments("Watch", watch),
         arguments("DrainNode", drain));
   }
 
-  private static Consumer<KvClient> ignoringFailure(Consumer<KvClient> call) {
-    return client -> catchThrowable(() -> call.accept(client));
+  private static Consumer<KvClient> expectingFailure(Consumer<KvClient> call) {
+    return client ->
+        assertThatThrownBy(() -> call.accept(client)).isInstanceOf(UnavailableException.class);
   }
 
   @ParameterizedTest(name = "{0}")
