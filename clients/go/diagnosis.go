@@ -50,7 +50,7 @@ func (f failure) isMisrouted() bool {
 }
 
 // isTimeout reports whether the attempt's context ended before there was a connection or an answer.
-// A connection that has failed is UNREACHABLE too, but has the verdict absent.
+// UNREACHABLE counts only if its verdict is notNow. Otherwise the connection has failed.
 func (f failure) isTimeout() bool {
 	return f.reason == "TIMEOUT" || f.reason == "UNREACHABLE" && f.verdict == notNow
 }

@@ -33,8 +33,8 @@ final class ClusterMapCache {
   private final Set<String> formerMembers = new HashSet<>();
   private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
 
-  /// By address, and shared by all callers: one that has waited for another's fetch has no time
-  /// left to find the cause itself.
+  /// Each address has a history. Callers share it, because a caller that has waited for another's
+  /// fetch may time out before it learns why the node fails.
   private final Map<String, FailureHistory> histories = new ConcurrentHashMap<>();
 
   private volatile boolean reached;

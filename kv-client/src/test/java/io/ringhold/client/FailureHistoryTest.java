@@ -96,7 +96,7 @@ class FailureHistoryTest {
     }
   }
 
-  /// The earlier failure may say that nothing was written, which is no longer known.
+  /// The first attempt's message may say that nothing was written, but the second may have written.
   @Test
   void aWriteInDoubtNamesNoEarlierFailure() throws IOException {
     try (var cluster = new FakeCluster();
