@@ -141,7 +141,7 @@ func (s Store[V]) update(ctx context.Context, key string, initial *string, chang
 		pause := pauses.next(0)
 		if time.Until(deadline) < pause+2*time.Since(began) {
 			message := fmt.Sprintf("others changed %q in each of the %d runs of the update, so it wrote nothing; allow more time, or use Increment for a counter", s.keys.absolute(key), runs)
-			return none, &Error{Kind: ErrUnavailable, Reason: NotApplied, Message: message}
+			return none, failure{reason: NotApplied, message: message}.as(ErrUnavailable, context.DeadlineExceeded)
 		}
 		sleep(ctx, pause)
 	}

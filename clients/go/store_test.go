@@ -23,7 +23,7 @@ func TestUpdate(t *testing.T) {
 			Must(f.store.Put(ctx, "k", "other"))
 			return exclaim(old)
 		})
-		is(t, err, ErrUnavailable, NotApplied)
+		is(t, err, ErrUnavailable, NotApplied, context.DeadlineExceeded)
 		same(t, f.value("k"), "other")
 	})
 	onFake(t, "loses no write that comes between", func(t *testing.T, ctx context.Context, f *fake) {
