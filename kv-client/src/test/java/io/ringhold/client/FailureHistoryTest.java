@@ -2,7 +2,7 @@ package io.ringhold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -12,9 +12,13 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.ringhold.api.v1.KvGrpc;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -28,10 +32,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class FailureHistoryTest {
   private static final byte[] KEY = {1};
-  private static final Duration DEADLINE = Duration.ofSeconds(1);
+  private static final Duration DEADLINE = Duration.ofMillis(300);
   private static final Status CAUSE = Status.UNAVAILABLE.withDescription("the real cause");
 
-  /// Loading the classes of a first call can take longer than the deadline of these tests.
+  /// Loading the classes of a first call could use up the deadline, and leave no second attempt.
   @BeforeAll
   static void warmUp() throws IOException {
     try (var cluster = new FakeCluster();
@@ -66,13 +70,13 @@ class FailureHistoryTest {
     Consumer<KvClient> watch = client -> client.watch("", ScanRange.all(), "", false).nextPage();
     Consumer<KvClient> drain = client -> client.admin().drainNode("b", 1);
     return Stream.of(
-        arguments("ClusterMap", get),
+        argumentSet("map", false, get),
         // This call stands for one that has waited while another found the cause.
-        arguments("ClusterMap", expectingFailure(get).andThen(get)),
-        arguments("Get", get),
-        arguments("Scan", scan),
-        arguments("Watch", watch),
-        arguments("DrainNode", drain));
+        argumentSet("map after another call", false, expectingFailure(get).andThen(get)),
+        argumentSet("get", true, get),
+        argumentSet("scan", true, scan),
+        argumentSet("watch", true, watch),
+        argumentSet("drain", true, drain));
   }
 
   private static Consumer<KvClient> expectingFailure(Consumer<KvClient> call) {
@@ -80,11 +84,11 @@ class FailureHistoryTest {
         assertThatThrownBy(() -> call.accept(client)).isInstanceOf(UnavailableException.class);
   }
 
-  @ParameterizedTest(name = "{0}")
+  @ParameterizedTest
   @MethodSource("calls")
-  void aCallWhoseLastAttemptTimesOutStillNamesTheCause(String method, Consumer<KvClient> call)
+  void aCallWhoseLastAttemptTimesOutStillNamesTheCause(boolean servesMap, Consumer<KvClient> call)
       throws IOException {
-    var failing = new FailsOnceThenTimesOut(method, new AtomicBoolean());
+    var failing = new FailsOnceThenTimesOut(servesMap, new AtomicBoolean());
     try (var cluster = new FakeCluster()) {
       var options = KvClientOptions.to(cluster.node("a").address()).withDeadline(DEADLINE);
       try (var client =
@@ -99,24 +103,35 @@ class FailureHistoryTest {
   /// The first attempt's message may say that nothing was written, but the second may have written.
   @Test
   void aWriteInDoubtNamesNoEarlierFailure() throws IOException {
+    var errors =
+        new ConcurrentLinkedQueue<>(
+            List.of(
+                Errors.retry("OVERLOADED", 1, Map.of()),
+                Status.DEADLINE_EXCEEDED.asRuntimeException(),
+                // A wait beyond the deadline ends the call at once.
+                Errors.retry("NO_LEADER", 3_600_000, Map.of())));
     try (var cluster = new FakeCluster();
-        var client = cluster.client(DEADLINE, DEADLINE)) {
-      cluster.nodes.forEach(node -> node.always(FakeNode.doneButSilent()));
-      cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 1, Map.of())));
+        var client = cluster.client()) {
+      cluster.nodes.forEach(node -> node.always((_, call) -> call.onError(errors.remove())));
       assertThatThrownBy(() -> client.put("", KEY, KEY, Condition.NONE))
           .isInstanceOf(IndeterminateException.class)
+          .hasMessageContaining("did not answer in time")
           .hasMessageNotContaining("before that");
     }
   }
 
-  /// Ends the calls of one method before they are sent.
-  private record FailsOnceThenTimesOut(String name, AtomicBoolean hasFailed)
+  /// Ends calls before they are sent. It ends those of all methods, because a get travels in a
+  /// `Pipeline` call if the client is refreshing its map at that moment.
+  ///
+  /// @param servesMap whether requests for the map pass. They get a minute, so that the first
+  ///   attempt is made even if the machine has stalled beyond the deadline
+  private record FailsOnceThenTimesOut(boolean servesMap, AtomicBoolean hasFailed)
       implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      if (!name.equals(method.getBareMethodName())) {
-        return next.newCall(method, options);
+      if (servesMap && method.equals(KvGrpc.getClusterMapMethod())) {
+        return next.newCall(method, options.withDeadlineAfter(1, TimeUnit.MINUTES));
       }
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
