@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,10 @@ final class ChannelPool implements AutoCloseable {
   private final Duration attemptTimeout;
   private final Duration connectTimeout;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
+
+  /// Includes the connections of removed links that an attempt still uses.
+  private final Set<ManagedChannel> connections = ConcurrentHashMap.newKeySet();
+
   private final BatchingBarrier writeBarrier = new BatchingBarrier();
   private final TxnPacer<NodePipeline.Waiting> pacer = TxnPacer.of(NodePipeline::sendAll);
   private final ClusterIdVerifier verifier;
@@ -84,9 +89,15 @@ final class ChannelPool implements AutoCloseable {
       ManagedChannel connection,
       NodePipeline forwarding,
       NodePipeline direct,
-      AtomicReference<@Nullable Deadline> toSend) {
-    /// A request can be left unsent on a good connection, while a slow node takes no more calls.
-    /// But a channel can also call itself ready for ever without a connection (grpc-java 12958).
+      AtomicReference<@Nullable Deadline> toSend,
+      AtomicInteger references) {
+    /// Adds a reference for an attempt. Returns false if the link is already shut down.
+    boolean acquire() {
+      return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    /// A request can be left unsent on a good connection, if its time was up before it began. But a
+    /// channel can also call itself ready for ever without a connection (grpc-java 12958).
     boolean isWorthKeeping(Duration timeout) {
       toSend.compareAndSet(null, Deadline.in(timeout));
       Deadline end = toSend.get();
@@ -111,7 +122,7 @@ final class ChannelPool implements AutoCloseable {
     links.forEach((address, link) -> {
       if (!addresses.contains(address) && links.remove(address, link)) {
         verifier.disconnected(address);
-        link.connection().shutdown();
+        release(link);
       }
     });
   }
@@ -180,7 +191,7 @@ final class ChannelPool implements AutoCloseable {
       Duration timeout,
       String traceparent)
       throws AttemptException {
-    var link = link(target.address());
+    var link = acquire(target.address());
     try {
       NodePipeline node = link.to(target);
       R answer =
@@ -191,6 +202,8 @@ final class ChannelPool implements AutoCloseable {
       return answer;
     } catch (AttemptException e) {
       throw failed(e, target.address(), link);
+    } finally {
+      release(link);
     }
   }
 
@@ -201,15 +214,19 @@ final class ChannelPool implements AutoCloseable {
     if (verifier.needsConfirmation(target.address())) {
       confirm(target.address(), Deadline.in(deadline.remaining(attemptTimeout)));
     }
-    var link = link(target.address());
-    var tracker = new SendTracker();
-    var call =
-        ClientCalls.blockingV2ServerStreamingCall(
-            TracePropagator.withHeader(link.to(target).channel(), traces.sampled()),
-            method,
-            CallOptions.DEFAULT.withStreamTracerFactory(tracker),
-            request);
-    return new Answers<>(target.address(), link, tracker, call);
+    var link = acquire(target.address());
+    try {
+      var tracker = new SendTracker();
+      var call =
+          ClientCalls.blockingV2ServerStreamingCall(
+              TracePropagator.withHeader(link.to(target).channel(), traces.sampled()),
+              method,
+              CallOptions.DEFAULT.withStreamTracerFactory(tracker),
+              request);
+      return new Answers<>(target.address(), link, tracker, call);
+    } finally {
+      release(link); // A stream that has started outlives the shutdown of its connection.
+    }
   }
 
   /// A stream of answers from one node.
@@ -256,19 +273,40 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  private Link link(String address) throws AttemptException {
-    requireOpen();
-    var link = links.computeIfAbsent(address, this::connect);
-    if (end.get() != null) { // meanwhile, perhaps without having seen this connection
-      link.connection().shutdown();
+  /// The caller must release the link.
+  private Link acquire(String address) throws AttemptException {
+    while (true) {
+      requireOpen();
+      var link = links.computeIfAbsent(address, this::connect);
+      if (end.get() != null) {
+        // The pool has ended meanwhile, perhaps without having seen this connection.
+        endConnections();
+      } else if (link.acquire()) {
+        return link;
+      }
     }
-    return link;
+  }
+
+  /// The pool has one reference while a link is in `links`, and each attempt has one. The shutdown
+  /// waits for the last, because it could meet an attempt that is starting and leave it in doubt.
+  private void release(Link link) {
+    if (link.references().decrementAndGet() == 0) {
+      link.connection().shutdown();
+      connections.remove(link.connection());
+    }
+  }
+
+  private void remove(String address, Link link) {
+    if (links.remove(address, link)) {
+      release(link);
+    }
   }
 
   private Link connect(String address) {
     var forbidding = new Metadata();
     forbidding.put(NO_FORWARD, "1");
     var connection = connecting.apply(address).build();
+    connections.add(connection);
     var channel = ClientInterceptors.intercept(connection, epochs, verifier);
     return new Link(
         connection,
@@ -280,7 +318,8 @@ final class ChannelPool implements AutoCloseable {
             attemptTimeout,
             writeBarrier,
             pacer),
-        new AtomicReference<>(Deadline.in(connectTimeout)));
+        new AtomicReference<>(Deadline.in(connectTimeout)),
+        new AtomicInteger(1));
   }
 
   private AttemptException failed(AttemptException e, String address, Link link) {
@@ -289,8 +328,7 @@ final class ChannelPool implements AutoCloseable {
     }
     if (e.failure().reason().equals(AttemptFailure.WRONG_CLUSTER)) {
       // The name may have other addresses, which only a new connection can reach.
-      links.remove(address, link);
-      link.connection().shutdown();
+      remove(address, link);
       if (verifier.isEndpoint(address) && asksEndpoints.compareAndSet(false, true)) {
         DaemonThreads.start("ringhold-endpoints", this::endIfReplaced);
       }
@@ -301,18 +339,17 @@ final class ChannelPool implements AutoCloseable {
     }
     // gRPC would wait longer and longer before it connects again; a new channel tries at once, when
     // we decide to.
-    if (!link.isWorthKeeping(connectTimeout) && links.remove(address, link)) {
-      link.connection().shutdown();
+    if (!link.isWorthKeeping(connectTimeout)) {
+      remove(address, link);
     }
     return e;
   }
 
-  /// Calls that are under way may finish, because cutting them off would leave them in doubt.
   private void endIfReplaced() {
     try {
       if (verifier.haveEndpointsLeft()
           && end.compareAndSet(null, AttemptFailure.OF_OTHER_CLUSTER)) {
-        retain(Set.of());
+        endConnections();
       }
     } finally {
       asksEndpoints.set(false);
@@ -322,6 +359,16 @@ final class ChannelPool implements AutoCloseable {
   @Override
   public void close() {
     end.set(AttemptFailure.CLOSED);
-    links.values().forEach(link -> link.connection().shutdownNow());
+    endConnections();
+  }
+
+  /// Unless the client is closed, calls that are under way may finish, because cutting them off
+  /// would leave them in doubt.
+  private void endConnections() {
+    if (isReplaced()) {
+      retain(Set.of());
+    } else {
+      connections.forEach(ManagedChannel::shutdownNow);
+    }
   }
 }

@@ -2,26 +2,37 @@ package io.ringhold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
 import io.grpc.ForwardingChannelBuilder2;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.ringhold.api.v1.ClusterMapRequest;
+import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ChannelPoolTest {
+  private static final Duration AMPLE = Duration.ofMinutes(1);
+
   @Test
   void aSlowHandshakeOutlivesTheAttemptThatBeganIt() throws Exception {
     try (var silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
@@ -39,6 +50,69 @@ class ChannelPoolTest {
   void aChannelThatStaysReadyAndSendsNothingIsReplacedWhenItsTimeIsUp() {
     assertThat(connectionsForTwoAttempts(EverReady::builder, Duration.ZERO)).isEqualTo(2);
     assertThat(connectionsForTwoAttempts(EverReady::builder, Duration.ofHours(1))).isOne();
+  }
+
+  @Test
+  void aConnectionThatIsGivenUpWhileAnAttemptStartsServesItAndThenEnds() throws Exception {
+    var onStream = new OnStreamCreated();
+    try (var cluster = new FakeCluster();
+        var channels = pool(address -> FakeCluster.connecting(address).intercept(onStream))) {
+      FakeNode node = cluster.node("a");
+      var target = new RpcTarget(node.address(), false);
+      var request = ClusterMapRequest.getDefaultInstance();
+      var _ = channels.call(target, KvGrpc.getClusterMapMethod(), request, AMPLE);
+      onStream.action = () -> channels.retain(Set.of());
+
+      var map = channels.call(target, KvGrpc.getClusterMapMethod(), request, AMPLE);
+
+      assertThat(map.getCluster()).isEqualTo("fake");
+      await().atMost(AMPLE).until(() -> node.connections.get() == 0);
+    }
+  }
+
+  @Test
+  void closingEndsAnAttemptOnAConnectionThatWasGivenUp() throws Exception {
+    try (var cluster = new FakeCluster()) {
+      var channels = pool(FakeCluster::connecting);
+      FakeNode node = cluster.node("a");
+      node.next((_, _) -> {
+        channels.retain(Set.of());
+        channels.close();
+      });
+      var target = new RpcTarget(node.address(), false);
+
+      assertThatThrownBy(() ->
+              channels.call(target, KvGrpc.getGetMethod(), GetRequest.getDefaultInstance(), AMPLE))
+          .hasMessageContaining("shutdownNow invoked");
+    }
+  }
+
+  private static ChannelPool pool(Function<String, ManagedChannelBuilder<?>> connecting) {
+    return new ChannelPool(
+        connecting, List.of(), new EpochInterceptor(), TracePropagator.NONE, AMPLE, AMPLE);
+  }
+
+  /// Runs an action after gRPC has chosen the connection for a call, and before it uses it.
+  private static final class OnStreamCreated extends ClientStreamTracer.Factory
+      implements ClientInterceptor {
+    volatile Runnable action = () -> {};
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      return next.newCall(method, options.withStreamTracerFactory(this));
+    }
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      return new ClientStreamTracer() {
+        @Override
+        public void streamCreated(Attributes connection, Metadata sameHeaders) {
+          action.run();
+        }
+      };
+    }
   }
 
   private static int connectionsForTwoAttempts(
