@@ -140,7 +140,7 @@ func (s Store[V]) update(ctx context.Context, key string, initial *string, chang
 		// A put that the deadline cuts off would turn a clear failure into a doubt.
 		pause := pauses.next(0)
 		if time.Until(deadline) < pause+2*time.Since(began) {
-			message := fmt.Sprintf("others changed %q in each of the %d runs of the update, so it wrote nothing; allow more time, or use Increment for a counter", s.keys.absolute(key), runs)
+			message := fmt.Sprintf("others changed %q during every run of the update (%d in all), so it wrote nothing; allow more time, or use Increment for a counter", s.keys.absolute(key), runs)
 			return none, failure{reason: NotApplied, message: message}.as(ErrUnavailable, context.DeadlineExceeded)
 		}
 		sleep(ctx, pause)

@@ -19,6 +19,7 @@
 //                                  client's: then the client should ask for the ClusterMap again.
 //   ringhold-no-forward  request   With any value, the node does not forward the request. If it cannot answer itself, it refuses with
 //                                  NOT_LEADER or another reason that is safe to retry. For clients that find the leader themselves.
+//                                  It does not apply to scans.
 //   ringhold-store-id    request   The id of the disk that the request is for, as Admin.Status returns it. A node with another disk refuses
 //                                  with NOT_READY. Nodes use it among themselves.
 //   ringhold-cluster-id  request   The id of the cluster that the request is for, as ClusterMap returns it. A node of another

@@ -287,8 +287,8 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /// The pool has one reference while a link is in `links`, and each attempt has one. The shutdown
-  /// waits for the last, because it could meet an attempt that is starting and leave it in doubt.
+  /// The pool has one reference while a link is in `links`, and each attempt has one. The last
+  /// release shuts the connection down. An earlier shutdown could leave a new attempt in doubt.
   private void release(Link link) {
     if (link.references().decrementAndGet() == 0) {
       link.connection().shutdown();
@@ -362,8 +362,8 @@ final class ChannelPool implements AutoCloseable {
     endConnections();
   }
 
-  /// Unless the client is closed, calls that are under way may finish, because cutting them off
-  /// would leave them in doubt.
+  /// If the cluster was replaced, running calls may finish, so that none is left in doubt. Closing
+  /// the client cancels them.
   private void endConnections() {
     if (isReplaced()) {
       retain(Set.of());

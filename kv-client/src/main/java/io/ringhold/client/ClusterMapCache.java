@@ -33,8 +33,8 @@ final class ClusterMapCache {
   private final Set<String> formerMembers = new HashSet<>();
   private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
 
-  /// Each address has a history. Callers share it, because a caller that has waited for another's
-  /// fetch may time out before it learns why the node fails.
+  /// The recent failures of each address. Callers share them, so that a caller that times out while
+  /// it waits for another caller's fetch can still name the cause.
   private final Map<String, FailureHistory> histories = new ConcurrentHashMap<>();
 
   private volatile boolean reached;
