@@ -44,7 +44,7 @@ final class ChannelPool implements AutoCloseable {
   private final Duration connectTimeout;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
 
-  /// Includes the connections of removed links that an attempt still uses.
+  /// Includes the connections of removed links that an attempt or a stream may still use.
   private final Set<ManagedChannel> connections = ConcurrentHashMap.newKeySet();
 
   private final BatchingBarrier writeBarrier = new BatchingBarrier();
@@ -292,7 +292,6 @@ final class ChannelPool implements AutoCloseable {
   private void release(Link link) {
     if (link.references().decrementAndGet() == 0) {
       link.connection().shutdown();
-      connections.remove(link.connection());
     }
   }
 
@@ -306,6 +305,7 @@ final class ChannelPool implements AutoCloseable {
     var forbidding = new Metadata();
     forbidding.put(NO_FORWARD, "1");
     var connection = connecting.apply(address).build();
+    connections.removeIf(ManagedChannel::isTerminated);
     connections.add(connection);
     var channel = ClientInterceptors.intercept(connection, epochs, verifier);
     return new Link(

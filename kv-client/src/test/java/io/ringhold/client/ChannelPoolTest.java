@@ -19,6 +19,7 @@ import io.grpc.MethodDescriptor;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.WatchRequest;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -84,6 +85,23 @@ class ChannelPoolTest {
       assertThatThrownBy(() ->
               channels.call(target, KvGrpc.getGetMethod(), GetRequest.getDefaultInstance(), AMPLE))
           .hasMessageContaining("shutdownNow invoked");
+    }
+  }
+
+  @Test
+  void closingEndsAStreamOnAConnectionThatWasGivenUp() throws Exception {
+    try (var cluster = new FakeCluster()) {
+      FakeNode node = cluster.node("a");
+      var target = new RpcTarget(node.address(), false);
+      try (var channels = pool(FakeCluster::connecting)) {
+        var request = WatchRequest.getDefaultInstance();
+        var watch = channels.stream(target, KvGrpc.getWatchMethod(), request, Deadline.in(AMPLE));
+        assertThat(watch.next(AMPLE)).isNotNull();
+        channels.retain(Set.of());
+        assertThat(node.connections).hasValue(1);
+      }
+
+      await().atMost(AMPLE).until(() -> node.connections.get() == 0);
     }
   }
 
