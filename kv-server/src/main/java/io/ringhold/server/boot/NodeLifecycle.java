@@ -1,6 +1,5 @@
 package io.ringhold.server.boot;
 
-import io.quarkus.runtime.ApplicationLifecycleManager;
 import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
@@ -50,7 +49,7 @@ public class NodeLifecycle {
 
   void onStart(@Observes StartupEvent event) {
     if (LaunchMode.current() == LaunchMode.NORMAL) {
-      ApplicationLifecycleManager.setDefaultExitCodeHandler(NodeLifecycle::end);
+      ProcessExit.install();
     }
     health.serving(false);
     // Founding waits for the other nodes, and they ask this one through its services: so not on
@@ -76,14 +75,6 @@ public class NodeLifecycle {
   private static void refuse(String why) {
     System.err.println("ringhold: " + why);
     Quarkus.asyncExit(EXIT_REFUSED);
-  }
-
-  /// Everything is closed. Without this the exit code after SIGTERM would be 143, as if the node
-  /// had not stopped in order.
-  private static void end(int exitCode) {
-    System.out.flush();
-    System.err.flush();
-    Runtime.getRuntime().halt(exitCode);
   }
 
   /// Before the time for which a stopping node stays open, unready. Calls that still come to it are
