@@ -8,18 +8,25 @@ import io.quarkus.runtime.ApplicationLifecycleManager;
 final class ProcessExit {
   private ProcessExit() {}
 
-  /// Call this on the main thread, which Quarkus gives the exit code when everything is closed.
+  /// Call this before the node opens its data, and on the main thread: Quarkus runs the exit
+  /// handler there after it has closed everything.
   static void install() {
-    // System.exit would block for ever, because a signal has already begun the JVM's shutdown.
-    ApplicationLifecycleManager.setDefaultExitCodeHandler(exitCode -> {
-      System.out.flush();
-      System.err.flush();
-      Runtime.getRuntime().halt(exitCode);
-    });
+    ApplicationLifecycleManager.setDefaultExitCodeHandler(ProcessExit::halt);
     // The JVM exits with its own code as soon as all hooks have ended. Quarkus' hook can end before
     // the main thread has called the handler, so this hook waits for that thread.
     Thread main = Thread.currentThread();
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> Uninterruptibles.joinUninterruptibly(main), "exit"));
+    var hook = new Thread(() -> Uninterruptibles.joinUninterruptibly(main), "exit");
+    try {
+      Runtime.getRuntime().addShutdownHook(hook);
+    } catch (IllegalStateException _) {
+      halt(0); // The signal has already come, and there is nothing to close yet.
+    }
+  }
+
+  /// Uses halt, because System.exit blocks for ever after a signal.
+  private static void halt(int exitCode) {
+    System.out.flush();
+    System.err.flush();
+    Runtime.getRuntime().halt(exitCode);
   }
 }

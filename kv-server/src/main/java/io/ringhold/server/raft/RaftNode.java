@@ -18,6 +18,7 @@ import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.ratis.RaftCallFilter;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RaftNodeHooks;
+import io.ringhold.server.raft.ratis.RaftServerStarter;
 import io.ringhold.server.raft.ratis.RaftSettings;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.reads.TermConfirmation;
@@ -213,7 +214,7 @@ public final class RaftNode implements AutoCloseable {
                 conflicts));
     this.locals = new ReplicaRegistry(group -> new ReplicaLifecycle(group, tasks, aside));
     var supervisor = new ReplicaSupervisor(options.logs());
-    server.start();
+    RaftServerStarter.start(server, options.raftHost(), options.raftPort());
     clocks.start();
     watching.every(timing().watchdogPeriod(), watchdog::poll);
     watching.every(

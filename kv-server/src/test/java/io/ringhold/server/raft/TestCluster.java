@@ -252,7 +252,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  private int port(String name) {
+  int port(String name) {
     return Objects.requireNonNull(ports.get(name));
   }
 
