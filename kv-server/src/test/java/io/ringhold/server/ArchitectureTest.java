@@ -201,6 +201,11 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("javax.script..");
 
+  /// `ProcessExit` says why, and what to call instead.
+  @ArchTest
+  static final ArchRule nobodyCallsSystemExit =
+      noClasses().should().callMethod(System.class, "exit", int.class);
+
   /// Two would look at the disk at different moments: the one would still let writes in when the
   /// other has given up the ballast.
   @ArchTest

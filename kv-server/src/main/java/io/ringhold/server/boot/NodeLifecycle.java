@@ -1,13 +1,10 @@
 package io.ringhold.server.boot;
 
 import io.quarkus.runtime.LaunchMode;
-import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
-import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.kv.GrpcHealthStatus;
-import io.ringhold.server.failure.Causes;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
@@ -15,8 +12,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// the gRPC services answer NOT_READY until it serves.
 @ApplicationScoped
 public class NodeLifecycle {
-  private static final Logger LOG = System.getLogger(NodeLifecycle.class.getName());
-  static final int EXIT_REFUSED = 1;
-
   private final NodeHolder holder = new NodeHolder();
   private final GrpcHealthStatus health;
   private final NodeBoot boot;
-  private @Nullable Thread booting;
+  private @Nullable BootThread booting;
 
   NodeLifecycle(
       ServerConfig config,
@@ -38,7 +30,7 @@ public class NodeLifecycle {
       Optional<Certificates> certificates,
       GrpcHealthStatus health) {
     this.health = health;
-    this.boot = new NodeBoot(config, timing, certificates, holder, NodeLifecycle::refuse);
+    this.boot = new NodeBoot(config, timing, certificates, holder, ProcessExit::stopAndFail);
   }
 
   @Produces
@@ -54,27 +46,14 @@ public class NodeLifecycle {
     health.serving(false);
     // Founding waits for the other nodes, and they ask this one through its services: so not on
     // this thread.
-    booting = Thread.ofPlatform().name("boot").start(this::bootOrExit);
-  }
-
-  private void bootOrExit() {
-    try {
-      boot.run();
-      health.serving(true);
-    } catch (StartRefused e) {
-      refuse(e.why());
-    } catch (InterruptedException _) {
-      LOG.log(Level.INFO, "stopped while starting");
-    } catch (Throwable e) { // an Error, too, must not leave a process that serves nothing
-      LOG.log(Level.DEBUG, "start failed", e);
-      refuse("the node does not start: " + Causes.withContext(e));
-    }
-  }
-
-  /// One line that tools show to people, and no stack trace.
-  private static void refuse(String why) {
-    System.err.println("ringhold: " + why);
-    Quarkus.asyncExit(EXIT_REFUSED);
+    booting =
+        new BootThread(
+            () -> {
+              boot.run();
+              health.serving(true);
+            },
+            ProcessExit::stopAndFail);
+    booting.start();
   }
 
   /// Before the time for which a stopping node stays open, unready. Calls that still come to it are
@@ -86,8 +65,7 @@ public class NodeLifecycle {
 
   void onStop(@Observes ShutdownEvent event) throws InterruptedException {
     if (booting != null) {
-      booting.interrupt();
-      booting.join();
+      booting.stop();
       health.serving(false);
       boot.stop();
     }

@@ -32,10 +32,9 @@ public class PortCheck {
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress(config.host(), port));
     } catch (IOException e) {
-      System.err.printf(
-          "ringhold: cannot listen on %s:%d (%s): %s. Stop the program that does, or set another port%n",
-          config.host(), port, setting, e.getMessage());
-      System.exit(NodeLifecycle.EXIT_REFUSED);
+      throw ProcessExit.refuseStart(
+          "cannot listen on %s:%d (%s): %s. Stop the program that uses this port, or set another one"
+              .formatted(config.host(), port, setting, e.getMessage()));
     }
   }
 }

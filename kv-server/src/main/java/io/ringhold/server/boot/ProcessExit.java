@@ -2,11 +2,32 @@ package io.ringhold.server.boot;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.quarkus.runtime.ApplicationLifecycleManager;
+import io.quarkus.runtime.Quarkus;
+import org.jspecify.annotations.Nullable;
 
 /// Ends the process with Quarkus' exit code, which is 0 after SIGTERM. The JVM's own code would be
 /// 143, as if the node had not stopped in order.
+///
+/// The server never calls System.exit. During the start it would deadlock, because Quarkus'
+/// shutdown waits for the start to end. Later it would exit with 0, whatever code it was given.
 final class ProcessExit {
+  private static final int REFUSED = 1;
+
   private ProcessExit() {}
+
+  /// Says why in one line and ends the process at once, so call it only before the node opens its
+  /// data. It never returns: the result only lets a caller write `throw`.
+  static AssertionError refuseStart(@Nullable String why) {
+    System.err.println("ringhold: " + why);
+    halt(REFUSED);
+    return new AssertionError(why);
+  }
+
+  /// Says why in one line, and lets Quarkus close everything before the process ends.
+  static void stopAndFail(String why) {
+    System.err.println("ringhold: " + why);
+    Quarkus.asyncExit(REFUSED);
+  }
 
   /// Call this before the node opens its data, and on the main thread: Quarkus runs the exit
   /// handler there after it has closed everything.
@@ -19,11 +40,11 @@ final class ProcessExit {
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException _) {
-      halt(0); // The signal has already come, and there is nothing to close yet.
+      // The JVM takes no hook once a signal has begun its shutdown. Nothing has to be closed yet.
+      halt(0);
     }
   }
 
-  /// Uses halt, because System.exit blocks for ever after a signal.
   private static void halt(int exitCode) {
     System.out.flush();
     System.err.flush();

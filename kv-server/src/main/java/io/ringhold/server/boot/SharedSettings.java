@@ -10,7 +10,6 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Produces the beans that the whole node shares: [Timing], the optional TLS certificates and the
 /// trusted token issuers. They are loaded before anybody can connect.
@@ -23,7 +22,7 @@ public class SharedSettings {
     try {
       return new Timing(config.timeoutScale());
     } catch (IllegalArgumentException e) {
-      throw exit(e.getMessage(), e);
+      throw ProcessExit.refuseStart(e.getMessage());
     }
   }
 
@@ -47,14 +46,8 @@ public class SharedSettings {
                 PlaintextPolicy.of(config.plaintext()),
                 timing);
           } catch (StartRefused e) {
-            throw exit(e.why(), e);
+            throw ProcessExit.refuseStart(e.why());
           }
         });
-  }
-
-  private static RuntimeException exit(@Nullable String why, Exception cause) {
-    System.err.println("ringhold: " + why);
-    System.exit(NodeLifecycle.EXIT_REFUSED);
-    return new IllegalStateException(cause);
   }
 }

@@ -28,10 +28,7 @@ public final class TelemetrySettings implements ConfigSourceFactory {
           new PropertiesConfigSource(settings, "telemetry", WebTls.ABOVE_APPLICATION_PROPERTIES));
     } catch (StartRefused e) {
       // Quarkus would say it with a stack trace.
-      System.err.println("ringhold: " + e.why());
-      System.err.flush();
-      Runtime.getRuntime().halt(NodeLifecycle.EXIT_REFUSED);
-      return List.of();
+      throw ProcessExit.refuseStart(e.why());
     }
   }
 

@@ -24,9 +24,7 @@ public final class WebTls implements ConfigSourceFactory {
       // Quarkus, which reads them first, would say it with a stack trace.
       Certificates.requireUsable(LiteralConfigValues.path("ringhold.tls-dir", directory));
     } catch (StartRefused e) {
-      System.err.println("ringhold: " + e.why());
-      System.err.flush();
-      Runtime.getRuntime().halt(NodeLifecycle.EXIT_REFUSED);
+      throw ProcessExit.refuseStart(e.why());
     }
     Map<String, String> settings =
         Map.of(

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class TakenPortTest {
-  /// Without the protection, Ratis ends the JVM of this test.
+  /// Without `RaftServerStarter`, Ratis ends the JVM of this test.
   @Test
   void aNodeWhoseRaftPortIsTakenFailsToStartAndNamesThePort(@TempDir Path root) throws IOException {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of());
@@ -22,5 +23,8 @@ class TakenPortTest {
           .isThrownBy(() -> cluster.startEmpty("node-0"))
           .withMessageContaining("cannot listen on 127.0.0.1:" + taken.getLocalPort());
     }
+    assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler()))
+        .as("the handler of uncaught exceptions")
+        .doesNotContain("org.apache.ratis");
   }
 }

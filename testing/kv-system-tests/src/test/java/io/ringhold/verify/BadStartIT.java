@@ -70,6 +70,11 @@ class BadStartIT {
           "a sample ratio that is no number",
           "from 0 to 1",
           environment -> environment.put("RINGHOLD_TRACING_SAMPLE_RATIO", "half"));
+      refuses(
+          cluster,
+          "a timeout scale that is too large",
+          "timeout-scale",
+          environment -> environment.put("RINGHOLD_TIMEOUT_SCALE", "2"));
 
       away.stop();
       Path others = away.dataDirectory();

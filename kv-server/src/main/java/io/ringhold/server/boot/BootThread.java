@@ -1,0 +1,49 @@
+package io.ringhold.server.boot;
+
+import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.failure.Causes;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.function.Consumer;
+
+/// Runs the start of the node, and tells a start that failed from one that was asked to stop.
+final class BootThread {
+  private static final Logger LOG = System.getLogger(BootThread.class.getName());
+
+  interface Boot {
+    void run() throws Exception;
+  }
+
+  private final Thread thread;
+  private volatile boolean isStopping;
+
+  BootThread(Boot boot, Consumer<String> onFailure) {
+    this.thread = Thread.ofPlatform().name("boot").unstarted(() -> run(boot, onFailure));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  void stop() throws InterruptedException {
+    isStopping = true;
+    thread.interrupt();
+    thread.join();
+  }
+
+  private void run(Boot boot, Consumer<String> onFailure) {
+    try {
+      boot.run();
+    } catch (Throwable e) { // An Error, too, must not leave a process that serves nothing.
+      LOG.log(Level.DEBUG, "the start has ended", e);
+      // An interrupt has many forms. For example, it closes the file that is being read.
+      if (isStopping) {
+        LOG.log(Level.INFO, "stopped while starting");
+      } else if (e instanceof StartRefused refused) {
+        onFailure.accept(refused.why());
+      } else {
+        onFailure.accept("the node does not start: " + Causes.withContext(e));
+      }
+    }
+  }
+}
