@@ -204,7 +204,11 @@ class ArchitectureTest {
   /// `ProcessExit` says why, and what to call instead.
   @ArchTest
   static final ArchRule nobodyCallsSystemExit =
-      noClasses().should().callMethod(System.class, "exit", int.class);
+      noClasses()
+          .should()
+          .callMethod(System.class, "exit", int.class)
+          .orShould()
+          .callMethod(Runtime.class, "exit", int.class);
 
   /// Two would look at the disk at different moments: the one would still let writes in when the
   /// other has given up the ballast.

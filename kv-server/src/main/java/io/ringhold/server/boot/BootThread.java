@@ -35,10 +35,10 @@ final class BootThread {
     try {
       boot.run();
     } catch (Throwable e) { // An Error, too, must not leave a process that serves nothing.
-      LOG.log(Level.DEBUG, "the start has ended", e);
-      // An interrupt has many forms. For example, it closes the file that is being read.
+      LOG.log(Level.DEBUG, "the start did not complete", e);
+      // An interrupt can surface as any exception, such as ClosedByInterruptException.
       if (isStopping) {
-        LOG.log(Level.INFO, "stopped while starting");
+        LOG.log(Level.INFO, "stopped while starting: " + Causes.withContext(e));
       } else if (e instanceof StartRefused refused) {
         onFailure.accept(refused.why());
       } else {

@@ -5,11 +5,11 @@ import io.quarkus.runtime.ApplicationLifecycleManager;
 import io.quarkus.runtime.Quarkus;
 import org.jspecify.annotations.Nullable;
 
-/// Ends the process with Quarkus' exit code, which is 0 after SIGTERM. The JVM's own code would be
-/// 143, as if the node had not stopped in order.
+/// Ends the process: with 1 if the node must not run, and with 0 after SIGTERM. The JVM's own code
+/// for that signal would be 143, as if the node had not stopped in order.
 ///
-/// The server never calls System.exit. During the start it would deadlock, because Quarkus'
-/// shutdown waits for the start to end. Later it would exit with 0, whatever code it was given.
+/// The server never calls System.exit. While Quarkus starts, that call would deadlock, because
+/// Quarkus' shutdown waits for the start. After [#install] it would always give the code 0.
 final class ProcessExit {
   private static final int REFUSED = 1;
 

@@ -3,6 +3,7 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.ringhold.server.raft.ratis.RaftServerStarter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,6 +26,6 @@ class TakenPortTest {
     }
     assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler()))
         .as("the handler of uncaught exceptions")
-        .doesNotContain("org.apache.ratis");
+        .contains(RaftServerStarter.class.getName());
   }
 }

@@ -2,19 +2,22 @@ package io.ringhold.server.raft.ratis;
 
 import io.ringhold.server.failure.Causes;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ExitUtils;
 
-/// Starts Ratis' server, and throws if another program has taken its port since the node checked
-/// it. Ratis would call System.exit and deadlock, because the node's shutdown waits for this
+/// Starts Ratis' server, and throws if another program took its port after `PortCheck` found it
+/// free. Ratis would call System.exit and deadlock, because the node's shutdown waits for this
 /// thread.
 public final class RaftServerStarter {
+  private static final Logger LOG = System.getLogger(RaftServerStarter.class.getName());
+
   static {
-    // The switch applies to the whole process. Its first use installs a handler for uncaught
-    // exceptions that logs "Terminating" although nothing ends, so the earlier handler is put back.
-    Thread.UncaughtExceptionHandler earlier = Thread.getDefaultUncaughtExceptionHandler();
+    // This call applies to the whole process. It also installs Ratis' handler for uncaught
+    // exceptions, which would log "Terminating" although the process goes on.
     ExitUtils.disableSystemExit();
-    Thread.setDefaultUncaughtExceptionHandler(earlier);
+    Thread.setDefaultUncaughtExceptionHandler(RaftServerStarter::logUncaught);
   }
 
   private RaftServerStarter() {}
@@ -28,5 +31,9 @@ public final class RaftServerStarter {
               .formatted(host, port, Causes.message(e)),
           e);
     }
+  }
+
+  private static void logUncaught(Thread thread, Throwable failure) {
+    LOG.log(Level.ERROR, "an uncaught exception has ended the thread " + thread.getName(), failure);
   }
 }
