@@ -210,6 +210,12 @@ class ArchitectureTest {
           .orShould()
           .callMethod(Runtime.class, "exit", int.class);
 
+  /// Ratis passes each follower's appends through the common pool, which has one thread on a small
+  /// machine. Long work there would stop the replication of all shards.
+  @ArchTest
+  static final ArchRule nobodyUsesParallelStreams =
+      noClasses().should().callMethodWhere(target(nameMatching("parallel|parallelStream")));
+
   /// Two would look at the disk at different moments: the one would still let writes in when the
   /// other has given up the ballast.
   @ArchTest

@@ -67,7 +67,10 @@ final class DiskRollbackCheck implements AutoCloseable {
       detector.finding().join().write(data.root());
       return false;
     }
-    var _ = detector.finding().thenAcceptAsync(marker -> storeAndStop(marker, stop));
+    var _ =
+        detector
+            .finding()
+            .thenAcceptAsync(marker -> storeAndStop(marker, stop), Thread::startVirtualThread);
     return true;
   }
 

@@ -578,14 +578,23 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     firewall.heal();
-    running.keySet().parallelStream()
-        .forEach(name -> {
+    // Ratis passes each follower's appends through the common pool. A parallel stream would block
+    // that pool for seconds, and with it the clusters of all other tests.
+    CompletableFuture.allOf(
+            running.keySet().stream().map(this::stopOnOwnThread).toArray(CompletableFuture[]::new))
+        .join();
+    firewall.close();
+  }
+
+  private CompletableFuture<Void> stopOnOwnThread(String name) {
+    return CompletableFuture.runAsync(
+        () -> {
           try {
             stop(name);
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
-        });
-    firewall.close();
+        },
+        Thread.ofPlatform().name("stop-" + name)::start);
   }
 }
