@@ -104,6 +104,7 @@ public final class DataDirectory implements AutoCloseable {
     Path file = root.resolve(IDENTITY);
     if (!Files.exists(file)) {
       requireEmpty(root);
+      LeftoverFiles.deleteIn(root);
       String storeId = newStoreId();
       ChecksummedFile.write(
           file, List.of(HEADER, "cluster=" + cluster, "node=" + node, "store=" + storeId));
@@ -121,13 +122,14 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static void requireEmpty(Path root) throws IOException, StartRefused {
-    String foreign =
-        DirectoryTrees.children(root).stream()
-            .map(child -> child.getFileName().toString())
-            .filter(name -> !HARMLESS.contains(name))
-            .sorted()
-            .limit(3)
-            .collect(Collectors.joining(", "));
+    List<String> names = new ArrayList<>();
+    for (Path child : DirectoryTrees.children(root)) {
+      String name = child.getFileName().toString();
+      if (!HARMLESS.contains(name) && !LeftoverFiles.includes(child)) {
+        names.add(name);
+      }
+    }
+    String foreign = names.stream().sorted().limit(3).collect(Collectors.joining(", "));
     if (!foreign.isEmpty()) {
       throw new StartRefused(
           "the data directory %s has no identity file but is not empty (%s ...). Nothing was touched: give the node an empty directory, or put the identity file back"

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,8 +81,32 @@ class DataDirectoryTest {
   void dataWithoutAnIdentityIsNeverTakenForANewDisk() throws Exception {
     storeId("shop", "node-0");
     Files.createDirectories(root.resolve("shards"));
+    ChecksummedFile.write(root.resolve("cluster"), List.of("ringhold cluster 1"));
     Files.delete(root.resolve("identity"));
     assertRefused("put the identity file back");
+    assertThat(root.resolve("cluster")).exists();
+  }
+
+  @Test
+  void aDirectoryThatWasEmptiedUnderARunningNodeIsANewDisk() throws Exception {
+    String old = storeId("shop", "node-0");
+    var marks = DiskMarks.under(root, InstantSource.system(), new Random(1));
+    Files.delete(root.resolve("identity"));
+    marks.advance();
+    new Ballast(root).fill();
+    ChecksummedFile.write(root.resolve("cluster"), List.of("ringhold cluster 1"));
+    Files.createFile(root.resolve("replicas.new"));
+
+    assertThat(storeId("shop", "node-0")).isNotEqualTo(old);
+    assertThat(DirectoryTrees.children(root))
+        .containsExactlyInAnyOrder(root.resolve("identity"), root.resolve("lock"));
+  }
+
+  @Test
+  void aForeignFileWithTheNameOfOneOfOursIsRefusedAndLeftAlone() throws Exception {
+    Files.writeString(Files.createDirectories(root).resolve("marks"), "Ada: A+");
+    assertRefused("not empty (marks ...)");
+    assertThat(root.resolve("marks")).hasContent("Ada: A+");
   }
 
   @ParameterizedTest

@@ -1,0 +1,52 @@
+package io.ringhold.server.disk;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/// The files that a running node writes again after its data directory was emptied. They hold no
+/// user data and no vote, so a directory that has nothing else counts as an empty disk.
+final class LeftoverFiles {
+  private static final Logger LOG = System.getLogger(LeftoverFiles.class.getName());
+  private static final Pattern NAME = Pattern.compile("(ballast|cluster|marks|replicas)(\\.new)?");
+  private static final byte[] HEADER = "ringhold ".getBytes(US_ASCII);
+
+  private LeftoverFiles() {}
+
+  /// Checks the first bytes as well, because another program's file may have the same name. The
+  /// ballast consists of zeros, and a file whose write was cut short may be empty.
+  static boolean includes(Path file) throws IOException {
+    String name = file.getFileName().toString();
+    if (!NAME.matcher(name).matches() || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] first = in.readNBytes(HEADER.length);
+      boolean mayBeBlank = name.equals("ballast") || name.endsWith(".new");
+      return Arrays.equals(first, HEADER)
+          || (mayBeBlank && Arrays.equals(first, new byte[first.length]));
+    }
+  }
+
+  /// Syncs the directory, so that no power cut brings the files back beside a new identity.
+  static void deleteIn(Path root) throws IOException {
+    for (Path child : DirectoryTrees.children(root)) {
+      if (includes(child)) {
+        LOG.log(
+            Level.WARNING,
+            "the data directory was emptied while a node ran, so its data is gone; deleting {0}, which that node left behind",
+            child);
+        Files.delete(child);
+      }
+    }
+    DirectoryTrees.force(root);
+  }
+}
