@@ -6,7 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.function.Consumer;
 
-/// Runs the start of the node, and tells a start that failed from one that was asked to stop.
+/// Starts the node on its own thread, and reports a failure unless [#stop] was called first.
 final class BootThread {
   private static final Logger LOG = System.getLogger(BootThread.class.getName());
 

@@ -8,22 +8,23 @@ import org.jspecify.annotations.Nullable;
 /// Ends the process: with 1 if the node must not run, and with 0 after SIGTERM. The JVM's own code
 /// for that signal would be 143, as if the node had not stopped in order.
 ///
-/// The server never calls System.exit. While Quarkus starts, that call would deadlock, because
-/// Quarkus' shutdown waits for the start. After [#install] it would always give the code 0.
+/// Use [#refuseStart] or [#stopAndFail], never System.exit. While Quarkus starts, System.exit
+/// deadlocks, because Quarkus' shutdown waits for the start. After [#install], even System.exit(1)
+/// exits with 0, which hides the failure.
 final class ProcessExit {
   private static final int REFUSED = 1;
 
   private ProcessExit() {}
 
-  /// Says why in one line and ends the process at once, so call it only before the node opens its
-  /// data. It never returns: the result only lets a caller write `throw`.
+  /// Prints the reason and halts without closing anything, so call it only before the node opens
+  /// its data. It never returns: the return type only lets a caller write `throw`.
   static AssertionError refuseStart(@Nullable String why) {
     System.err.println("ringhold: " + why);
     halt(REFUSED);
     return new AssertionError(why);
   }
 
-  /// Says why in one line, and lets Quarkus close everything before the process ends.
+  /// Prints the reason, and lets Quarkus close everything before the process ends.
   static void stopAndFail(String why) {
     System.err.println("ringhold: " + why);
     Quarkus.asyncExit(REFUSED);

@@ -14,8 +14,8 @@ public final class RaftServerStarter {
   private static final Logger LOG = System.getLogger(RaftServerStarter.class.getName());
 
   static {
-    // This call applies to the whole process. It also installs Ratis' handler for uncaught
-    // exceptions, which would log "Terminating" although the process goes on.
+    // disableSystemExit affects the whole process. It also installs Ratis' handler for uncaught
+    // exceptions, which logs "Terminating" although the process goes on, so that is replaced.
     ExitUtils.disableSystemExit();
     Thread.setDefaultUncaughtExceptionHandler(RaftServerStarter::logUncaught);
   }
