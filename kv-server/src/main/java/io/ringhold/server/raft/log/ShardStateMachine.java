@@ -1,5 +1,7 @@
 package io.ringhold.server.raft.log;
 
+import io.ringhold.server.raft.ratis.Transport;
+import java.util.concurrent.CompletionStage;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.Appenders;
@@ -45,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// What Ratis calls a snapshot is the durable state of the shard's store: [#takeSnapshot] does no
 /// I/O, it tells Ratis how far the flushed tables reach, so that it may cut its log there and
 /// replays from there after a restart.
-public final class ShardStateMachine extends BaseStateMachine implements Appenders.Owner {
+public final class ShardStateMachine extends BaseStateMachine
+    implements Appenders.Owner, Transport.Closing {
   private static final Logger LOG = System.getLogger(ShardStateMachine.class.getName());
 
   /// Deletes take little memory, so on a quiet shard they would wait for ever for the flush that
@@ -82,6 +85,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private volatile long flushedDeletedBytes;
   private volatile long appliedAtNanos = System.nanoTime();
   private final Appenders appenders = new Appenders();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   /// Where Ratis was last told to cut its log; it must not hear of an earlier place.
   private long cutAt;
@@ -273,6 +277,16 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   @Override
   public Appenders appenders() {
     return appenders;
+  }
+
+  @Override
+  public CompletionStage<Void> closed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    closed.complete(null);
   }
 
   /// While this is off, the log is cut right behind each flush, and a replica that is further

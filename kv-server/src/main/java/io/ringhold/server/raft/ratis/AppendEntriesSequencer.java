@@ -1,5 +1,7 @@
 package io.ringhold.server.raft.ratis;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +27,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 ///
 /// Another of its defects is kept out here. It counts a request that names no previous entry as one
 /// entry longer, and commits that entry unchecked.
+///
+/// Ratis also never answers an append that its log had queued when the group was closed. The
+/// replies of a stream leave in order, so the reopened group could confirm nothing to that leader.
+/// [#close] fails such appends, which makes the leader open a new stream.
 final class AppendEntriesSequencer {
   interface Log {
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -49,6 +55,9 @@ final class AppendEntriesSequencer {
 
   /// Done when no request waits.
   private CompletableFuture<?> handedOver = written;
+
+  private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosed;
 
   /// @param timeout how long a part of an election waits for the disk
   AppendEntriesSequencer(Log log, Duration timeout) {
@@ -99,14 +108,32 @@ final class AppendEntriesSequencer {
     }
   }
 
+  /// Fails the appends that the log has not answered, and all later ones.
+  void close() {
+    isClosed = true;
+    unanswered.forEach(reply -> reply.completeExceptionally(closed()));
+  }
+
+  private static IOException closed() {
+    return new IOException("the replica was closed before it had written the entries");
+  }
+
   /// The request, without the right to commit anything behind this index.
   private static AppendEntriesRequestProto upTo(long index, AppendEntriesRequestProto request) {
     return request.toBuilder().setLeaderCommit(Math.min(index, request.getLeaderCommit())).build();
   }
 
   private CompletableFuture<AppendEntriesReplyProto> handOver(AppendEntriesRequestProto request) {
+    if (isClosed) {
+      return CompletableFuture.failedFuture(closed());
+    }
     try {
-      return log.append(request).thenApply(AppendEntriesSequencer::skippingCommitted);
+      var reply = log.append(request).thenApply(AppendEntriesSequencer::skippingCommitted);
+      unanswered.add(reply);
+      if (isClosed) {
+        reply.completeExceptionally(closed());
+      }
+      return reply.whenComplete((_, _) -> unanswered.remove(reply));
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import java.util.concurrent.CompletionStage;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -47,6 +48,12 @@ public final class Transport implements RpcType {
   /// Whether the replica of a group leaves an election to others.
   public interface Yielding {
     boolean yields(ByteString groupId) throws IOException;
+  }
+
+  /// Implemented by the state machine, which is the only part of ours that Ratis closes with a
+  /// group.
+  public interface Closing {
+    CompletionStage<Void> closed();
   }
 
   public static Parameters with(Parameters parameters, Yielding yielding, RaftNodeHooks hooks) {
@@ -277,8 +284,13 @@ public final class Transport implements RpcType {
     }
 
     private AppendEntriesSequencer appendsOf(RaftRpcRequestProto request) throws IOException {
-      return appends.computeIfAbsent(
-          divisionOf(request), _ -> new AppendEntriesSequencer(this::append, electionMin));
+      return appends.computeIfAbsent(divisionOf(request), this::newSequencer);
+    }
+
+    private AppendEntriesSequencer newSequencer(RaftServer.Division replica) {
+      var sequencer = new AppendEntriesSequencer(this::append, electionMin);
+      var _ = ((Closing) replica.getStateMachine()).closed().thenRun(sequencer::close);
+      return sequencer;
     }
 
     /// Looks the division up each time: an [AppendEntriesSequencer] that held it would never leave

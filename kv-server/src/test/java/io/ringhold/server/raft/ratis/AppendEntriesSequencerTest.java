@@ -1,5 +1,8 @@
 package io.ringhold.server.raft.ratis;
 
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.server.RaftServer;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.raft.TestCluster;
@@ -113,6 +116,44 @@ class AppendEntriesSequencerTest {
     } finally {
       CodeInjectionForTesting.remove("SegmentedRaftLogWorker.runWorker");
     }
+  }
+
+  /// Replies leave in order, so an append without a reply would block all that the leader sends to
+  /// the reopened replica on the same stream.
+  @Test
+  void anAppendThatIsQueuedWhenTheGroupClosesEndsItsStream(@TempDir Path root) throws Exception {
+    CompletableFuture<Boolean> slowDisk = new CompletableFuture<>();
+    CodeInjectionForTesting.put("SegmentedRaftLogWorker.runWorker", (_, _, _) -> slowDisk.join());
+    try (TestCluster cluster =
+            new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"));
+        var leader = new FakeLeader(cluster, "node-0")) {
+      RaftServer.Division group = cluster.replica("node-0").view().division();
+      var log = (RaftLogBase) group.getRaftLog();
+      leader.append(0, 0);
+      await().until(() -> log.getNextIndex() == 1);
+
+      Thread closing = Thread.ofPlatform().start(group::close);
+      await().until(() -> !log.isOpened());
+      slowDisk.complete(true);
+      closing.join();
+
+      assertThat(leader.failure).succeedsWithin(Duration.ofSeconds(20));
+    } finally {
+      slowDisk.complete(true);
+      CodeInjectionForTesting.remove("SegmentedRaftLogWorker.runWorker");
+    }
+  }
+
+  @Test
+  void appendsThatWaitAtTheCloseDoNotReachTheReopenedGroup() {
+    append(1, 1);
+    append(1, 2);
+
+    appends.close();
+    append(3, 3);
+
+    assertThat(written).containsExactly("[1]");
+    assertThat(replies).allMatch(CompletableFuture::isCompletedExceptionally);
   }
 
   /// Else the old leader acknowledges a write that the new one lacks.

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.raft.TestCluster;
@@ -44,6 +45,9 @@ final class FakeLeader implements AutoCloseable {
   private final StreamObserver<AppendEntriesRequestProto> requests;
   private final BlockingQueue<AppendEntriesReplyProto> replies = new LinkedBlockingQueue<>();
 
+  /// Why the replica has ended the stream of appends.
+  final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
   FakeLeader(TestCluster cluster, String follower) {
     this(cluster, follower, TERM);
   }
@@ -72,7 +76,9 @@ final class FakeLeader implements AutoCloseable {
                   }
 
                   @Override
-                  public void onError(Throwable cause) {}
+                  public void onError(Throwable cause) {
+                    failure.complete(cause);
+                  }
 
                   @Override
                   public void onCompleted() {}
