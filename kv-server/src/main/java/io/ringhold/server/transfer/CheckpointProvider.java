@@ -65,11 +65,13 @@ public final class CheckpointProvider implements AutoCloseable {
     final Checkpoint contents;
     final Map<String, Integer> checksums = new ConcurrentHashMap<>();
     final Set<String> readers = new HashSet<>();
+    final SendProgress progress;
     volatile long usedAtMs;
     volatile boolean deleted;
     volatile boolean isUrgent;
 
-    Kept(String id, String store, Path directory, Checkpoint contents) {
+    Kept(String id, String store, Path directory, Checkpoint contents, SendProgress progress) {
+      this.progress = progress;
       this.id = id;
       this.store = store;
       this.directory = directory;
@@ -114,7 +116,12 @@ public final class CheckpointProvider implements AutoCloseable {
     Path directory = root.resolve(id);
     maker.make(store, flush, directory);
     Kept made =
-        new Kept(id, storeName, directory, Checkpoint.read(new DiskFileSystem(), directory));
+        new Kept(
+            id,
+            storeName,
+            directory,
+            Checkpoint.read(new DiskFileSystem(), directory),
+            new SendProgress(clock));
     synchronized (this) {
       made.readers.add(reader);
       touch(made);
@@ -178,15 +185,24 @@ public final class CheckpointProvider implements AutoCloseable {
   public void readUnthrottled(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
     Kept one = find(id);
-    if (one.contents.files().stream().noneMatch(known -> known.name().equals(file))) {
+    List<Checkpoint.File> left =
+        one.contents.files().stream().dropWhile(known -> !known.name().equals(file)).toList();
+    if (left.isEmpty()) {
       throw new IOException("checkpoint %s has no file %s".formatted(id, file));
     }
+    SendProgress.Reader reader =
+        one.progress.begin(left.stream().mapToLong(Checkpoint.File::bytes).sum());
+    boolean isComplete = false;
     try (InputStream in = Files.newInputStream(one.directory.resolve(file))) {
       for (byte[] piece = next(in); piece.length > 0; piece = next(in)) {
         pieces.take(piece);
         bytesSent.add(piece.length);
+        reader.sent(piece.length);
         touch(one);
       }
+      isComplete = true;
+    } finally {
+      reader.endFile(isComplete);
     }
   }
 
@@ -214,6 +230,14 @@ public final class CheckpointProvider implements AutoCloseable {
         .mapToLong(one -> one.contents.position().index())
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /// Returns a hold for each checkpoint of this store that is being read, or was taken lately.
+  public List<LogHold> holds(String store) {
+    return kept.values().stream()
+        .filter(one -> one.store.equals(store))
+        .map(one -> new LogHold(one.contents.position().index(), one.progress.remaining()))
+        .toList();
   }
 
   public long bytesSent() {

@@ -1,0 +1,103 @@
+package io.ringhold.server.transfer;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Estimates how long the readers of one checkpoint still need.
+///
+/// A request for a file does not name its reader. But each reader asks for one file at a time, in
+/// the order of the list, so a request continues the reader that has stopped nearest before it.
+final class SendProgress {
+  /// Longer than one piece takes at a speed limit of 32 KiB a second.
+  private static final long ACTIVE_MS = 10_000;
+
+  /// The rate is measured over one to two periods of this length.
+  private static final long PERIOD_MS = 5_000;
+
+  private static final long MEASURED_MS_MIN = 1_000;
+
+  private record Sample(long atMs, long bytesSent) {}
+
+  private final InstantSource clock;
+  private final List<Reader> readers = new ArrayList<>();
+
+  SendProgress(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /// Notes that a reader begins a file.
+  ///
+  /// @param bytesLeft the size of that file and of all that follow it
+  synchronized Reader begin(long bytesLeft) {
+    readers.removeIf(reader -> !reader.isInFile && !reader.isActive());
+    Reader reader =
+        readers.stream()
+            .filter(one -> !one.isInFile && one.bytesLeft >= bytesLeft)
+            .min(Comparator.comparingLong(one -> one.bytesLeft))
+            .orElse(null);
+    if (reader == null) {
+      reader = new Reader();
+      readers.add(reader);
+    }
+    reader.isInFile = true;
+    reader.bytesLeft = bytesLeft;
+    return reader;
+  }
+
+  /// See [LogHold#remaining].
+  synchronized @Nullable Duration remaining() {
+    return readers.stream()
+        .filter(Reader::isActive)
+        .flatMap(reader -> Stream.ofNullable(reader.remaining()))
+        .max(Comparator.naturalOrder())
+        .orElse(null);
+  }
+
+  /// One reader's way through the files. The lock of the [SendProgress] guards its fields.
+  final class Reader {
+    private Sample latest = new Sample(clock.millis(), 0);
+    private Sample periodStart = latest;
+    private Sample previousPeriodStart = latest;
+    private long bytesLeft;
+    private boolean isInFile;
+
+    void sent(int bytes) {
+      synchronized (SendProgress.this) {
+        bytesLeft -= bytes;
+        latest = new Sample(clock.millis(), latest.bytesSent() + bytes);
+        if (Math.abs(latest.atMs() - periodStart.atMs()) >= PERIOD_MS) {
+          previousPeriodStart = periodStart;
+          periodStart = latest;
+        }
+      }
+    }
+
+    /// @param isComplete false if the file was cut short, so that the reader has gone for now
+    void endFile(boolean isComplete) {
+      synchronized (SendProgress.this) {
+        isInFile = false;
+        if (!isComplete) {
+          readers.remove(this);
+        }
+      }
+    }
+
+    /// The clock may have been set back.
+    private boolean isActive() {
+      return Math.abs(clock.millis() - latest.atMs()) <= ACTIVE_MS;
+    }
+
+    private @Nullable Duration remaining() {
+      long ms = latest.atMs() - previousPeriodStart.atMs();
+      long bytes = latest.bytesSent() - previousPeriodStart.bytesSent();
+      return ms < MEASURED_MS_MIN || bytes == 0
+          ? null
+          : Duration.ofMillis(Math.round((double) bytesLeft / bytes * ms));
+    }
+  }
+}
