@@ -34,6 +34,7 @@ import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.SpaceRecovery;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.LogLimits;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.recovery.DiskRewrite;
 import io.ringhold.server.recovery.RecoveryCoordinator;
@@ -214,6 +215,11 @@ final class NodeBoot {
                     config.host(),
                     config.raftPort(),
                     LogDirectories.under(root),
+                    new LogLimits(
+                        disk::spareBytes,
+                        config
+                            .logEntriesMax()
+                            .orElse(LogLimits.entriesFor(Runtime.getRuntime().maxMemory()))),
                     certificates,
                     timing,
                     new RaftPortCalls(holder)),

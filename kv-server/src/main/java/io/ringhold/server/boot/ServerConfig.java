@@ -6,6 +6,7 @@ import io.smallrye.config.WithDefault;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /// The node's configuration, `ringhold.*` or `RINGHOLD_*`; handed on as values, so that nothing
 /// else knows where it comes from.
@@ -83,6 +84,10 @@ public interface ServerConfig {
   /// Below this much free disk the node takes no writes.
   @WithDefault("256")
   long diskFreeMibMin();
+
+  /// How many entries all Raft logs of the node may hold. By default they take an eighth of the
+  /// heap.
+  OptionalLong logEntriesMax();
 
   /// What flushes and compactions may write together; 0 for no limit.
   @WithDefault("256")

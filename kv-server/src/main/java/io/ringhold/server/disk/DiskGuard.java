@@ -103,6 +103,11 @@ public final class DiskGuard {
     return freeBytes >= floorBytes(use);
   }
 
+  /// Returns the free space above the reserve at the last poll, which is negative below it.
+  public long spareBytes() {
+    return freeBytes - criticalBytes();
+  }
+
   public Level level() {
     long free = freeBytes();
     return free < criticalBytes()

@@ -2,8 +2,11 @@ package io.ringhold.server.raft;
 
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.clock.PeerClocks;
+import io.ringhold.server.raft.group.PeerBacklogs;
 import io.ringhold.server.raft.group.PeerDisks;
+import io.ringhold.server.raft.group.PeerStatusPoller;
 import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.group.ReplicaBacklog;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.leadership.ElectionPolicy;
 import io.ringhold.server.raft.leadership.LeaderBalancer;
@@ -15,7 +18,7 @@ import io.ringhold.server.raft.leadership.StuckFollowerWatchdog;
 import io.ringhold.server.raft.leadership.WarmUpPacer;
 import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.raft.log.LogRetention;
+import io.ringhold.server.raft.log.LogLimits;
 import io.ringhold.server.raft.ratis.RaftCallFilter;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RaftNodeHooks;
@@ -23,6 +26,7 @@ import io.ringhold.server.raft.ratis.RaftServerStarter;
 import io.ringhold.server.raft.ratis.RaftSettings;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.reads.TermConfirmation;
+import io.ringhold.server.raft.replica.LogSupervisor;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaDependencies;
 import io.ringhold.server.raft.replica.ReplicaLifecycle;
@@ -80,6 +84,7 @@ public final class RaftNode implements AutoCloseable {
       String raftHost,
       int raftPort,
       LogDirectories logs,
+      LogLimits logLimits,
       Optional<Certificates> certificates,
       Timing timing,
       RaftNodeHooks hooks) {
@@ -96,12 +101,14 @@ public final class RaftNode implements AutoCloseable {
   private final ReplicaTransfers transfers;
   private final PeerClocks clocks;
   private final PeerDisks peerDisks;
+  private final LogSupervisor logSupervisor;
   private final ElectionPolicy elections;
   private final LeaderBalancer balancer;
   private final PeriodicRunner watching = periodic("leadership-watchdog");
   private final PeriodicRunner balancing = periodic("leader-balancer");
   private final PeriodicRunner supervising = periodic("replica-supervisor");
-  private final PeriodicRunner pollingDisks = periodic("peer-disks");
+  private final PeriodicRunner pollingPeers = periodic("peer-status");
+  private final PeriodicRunner supervisingLogs = periodic("log-supervisor");
   private final ExecutorService aside =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
   private final ReplicaLifecycleTasks tasks;
@@ -124,21 +131,17 @@ public final class RaftNode implements AutoCloseable {
   /// @param proposers wraps the proposer of each shard
   /// @param watchdog whether a leader that serves nobody is forced down
   /// @param checkpoints how a store's checkpoint is made
-  /// @param logBytesForLate see [LogRetention]
+  /// @param logBytesForAbsentMax the most log that is kept for an absent replica
   /// @param fences whether an order of an old epoch is refused
   record Seams(
       UnaryOperator<GroupCommitQueue.Proposer> proposers,
       boolean watchdog,
       CheckpointProvider.Maker checkpoints,
-      long logBytesForLate,
+      long logBytesForAbsentMax,
       boolean fences) {
     static final Seams NONE =
         new Seams(
-            UnaryOperator.identity(),
-            true,
-            CheckpointProvider.Maker.HONEST,
-            LogRetention.BYTES_FOR_LATE_MAX,
-            true);
+            UnaryOperator.identity(), true, CheckpointProvider.Maker.HONEST, Long.MAX_VALUE, true);
   }
 
   RaftNode(
@@ -191,7 +194,10 @@ public final class RaftNode implements AutoCloseable {
     var reconnector = new PeerReconnector(server, options.timing());
     this.clocks =
         new PeerClocks(peers, clock, options.timing(), this::neighbours, reconnector::heard);
-    this.peerDisks = new PeerDisks(options.self().peerId(), peers);
+    this.peerDisks = new PeerDisks(options.self().peerId());
+    var backlogs = new PeerBacklogs(System::nanoTime);
+    var poller = new PeerStatusPoller(options.self().peerId(), peers, peerDisks, backlogs);
+    this.logSupervisor = new LogSupervisor(options.logs(), options.logLimits());
     var watchdog =
         new LeadershipWatchdog(
             this::replicas,
@@ -213,12 +219,13 @@ public final class RaftNode implements AutoCloseable {
                 options.logs(),
                 timing(),
                 seams.proposers(),
-                seams.logBytesForLate(),
+                seams.logBytesForAbsentMax(),
                 server,
                 peers,
                 confirmation,
                 clocks,
                 peerDisks,
+                backlogs,
                 this.transfers.checkpoints(),
                 feature -> feature.isOnAt(featureLevel),
                 (split, term, store, metadata) -> locals().splitOff(split, term, store, metadata),
@@ -227,7 +234,8 @@ public final class RaftNode implements AutoCloseable {
     var supervisor = new ReplicaSupervisor(options.logs());
     RaftServerStarter.start(server, options.raftHost(), options.raftPort());
     clocks.start();
-    pollingDisks.every(timing().watchdogPeriod(), () -> peerDisks.poll(votersByShard()));
+    pollingPeers.every(timing().watchdogPeriod(), () -> poller.poll(votersByShard(), followers()));
+    supervisingLogs.every(timing().replicaPeriod(), () -> logSupervisor.poll(replicas()));
     watching.every(timing().watchdogPeriod(), watchdog::poll);
     watching.every(
         timing().watchdogPeriod(),
@@ -334,6 +342,15 @@ public final class RaftNode implements AutoCloseable {
         .collect(Collectors.toMap(Replica::shard, replica -> replica.view().voters()));
   }
 
+  private List<String> followers() {
+    return replicas().stream().flatMap(replica -> replica.view().followerIds().stream()).toList();
+  }
+
+  /// See [LogSupervisor#backlogs].
+  public List<ReplicaBacklog> backlogs() {
+    return logSupervisor.backlogs();
+  }
+
   public PeerDisks peerDisks() {
     return peerDisks;
   }
@@ -434,7 +451,8 @@ public final class RaftNode implements AutoCloseable {
     watching.close();
     balancing.close();
     supervising.close();
-    pollingDisks.close();
+    pollingPeers.close();
+    supervisingLogs.close();
     var _ = aside.shutdownNow();
     transfers.close();
     clocks.close();

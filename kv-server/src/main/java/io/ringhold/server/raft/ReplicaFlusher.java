@@ -72,10 +72,11 @@ public final class ReplicaFlusher {
       } else {
         groups.takeSnapshot(replica.view().groupId());
       }
+      replica.truncator().truncate();
     } catch (IOException | RuntimeException e) {
       LOG.log(
           Level.DEBUG,
-          "shard={0} log not cut this time, the next flush does: {1}",
+          "shard={0} log not truncated this time: {1}",
           replica.shard(),
           Causes.message(e));
     }

@@ -2,7 +2,7 @@ package io.ringhold.server.raft;
 
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.log.ShardStateMachine;
+import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.ratis.RaftSettings;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.ChangeHistory;
@@ -50,7 +50,7 @@ public final class SpaceRecovery {
     boolean keepsLogForPeers = hasRoom.test(DiskUse.TEMPORARY);
     try {
       for (Replica replica : raft.replicas()) {
-        replica.stateMachine().keepLogForPeers(keepsLogForPeers);
+        replica.truncator().keepLogForAbsent(keepsLogForPeers);
         if (isFull || replica.noRoomOnFollowers(DiskUse.GROWS) != null) {
           expire(replica, fullRounds.merge(replica.shard(), 1L, Long::sum));
         } else {
@@ -87,7 +87,7 @@ public final class SpaceRecovery {
   /// place.
   private static void advance(Replica leader) throws InterruptedException {
     boolean isLogLarge = leader.stats().report().logBytes() > RaftSettings.SEGMENT_BYTES;
-    long entries = isLogLarge ? ShardStateMachine.ENTRIES_KEPT_FOR_PEERS + 1 : 1;
+    long entries = isLogLarge ? LogRetention.ENTRIES_KEPT_FOR_PEERS + 1 : 1;
     while (entries > 0 && write(leader, Command.Write.NOTHING)) {
       entries--;
     }

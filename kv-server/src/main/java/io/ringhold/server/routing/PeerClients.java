@@ -35,14 +35,14 @@ import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.api.v1.KvGrpc;
-import io.ringhold.server.raft.group.DiskRoom;
 import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.PeerStatus;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.tracing.RequestSpan;
-import io.ringhold.server.wire.DiskRoomMessages;
+import io.ringhold.server.wire.PeerStatusMessages;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -195,10 +195,10 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<DiskRoom> disk(String peerId) {
+  public CompletableFuture<PeerStatus> status(String peerId) {
     ConfirmTermsRequest request = ConfirmTermsRequest.newBuilder().setWithDisk(true).build();
     return ask(peerId, CALL_TIMEOUT_MS, peer -> peer.confirmTerms(request))
-        .thenApply(answer -> DiskRoomMessages.read(answer.getDisk()));
+        .thenApply(PeerStatusMessages::read);
   }
 
   /// Calls the gRPC port, because a node answers there before it has started Raft.

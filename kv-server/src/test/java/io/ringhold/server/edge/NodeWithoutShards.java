@@ -17,6 +17,7 @@ import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
@@ -88,6 +89,7 @@ public final class NodeWithoutShards implements AutoCloseable {
                 "127.0.0.1",
                 raftPort,
                 LogDirectories.under(root),
+                TestCluster.ROOMY,
                 Optional.empty(),
                 Timing.PRODUCTION,
                 edge),

@@ -23,7 +23,6 @@ import io.ringhold.server.membership.RaftIds;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Command;
@@ -181,6 +180,7 @@ final class ElasticCluster implements AutoCloseable {
                 "127.0.0.1",
                 port,
                 LogDirectories.under(home),
+                TestCluster.ROOMY,
                 Optional.empty(),
                 TestCluster.TIMING,
                 PlainEdge.SERVING),
@@ -199,7 +199,7 @@ final class ElasticCluster implements AutoCloseable {
                     },
                 true,
                 CheckpointProvider.Maker.HONEST,
-                LogRetention.BYTES_FOR_LATE_MAX,
+                Long.MAX_VALUE,
                 protection.fences()));
     manifest
         .held()

@@ -6,11 +6,13 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.DiskRoom;
 import io.ringhold.server.raft.group.ElectionCandidate;
 import io.ringhold.server.raft.group.LeadershipStatus;
+import io.ringhold.server.raft.group.PeerStatus;
 import io.ringhold.server.raft.group.RaftPeerClient;
+import io.ringhold.server.raft.group.ReplicaBacklog;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.raft.log.LogRetention;
+import io.ringhold.server.raft.log.LogLimits;
 import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.replica.Replica;
@@ -77,6 +79,8 @@ public final class TestCluster implements AutoCloseable {
   /// With shorter timeouts, the pauses of a busy machine cause elections that no test expects.
   public static final Timing TIMING = Timing.PRODUCTION;
 
+  public static final LogLimits ROOMY = new LogLimits(() -> 1L << 40, 1_000_000);
+
   public static final List<String> NAMES = List.of("node-0", "node-1", "node-2");
 
   /// Takes protections away. @param confirmsAlways peers confirm any leader, even through a cut
@@ -85,17 +89,12 @@ public final class TestCluster implements AutoCloseable {
       boolean confirmsAlways,
       boolean watchdog,
       CheckpointProvider.Maker checkpoints,
-      long logBytesForLate) {
+      long logBytesForAbsentMax) {
     public Weakness(
         UnaryOperator<GroupCommitQueue.Proposer> proposers,
         boolean confirmsAlways,
         boolean watchdog) {
-      this(
-          proposers,
-          confirmsAlways,
-          watchdog,
-          CheckpointProvider.Maker.HONEST,
-          LogRetention.BYTES_FOR_LATE_MAX);
+      this(proposers, confirmsAlways, watchdog, CheckpointProvider.Maker.HONEST, Long.MAX_VALUE);
     }
 
     public static Weakness none() {
@@ -135,6 +134,9 @@ public final class TestCluster implements AutoCloseable {
 
   /// False: as nodes of older builds.
   public volatile boolean clocksAreTold = true;
+
+  /// The limits of the nodes that are started from now on.
+  public volatile LogLimits logLimits = ROOMY;
 
   /// What every node reports of its disk.
   public volatile DiskRoom diskRoom = DiskRoom.ROOM;
@@ -195,6 +197,7 @@ public final class TestCluster implements AutoCloseable {
                 "127.0.0.1",
                 port(name),
                 LogDirectories.under(home),
+                logLimits,
                 Optional.empty(),
                 TIMING,
                 new PlainEdge(() -> !stuck.contains(name))),
@@ -209,7 +212,7 @@ public final class TestCluster implements AutoCloseable {
                 },
                 weakness.watchdog(),
                 weakness.checkpoints(),
-                weakness.logBytesForLate(),
+                weakness.logBytesForAbsentMax(),
                 true));
     flushes.raft = raft;
     running.put(name, new Running(raft, engine));
@@ -556,8 +559,13 @@ public final class TestCluster implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<DiskRoom> disk(String peerId) {
-      return CompletableFuture.completedFuture(diskRoom);
+    public CompletableFuture<PeerStatus> status(String peerId) {
+      String node = ShardGroup.nodeOf(peerId);
+      List<ReplicaBacklog> backlogs =
+          running.get(node) instanceof Running there && firewall.passes(self, node)
+              ? there.raft().backlogs()
+              : List.of();
+      return CompletableFuture.completedFuture(new PeerStatus(diskRoom, backlogs));
     }
 
     @Override

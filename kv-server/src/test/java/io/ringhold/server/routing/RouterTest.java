@@ -6,6 +6,7 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
@@ -57,6 +58,7 @@ class RouterTest {
                 "127.0.0.1",
                 0,
                 LogDirectories.under(root),
+                TestCluster.ROOMY,
                 Optional.empty(),
                 Timing.PRODUCTION,
                 PlainEdge.SERVING),

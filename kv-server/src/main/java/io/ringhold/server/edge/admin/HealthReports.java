@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Builds the cluster health report of `Admin/Health` from the status of every node.
 public final class HealthReports {
@@ -49,6 +50,7 @@ public final class HealthReports {
             .addAllAdvice(health.advice())
             .addAllAdvice(available.advice())
             .addAllAdvice(sizes.advice(survey.state()))
+            .addAllAdvice(slowedWrites(survey.leaders()))
             .addAllAdvice(clocks(survey.byStore().values()));
     for (Member member : survey.state().members()) {
       if (member.state() != Member.State.REMOVED) {
@@ -113,6 +115,15 @@ public final class HealthReports {
         .filter(replica -> replica.getShard() >= 0 && replica.getShard() < bytes.length)
         .forEach(replica -> bytes[replica.getShard()] = OptionalLong.of(replica.getOwnBytes()));
     return new SizeSplitPolicy(List.of(bytes), SizeSplitPolicy.MAX);
+  }
+
+  static List<String> slowedWrites(Stream<ReplicaStatus> leaders) {
+    return leaders
+        .filter(leader -> !leader.getSlowedBecause().isEmpty())
+        .map(leader ->
+            "the writes of shard %d are slowed, because %s"
+                .formatted(leader.getShard(), leader.getSlowedBecause()))
+        .toList();
   }
 
   /// What to do about clocks that are wrong.

@@ -63,6 +63,7 @@ final class NodeStatusReports {
   private static ReplicaStatus measured(Replica replica, StatusRequest asked) {
     ReplicaStatus.Builder one = replica(replica.stats().report());
     replica.bytes().ifPresent(one::setOwnBytes);
+    one.setSlowedBecause(Objects.requireNonNullElse(replica.flowControl().slowedBecause(), ""));
     LoadReports.add(replica.stats().demand(), one);
     // This waits for the entry that is being applied, which a check of the health must not.
     if (asked.getTransactions()) {

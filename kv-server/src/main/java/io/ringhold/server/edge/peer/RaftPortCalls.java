@@ -18,13 +18,14 @@ import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.DiskRoom;
 import io.ringhold.server.raft.group.ElectionCandidate;
+import io.ringhold.server.raft.group.PeerStatus;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.RaftNodeHooks;
 import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.PeerClients;
-import io.ringhold.server.wire.DiskRoomMessages;
 import io.ringhold.server.wire.GrpcErrors;
+import io.ringhold.server.wire.PeerStatusMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -111,7 +112,7 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
       response.addTerms(replica != null && knowsTermOf(replica) ? replica.term() : -1);
     }
     if (request.getWithDisk() && nodes.servingOrNull() instanceof ServingNode node) {
-      response.setDisk(DiskRoomMessages.of(diskRoom(node)));
+      PeerStatusMessages.write(new PeerStatus(diskRoom(node), node.raft().backlogs()), response);
     }
     return response.build();
   }

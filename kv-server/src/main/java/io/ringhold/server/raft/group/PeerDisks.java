@@ -9,45 +9,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Polls the free disk space of the nodes that share shards with this one, for [VoterDisks].
+/// Remembers the free disk space of the nodes that share shards with this one, for [VoterDisks].
 public final class PeerDisks {
   /// A busy node may miss one poll, and that must not make a leader refuse writes.
   static final int MISSES_UNTIL_SILENT = 3;
 
   private final String self;
-  private final RaftPeerClient peers;
   private final Map<String, DiskRoom> full = new ConcurrentHashMap<>();
   private final Map<String, Integer> misses = new ConcurrentHashMap<>();
   private volatile Map<Integer, List<String>> voters = Map.of();
   private volatile VoterDisks known;
 
   /// @param self the peer id of this node
-  public PeerDisks(String self, RaftPeerClient peers) {
+  public PeerDisks(String self) {
     this.self = self;
-    this.peers = peers;
     this.known = new VoterDisks(self, Map.of(), Map.of(), Set.of());
   }
 
-  /// Asks the other voters, and does not wait for their answers.
+  /// Forgets the nodes that share no shard with this one any more.
   ///
   /// @param votersByShard peer ids, for each shard that this node holds
-  public void poll(Map<Integer, List<String>> votersByShard) {
+  void keepOnly(Set<String> peers, Map<Integer, List<String>> votersByShard) {
     voters = votersByShard;
-    Set<String> others =
-        votersByShard.values().stream()
-            .flatMap(List::stream)
-            .filter(voter -> !voter.equals(self))
-            .collect(Collectors.toSet());
-    full.keySet().retainAll(others);
-    misses.keySet().retainAll(others);
+    full.keySet().retainAll(peers);
+    misses.keySet().retainAll(peers);
     publish();
-    for (String peer : others) {
-      var _ = peers.disk(peer).whenComplete((room, _) -> note(peer, room));
-    }
   }
 
   /// @param room null if the peer has not answered
-  private void note(String peer, @Nullable DiskRoom room) {
+  void note(String peer, @Nullable DiskRoom room) {
     if (room != null) {
       misses.remove(peer);
       full.compute(peer, (_, _) -> room.refused().isEmpty() ? null : room);

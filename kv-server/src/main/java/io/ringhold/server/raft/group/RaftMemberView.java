@@ -147,6 +147,11 @@ public final class RaftMemberView implements LeadershipView {
     }
   }
 
+  /// Returns the peer ids of [#followers], which include replicas that have no vote yet.
+  public List<String> followerIds() {
+    return followers().stream().map(follower -> follower.getId().getId().toStringUtf8()).toList();
+  }
+
   /// Whether it is a follower that knows no leader, or has not heard it for so long.
   public boolean hearsNoLeader(Duration silence) {
     try {

@@ -57,9 +57,9 @@ public interface RaftPeerClient {
   /// A peer's clock, in ms since 1970; empty when its build does not tell it.
   CompletableFuture<OptionalLong> clock(String peerId);
 
-  /// Whether a peer's disk has room. By default it tells as little as a node of an older build.
-  default CompletableFuture<DiskRoom> disk(String peerId) {
-    return CompletableFuture.completedFuture(DiskRoom.ROOM);
+  /// By default a peer tells as little as a node of an older build.
+  default CompletableFuture<PeerStatus> status(String peerId) {
+    return CompletableFuture.completedFuture(PeerStatus.NOTHING);
   }
 
   /// A read index of a shard, confirmed by `leaderId` after this call began.

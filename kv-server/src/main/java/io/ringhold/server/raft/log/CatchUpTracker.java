@@ -1,37 +1,42 @@
 package io.ringhold.server.raft.log;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.jspecify.annotations.Nullable;
 
-/// Tells replicas that are catching up from those that are away, by whether their commit index has
-/// risen lately. Only one thread at a time may use it.
-final class CatchUpTracker {
-  /// Two truncations of the log can follow each other faster than a replica answers.
-  private static final Duration AWAY_AFTER = Duration.ofMinutes(1);
+/// Tells replicas that are catching up from those that are away or current: their commit index was
+/// far behind, and has risen lately. Only one thread at a time may use it.
+public final class CatchUpTracker {
+  /// A replica takes no entries while it applies a backlog, or while its node restarts.
+  static final Duration AWAY_AFTER = Duration.ofMinutes(1);
 
-  private record Progress(long commitIndex, long firstSeenNanos) {}
+  /// @param caughtUpAtNanos when the index last rose from far behind, or null
+  private record Progress(long commitIndex, boolean isBehind, @Nullable Long caughtUpAtNanos) {}
 
   private Map<String, Progress> progressByPeer = Map.of();
 
-  /// Returns the lowest commit index among the replicas that have appeared or advanced in the last
-  /// minute, or [Long#MAX_VALUE] if there is none.
-  long slowestAdvancing(Collection<CommitInfoProto> replicas, long nowNanos) {
+  /// Returns the commit indexes of the replicas that are catching up.
+  ///
+  /// @param behindBelow a replica whose commit index is lower counts as far behind
+  public List<Long> catchingUp(Map<String, Long> commitIndexes, long behindBelow, long nowNanos) {
     var current = new HashMap<String, Progress>();
-    for (CommitInfoProto replica : replicas) {
-      String peer = replica.getServer().getId().toStringUtf8();
-      var now = new Progress(replica.getCommitIndex(), nowNanos);
-      Progress known = progressByPeer.getOrDefault(peer, now);
-      current.put(peer, now.commitIndex > known.commitIndex ? now : known);
-    }
+    commitIndexes.forEach((peer, index) -> {
+      Progress known = progressByPeer.get(peer);
+      boolean isBehind = index < behindBelow;
+      Long at = null;
+      if (known != null && known.isBehind() && isBehind) {
+        boolean hasRisen = known.commitIndex() > 0 && index > known.commitIndex();
+        at = hasRisen ? Long.valueOf(nowNanos) : known.caughtUpAtNanos();
+      }
+      current.put(peer, new Progress(index, isBehind, at));
+    });
     progressByPeer = current;
     return current.values().stream()
-        .filter(progress -> nowNanos - progress.firstSeenNanos < AWAY_AFTER.toNanos())
-        .mapToLong(Progress::commitIndex)
-        .filter(commitIndex -> commitIndex > 0)
-        .min()
-        .orElse(Long.MAX_VALUE);
+        .filter(progress ->
+            progress.caughtUpAtNanos() instanceof Long at && nowNanos - at < AWAY_AFTER.toNanos())
+        .map(Progress::commitIndex)
+        .toList();
   }
 }

@@ -285,31 +285,15 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// The last index of a served log that lies further back than this many bytes; -1 when none does.
-  long lastBeyond(UUID group, long bytes) {
+  /// Returns the sizes of the segments of a served log, or none while it is being closed.
+  public LogSizes sizes(UUID group) {
     try {
-      long sum = 0;
-      for (Segment segment : segments(servedFiles(group)).reversed()) {
-        if (sum >= bytes) {
-          return segment.last();
-        }
-        sum += size(segment.file());
-      }
-      return -1;
+      return new LogSizes(
+          segments(servedFiles(group)).stream()
+              .map(segment -> new LogSizes.Segment(segment.last(), size(segment.file())))
+              .toList());
     } catch (IOException _) {
-      return -1; // closing
-    }
-  }
-
-  /// Returns the size of the segments of a served log that hold entries after this index.
-  public long bytesAfter(UUID group, long index) {
-    try {
-      return segments(servedFiles(group)).stream()
-          .filter(segment -> segment.last() > index)
-          .mapToLong(segment -> size(segment.file()))
-          .sum();
-    } catch (IOException _) {
-      return 0; // The log is being closed.
+      return new LogSizes(List.of());
     }
   }
 

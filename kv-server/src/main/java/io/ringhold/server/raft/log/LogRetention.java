@@ -1,33 +1,74 @@
 package io.ringhold.server.raft.log;
 
-import java.util.UUID;
-import java.util.function.LongSupplier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Decides how far a Raft log is truncated after a flush, keeping entries for lagging replicas.
+/// Decides how far a Raft log is truncated. It keeps entries for other replicas while sending them
+/// is cheaper than copying the shard, and within the budget of disk and heap. Every voter decides
+/// alike, because any of them may lead next.
 ///
-/// @param bytesForLate a replica that is further behind gets a checkpoint
-/// @param heldFrom the last log index in the oldest checkpoint that somebody is just being given
+/// @param durableIndex the last entry whose changes are in this replica's tables
+/// @param peerIndexes the commit index of each other replica, or [#UNKNOWN]
+/// @param holds the indexes from which a replica will go on that copies the shard or catches up.
+///   These are kept whatever a copy would cost, or that replica would have to begin again
+/// @param copyBytes what a copy of the shard would cost
 public record LogRetention(
-    LogDirectories logs, UUID group, long bytesForLate, LongSupplier heldFrom) {
-  public static final long BYTES_FOR_LATE_MAX = 64L << 20;
+    LogSizes sizes,
+    long firstIndex,
+    long lastIndex,
+    long durableIndex,
+    List<Long> peerIndexes,
+    List<Long> holds,
+    long copyBytes,
+    LogBudget budget) {
+  /// The index of a replica that this one has not heard of since its start.
+  public static final long UNKNOWN = -1;
 
-  /// Ratis keeps the position of every entry of a log on the heap, so the number counts too. It
-  /// does not limit a replica that is catching up, which after a long copy would have to copy
-  /// again.
-  static final long ENTRIES_FOR_LATE_MAX = 50_000;
+  /// These entries stay before the last one that all replicas have. Ratis needs one to append the
+  /// next entry to. The others are for a leader that died before its own disk had what its
+  /// followers had committed.
+  public static final long ENTRIES_KEPT_FOR_PEERS = 32;
 
-  /// Not even a transfer holds more: the disk counts too.
-  private static final long BYTES_FOR_TRANSFERS_MAX = 1L << 30;
+  /// The reason for deleting entries that another replica still needs.
+  public enum Limit {
+    COST_OF_A_COPY,
+    DISK,
+    HEAP
+  }
 
-  /// The last entry that may go.
-  ///
-  /// @param neededByNobody the last entry that no replica can ask for, as far as is known
-  /// @param catchingUpAt the commit index of the slowest replica that makes progress
-  long cut(long durable, long neededByNobody, long catchingUpAt) {
-    long cut = Math.max(neededByNobody, logs.lastBeyond(group, bytesForLate));
-    cut = Math.max(cut, Math.min(durable - ENTRIES_FOR_LATE_MAX, catchingUpAt - 1));
-    // Ratis appends nothing to a replica whose last entry is the one right before its log.
-    cut = Math.min(cut, heldFrom.getAsLong() - 1);
-    return Math.min(durable, Math.max(cut, logs.lastBeyond(group, BYTES_FOR_TRANSFERS_MAX)));
+  /// @param index the last entry that may be deleted
+  /// @param limit null if no replica needs the entries
+  public record Truncation(long index, @Nullable Limit limit) {}
+
+  public Truncation truncation() {
+    long unneeded = durableIndex;
+    for (long index : peerIndexes) {
+      // A replica that the log no longer reaches has to copy the shard in any case.
+      if (index <= 0 || reaches(index)) {
+        unneeded = Math.min(unneeded, index - ENTRIES_KEPT_FOR_PEERS);
+      }
+    }
+    long unheld = durableIndex;
+    for (long index : holds) {
+      if (reaches(index)) {
+        // Ratis appends nothing to a replica whose last entry is the one right before its log.
+        unheld = Math.min(unheld, index - 1);
+      }
+    }
+    var truncation = new Truncation(Math.min(unneeded, unheld), null);
+    long tooCostly = Math.min(unheld, sizes.lastIndexBefore(copyBytes));
+    truncation = atLeast(truncation, tooCostly, Limit.COST_OF_A_COPY);
+    truncation = atLeast(truncation, sizes.lastIndexBefore(budget.bytes()), Limit.DISK);
+    return atLeast(truncation, lastIndex - budget.entries(), Limit.HEAP);
+  }
+
+  private Truncation atLeast(Truncation truncation, long index, Limit limit) {
+    long allowed = Math.min(index, durableIndex);
+    return allowed > truncation.index() ? new Truncation(allowed, limit) : truncation;
+  }
+
+  /// Whether the log has all entries after this index.
+  public boolean reaches(long index) {
+    return index + 1 >= firstIndex;
   }
 }

@@ -1,11 +1,10 @@
 package io.ringhold.server.raft.log;
 
-import io.ringhold.server.raft.ratis.Transport;
-import java.util.concurrent.CompletionStage;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.Appenders;
 import io.ringhold.server.raft.ratis.MonotonicVoteFile;
+import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
@@ -18,12 +17,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -45,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// triggers flushes and reports the durable log position; the rules of commands are not here.
 ///
 /// What Ratis calls a snapshot is the durable state of the shard's store: [#takeSnapshot] does no
-/// I/O, it tells Ratis how far the flushed tables reach, so that it may cut its log there and
-/// replays from there after a restart.
+/// I/O, it tells Ratis how far the flushed tables reach, so that it replays from there after a
+/// restart.
 public final class ShardStateMachine extends BaseStateMachine
     implements Appenders.Owner, Transport.Closing {
   private static final Logger LOG = System.getLogger(ShardStateMachine.class.getName());
@@ -54,11 +53,6 @@ public final class ShardStateMachine extends BaseStateMachine
   /// Deletes take little memory, so on a quiet shard they would wait for ever for the flush that
   /// frees the disk.
   private static final long DELETED_BYTES_MAX = 1024 * 1024;
-
-  /// Entries that stay in front of the last one that all replicas are known to have. One is what
-  /// the next is appended behind: without it Ratis wants to send a snapshot. The others are for a
-  /// leader that died before its own disk had what the others had already committed.
-  public static final long ENTRIES_KEPT_FOR_PEERS = 32;
 
   /// To a client that waits for it, it is unknown whether the others have applied its write.
   private static final Message WITHOUT_OUTCOME = Message.EMPTY;
@@ -71,8 +65,7 @@ public final class ShardStateMachine extends BaseStateMachine
   private final CatchUpHandler onBehind;
   private final SplitHandler onSplit;
   private final Runnable onInstall;
-  private final LogRetention retention;
-  private final CatchUpTracker catchUps = new CatchUpTracker();
+  private final LogDirectories logs;
 
   /// Makes one writer of the store out of the thread that applies and callers of [#publishAside].
   private final ReentrantLock writing = new ReentrantLock();
@@ -81,14 +74,12 @@ public final class ShardStateMachine extends BaseStateMachine
   private ReplayBacklog backlog = new ReplayBacklog();
   private volatile boolean flushRequested;
   private volatile boolean rotationRequested;
-  private volatile boolean keepsLogForPeers = true;
   private volatile long flushedDeletedBytes;
   private volatile long appliedAtNanos = System.nanoTime();
+  private final AtomicLong appliedBytes = new AtomicLong();
+  private long truncatedIndex = RaftLog.INVALID_LOG_INDEX;
   private final Appenders appenders = new Appenders();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-
-  /// Where Ratis was last told to cut its log; it must not hear of an earlier place.
-  private long cutAt;
 
   /// Whether an entry could not be applied. Then the replica is closed, and skips all that follow.
   /// Nothing may be thrown at Ratis 3.3.0: it would never end a group that is closing already.
@@ -121,7 +112,7 @@ public final class ShardStateMachine extends BaseStateMachine
       ShardMachine machine,
       AppliedIndex applied,
       StateDigests digests,
-      LogRetention retention,
+      LogDirectories logs,
       Consumer<Throwable> onFailure,
       CatchUpHandler onBehind,
       SplitHandler onSplit,
@@ -130,7 +121,7 @@ public final class ShardStateMachine extends BaseStateMachine
     this.machine = machine;
     this.applied = applied;
     this.digests = digests;
-    this.retention = retention;
+    this.logs = logs;
     this.onFailure = onFailure;
     this.onBehind = onBehind;
     this.onSplit = onSplit;
@@ -146,7 +137,6 @@ public final class ShardStateMachine extends BaseStateMachine
               super.initialize(server, groupId, storage);
               MonotonicVoteFile.guard(storage);
               publishDurable();
-              cutAt = store.durable().index();
               LogPosition position = store.applied();
               if (position.term() > 0) {
                 setLastAppliedTermIndex(TermIndex.valueOf(position.term(), position.index()));
@@ -185,6 +175,7 @@ public final class ShardStateMachine extends BaseStateMachine
         isDivided = true;
       }
       appliedAtNanos = System.nanoTime();
+      appliedBytes.addAndGet(logEntry.getSerializedSize());
       long versionBefore = store.lastSequence();
       List<Outcome> outcomes = machine.apply(entry, logEntry.getTerm(), logEntry.getIndex());
       updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
@@ -233,6 +224,11 @@ public final class ShardStateMachine extends BaseStateMachine
   /// When the last entry with commands was applied, or else this replica opened.
   public long appliedAtNanos() {
     return appliedAtNanos;
+  }
+
+  /// Returns the size of all entries that were applied since this replica was opened.
+  public long appliedBytes() {
+    return appliedBytes.get();
   }
 
   private void fail(Exception cause) {
@@ -285,14 +281,8 @@ public final class ShardStateMachine extends BaseStateMachine
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     closed.complete(null);
-  }
-
-  /// While this is off, the log is cut right behind each flush, and a replica that is further
-  /// behind must fetch the tables.
-  public void keepLogForPeers(boolean keeps) {
-    keepsLogForPeers = keeps;
   }
 
   /// Makes the next [#takeSnapshot] or [#publishAside] flush first.
@@ -318,7 +308,7 @@ public final class ShardStateMachine extends BaseStateMachine
   /// the reason that `RaftCallFilter` gives.
   private void keepOwnVote() {
     try {
-      retention.logs().force(retention.group());
+      logs.force(getGroupId().getUuid());
     } catch (IOException e) {
       onFailure.accept(e);
       throw new UncheckedIOException(e);
@@ -342,35 +332,43 @@ public final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Called after a flush, by way of Ratis' snapshot request: publishes what is durable, so that
-  /// the log in front of it can go.
+  /// Called after a flush, by way of Ratis' snapshot request, to publish what is durable. It
+  /// returns no index, because Ratis would truncate the log there; [#truncateLog] does that
+  /// instead.
   @Override
   public long takeSnapshot() {
-    if (skips()) {
-      return RaftLog.INVALID_LOG_INDEX;
-    }
     writing.lock();
     try {
-      RaftServer.Division division = getServer().join().getDivision(getGroupId());
-      publish(division.getRaftLog());
-      long durable = store.durable().index();
-      long unneeded = keepsLogForPeers ? neededByNobody(division) : durable - 1;
-      long catchingUpAt = catchUps.slowestAdvancing(division.getCommitInfos(), System.nanoTime());
-      long cut = retention.cut(durable, unneeded, catchingUpAt);
-      if (cut > cutAt) {
-        RaftConfiguration voters = division.getRaftConf();
-        if (voters.getLogEntryIndex() <= cut) {
-          keepVoters(voters);
-        }
-        cutAt = cut;
-        return cut;
+      if (!skips()) {
+        publish(getServer().join().getDivision(getGroupId()).getRaftLog());
       }
     } catch (IOException _) {
-      // Closing, or the disk is full.
+      // The group is closing.
     } finally {
       writing.unlock();
     }
     return RaftLog.INVALID_LOG_INDEX;
+  }
+
+  /// Returns the last log index of which Ratis knows that it is in the tables, or -1.
+  public long publishedIndex() {
+    return published instanceof SnapshotInfo state ? state.getIndex() : RaftLog.INVALID_LOG_INDEX;
+  }
+
+  /// Deletes the log segments that end at this index or before it. It does nothing once the group
+  /// is closing, because the files may soon belong to the next opening.
+  public synchronized void truncateLog(RaftServer.Division division, long index)
+      throws IOException {
+    RaftLog log = division.getRaftLog();
+    if (closed.isDone() || halt != null || index <= truncatedIndex || index > publishedIndex()) {
+      return;
+    }
+    RaftConfiguration voters = division.getRaftConf();
+    if (voters.getLogEntryIndex() <= index) {
+      keepVoters(voters);
+    }
+    var _ = log.purge(index);
+    truncatedIndex = index;
   }
 
   /// For a replica that waits for its vote: Ratis 3.3.0 takes no snapshot of it. A leader whose log
@@ -407,7 +405,7 @@ public final class ShardStateMachine extends BaseStateMachine
   /// Before the log loses the entry that names them. Ratis 3.3.0 stores them too, but goes on when
   /// that fails, and a full disk leaves its file empty. The next start would go back to old voters.
   public synchronized void keepVoters(RaftConfiguration voters) throws IOException {
-    retention.logs().keepVoters(retention.group(), voters);
+    logs.keepVoters(getGroupId().getUuid(), voters);
   }
 
   /// What does not fit stays in the log, and is flushed when there is room. Thrown at Ratis, it
@@ -419,16 +417,6 @@ public final class ShardStateMachine extends BaseStateMachine
     } catch (StorageException.DiskFull e) {
       LOG.log(Level.DEBUG, "shard={0} not flushed: {1}", machine.shard(), e.getMessage());
     }
-  }
-
-  /// The last entry that no replica can ask for any more, as far as this one knows. Left to itself
-  /// Ratis forgets those replicas that it has not heard of since its start.
-  private static long neededByNobody(RaftServer.Division division) {
-    Collection<CommitInfoProto> heardOf = division.getCommitInfos();
-    return heardOf.size() < division.getRaftConf().getAllPeers().size()
-        ? RaftLog.INVALID_LOG_INDEX
-        : heardOf.stream().mapToLong(CommitInfoProto::getCommitIndex).min().orElseThrow()
-            - ENTRIES_KEPT_FOR_PEERS;
   }
 
   private void publishDurable() {

@@ -18,10 +18,12 @@ public final class WriteBackpressure {
 
   /// @param pressure of the store, from 0 to 1
   public static long nanos(double pressure, int entryBytes) {
-    if (pressure <= FROM_PRESSURE) {
-      return 0;
-    }
-    double odds = (pressure - FROM_PRESSURE) / (1 - pressure);
-    return Math.min(NANOS_MAX, (long) (odds * odds * entryBytes * 1e9 / HALF_WAY_BYTES_PER_SECOND));
+    return Math.min(NANOS_MAX, (long) (entryBytes * 1e9 / bytesPerSecond(pressure)));
+  }
+
+  /// Returns the rate of writes for a store under this pressure, which is infinite if it is low.
+  static double bytesPerSecond(double pressure) {
+    double odds = Math.max(0, pressure - FROM_PRESSURE) / (1 - pressure);
+    return HALF_WAY_BYTES_PER_SECOND / (odds * odds);
   }
 }

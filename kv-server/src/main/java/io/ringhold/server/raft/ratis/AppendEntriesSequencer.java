@@ -1,11 +1,11 @@
 package io.ringhold.server.raft.ratis;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;

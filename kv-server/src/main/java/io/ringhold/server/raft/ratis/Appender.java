@@ -55,6 +55,7 @@ public final class Appender extends GrpcLogAppender {
   private boolean hasOfferedSnapshot;
   private @Nullable Long heldBackSince;
   private boolean hasJustSent;
+  private volatile boolean isCatchingUp;
   private volatile boolean isGathering;
   private volatile long readAtNanos = System.nanoTime() - READING_NANOS;
 
@@ -231,24 +232,30 @@ public final class Appender extends GrpcLogAppender {
     return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
   }
 
-  /// Later entries wait for its answer, because their refusals would restart the search.
-  private boolean isProbeInFlight() {
-    return probe.isActive(getFollower().getMatchIndex()) && hasPendingDataRequests();
+  /// Entries wait for the answer to a probe, because their refusals would restart the search. A
+  /// follower that catches up also gets one request at a time: each has megabytes, and more of them
+  /// would only take heap, and bandwidth from the other followers.
+  private boolean mustWait() {
+    boolean oneAtATime = isCatchingUp || probe.isActive(getFollower().getMatchIndex());
+    return (oneAtATime && hasPendingDataRequests())
+        || Appenders.of(getServer()).isPaused(getFollowerId());
   }
 
   @Override
   public boolean hasAppendEntries() {
-    return !isProbeInFlight() && super.hasAppendEntries();
+    return !mustWait() && super.hasAppendEntries();
   }
 
   /// Null when there is nothing to send now; see [JointConsensusOrder].
   @Override
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
-    if (isProbeInFlight() && getHeartbeatWaitTimeMs() > 0) {
+    boolean mustWait = mustWait();
+    if (mustWait && getHeartbeatWaitTimeMs() > 0) {
       return null;
     }
-    AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+    AppendEntriesRequestProto request =
+        super.newAppendEntriesRequest(callId, heartbeat || mustWait);
     if (request == null || request.getEntriesCount() == 0) {
       return request;
     }
@@ -266,6 +273,8 @@ public final class Appender extends GrpcLogAppender {
     }
     heldBackSince = null;
     hasJustSent = true;
+    long unsent = getRaftLog().getNextIndex() - next - request.getEntriesCount();
+    isCatchingUp = unsent >= RaftSettings.ENTRIES_PER_SYNC_MAX;
     return last - next >= request.getEntriesCount() - 1
         ? request
         : request.toBuilder()

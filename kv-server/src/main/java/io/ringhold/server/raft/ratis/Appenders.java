@@ -1,6 +1,8 @@
 package io.ringhold.server.raft.ratis;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -15,10 +17,30 @@ public final class Appenders {
     Appenders appenders();
   }
 
+  /// A pause that nobody renews ends by itself, because the shard may need the follower to commit.
+  private static final Duration PAUSE_LASTS = Duration.ofSeconds(5);
+
   private final Map<RaftPeerId, Appender> byFollower = new ConcurrentHashMap<>();
   private final AtomicLong termOfFailure = new AtomicLong(-1);
 
   private volatile LongSupplier commitIntervalNanos = () -> 0;
+  private volatile Set<String> paused = Set.of();
+  private volatile long pausedAtNanos;
+
+  /// Sends only heartbeats to the followers with these peer ids, until the next call.
+  public void pause(Set<String> peerIds) {
+    Set<String> before = paused;
+    pausedAtNanos = System.nanoTime();
+    paused = Set.copyOf(peerIds);
+    if (!before.equals(peerIds)) {
+      byFollower.values().forEach(Appender::notifyLogAppender);
+    }
+  }
+
+  boolean isPaused(RaftPeerId follower) {
+    return paused.contains(follower.toString())
+        && System.nanoTime() - pausedAtNanos < PAUSE_LASTS.toNanos();
+  }
 
   /// Sets how long a pause between two commits may be without counting as a stall.
   public void expectCommitsEvery(LongSupplier nanos) {

@@ -162,8 +162,7 @@ public final class RaftGroups {
     }
   }
 
-  /// Has the applying thread publish what is durable, and cut the log behind it; blocks until that
-  /// is done.
+  /// Has the applying thread publish what is durable, and blocks until it has.
   public void takeSnapshot(RaftGroupId groupId) throws IOException {
     server.snapshotManagement(
         SnapshotManagementRequest.newCreate(

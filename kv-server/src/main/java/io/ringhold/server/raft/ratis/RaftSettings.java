@@ -29,6 +29,9 @@ public final class RaftSettings {
   /// times their size on disk. An entry that is larger than a segment is written whole.
   public static final int SEGMENT_BYTES = 2 * 1024 * 1024;
 
+  /// A follower must sync one request within Ratis' timeout of 3 s, also on a slow disk.
+  private static final int ENTRIES_PER_APPEND_MAX = 64 * ENTRIES_PER_SYNC_MAX;
+
   private RaftSettings() {}
 
   public static RaftProperties of(Path storage, String host, int port, Timing timing) {
@@ -85,13 +88,12 @@ public final class RaftSettings {
     RaftServerConfigKeys.Log.setPreallocatedSize(settings, SizeInBytes.valueOf("1MB"));
     // Counted in entries, which may have megabytes each.
     RaftServerConfigKeys.Log.setPurgeGap(settings, 1);
-    // How far is decided by the state machine alone: see LogRetention.
-    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(settings, true);
   }
 
   private static void memory(RaftProperties settings) {
     SizeInBytes entry = SizeInBytes.valueOf(ENTRY_BYTES_MAX);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(settings, entry);
+    RaftServerConfigKeys.Log.Appender.setBufferElementLimit(settings, ENTRIES_PER_APPEND_MAX);
     RaftServerConfigKeys.Log.setWriteBufferSize(
         settings, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8L));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(settings, 1);

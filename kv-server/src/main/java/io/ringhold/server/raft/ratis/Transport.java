@@ -1,6 +1,5 @@
 package io.ringhold.server.raft.ratis;
 
-import java.util.concurrent.CompletionStage;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -11,6 +10,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -298,10 +298,18 @@ public final class Transport implements RpcType {
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
         throws IOException {
       RaftServer.Division replica = divisionOf(request.getServerRequest());
-      if (request.getEntriesCount() > 0) {
-        MonotonicVoteFile.storeTerm(replica, request.getLeaderTerm());
+      if (request.getEntriesCount() == 0) {
+        return DuplicateAppendFilter.append(replica, request);
       }
-      return DuplicateAppendFilter.append(replica, request);
+      MonotonicVoteFile.storeTerm(replica, request.getLeaderTerm());
+      long unapplied = request.getEntries(0).getIndex() - replica.getInfo().getLastAppliedIndex();
+      var reply = DuplicateAppendFilter.append(replica, request);
+      if (unapplied > 2L * RaftSettings.ENTRIES_PER_SYNC_MAX) {
+        // The eviction takes the lock of the log, which a network thread must not wait for.
+        var _ =
+            reply.thenRunAsync(() -> LogCacheEvictor.evict(replica), Thread::startVirtualThread);
+      }
+      return reply;
     }
   }
 }

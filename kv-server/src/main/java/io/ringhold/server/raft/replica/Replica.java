@@ -13,7 +13,6 @@ import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.AppliedIndex;
 import io.ringhold.server.raft.log.GroupCommitQueue;
-import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.log.RatisProposer;
 import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.raft.log.StateDigests;
@@ -76,6 +75,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final LockWaits waits;
   private final ContentionQueues contention = new ContentionQueues(System::nanoTime);
   private final SnapshotPauseLimit snapshotPause = new SnapshotPauseLimit();
+  private final LogTruncator truncator;
+  private final FlowControl flowControl;
   private final GroupCommitQueue commitQueue;
   private final HandoverStallTracker handoverStall;
   private final ReentrantLock votersChange = new ReentrantLock();
@@ -96,19 +97,13 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     this.counts =
         new KeyspaceUsageTracker(store, () -> machine.view(null).snapshot(), System::nanoTime);
     store.beforeEachWrite(counts::beforeWrite);
-    var retention =
-        new LogRetention(
-            common.logs(),
-            group.id(),
-            common.logBytesForLate(),
-            () -> common.checkpoints().heldFrom(ShardGroup.storeName(group.shard())));
     this.stateMachine =
         new ShardStateMachine(
             store,
             machine,
             applied,
             digests,
-            retention,
+            common.logs(),
             incarnation::failed,
             incarnation::behind,
             common.onSplit(),
@@ -132,11 +127,16 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     this.reader =
         new ReplicaReader(this, barrier, common.confirmation(), clock, waits, contention, sampler);
     this.stats = new ReplicaStats(this, common.logs(), waits, sampler);
+    this.truncator = new LogTruncator(this, common);
+    this.flowControl = new FlowControl(this, common.backlogs());
     this.commitQueue =
         new GroupCommitQueue(
             shard(),
             commands -> handover.propose(commands, clock::stamp),
-            bytes -> WriteBackpressure.nanos(store.pressure(), bytes));
+            bytes ->
+                Math.max(
+                    WriteBackpressure.nanos(store.pressure(), bytes),
+                    flowControl.pauseNanos(bytes)));
     stateMachine.appenders().expectCommitsEvery(commitQueue::stepIntervalNanos);
   }
 
@@ -319,6 +319,14 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   public ReplicaStats stats() {
     return stats;
+  }
+
+  public LogTruncator truncator() {
+    return truncator;
+  }
+
+  public FlowControl flowControl() {
+    return flowControl;
   }
 
   public RaftMemberView view() {

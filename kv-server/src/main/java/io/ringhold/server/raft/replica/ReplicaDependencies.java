@@ -2,6 +2,7 @@ package io.ringhold.server.raft.replica;
 
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.raft.clock.PeerClocks;
+import io.ringhold.server.raft.group.PeerBacklogs;
 import io.ringhold.server.raft.group.PeerDisks;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -26,12 +27,13 @@ public record ReplicaDependencies(
     LogDirectories logs,
     Timing timing,
     UnaryOperator<GroupCommitQueue.Proposer> proposers,
-    long logBytesForLate,
+    long logBytesForAbsentMax,
     RaftServer server,
     RaftPeerClient peers,
     TermConfirmation confirmation,
     PeerClocks clocks,
     PeerDisks disks,
+    PeerBacklogs backlogs,
     CheckpointProvider checkpoints,
     Predicate<Feature> allowed,
     ShardStateMachine.SplitHandler onSplit,

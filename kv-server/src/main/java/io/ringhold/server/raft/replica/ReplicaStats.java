@@ -114,7 +114,9 @@ public final class ReplicaStats {
     Map<String, Long> missing = new HashMap<>();
     reached.forEach((peer, index) -> {
       long ofLog =
-          index >= log.getLastCommittedIndex() ? 0 : logs.bytesAfter(replica.group().id(), index);
+          index >= log.getLastCommittedIndex()
+              ? 0
+              : logs.sizes(replica.group().id()).bytesAfter(index);
       missing.put(peer, index + 1 < log.getStartIndex() ? ofLog + tables : ofLog);
     });
     return missing;

@@ -19,6 +19,7 @@ import io.ringhold.server.edge.calls.CallRunner;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
@@ -91,6 +92,7 @@ class CheckpointCallsTest {
                 "127.0.0.1",
                 port,
                 LogDirectories.under(root),
+                TestCluster.ROOMY,
                 Optional.empty(),
                 Timing.PRODUCTION,
                 PlainEdge.SERVING),

@@ -2,9 +2,10 @@ package io.ringhold.server.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.wire.DiskRoomMessages;
+import io.ringhold.server.wire.PeerStatusMessages;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +25,7 @@ class PeerDisksTest {
   private static final DiskRoom BELOW_RESERVE = new DiskRoom(Set.of(DiskUse.GROWS), false);
 
   private final Peers peers = new Peers();
-  private final PeerDisks disks = new PeerDisks(A, peers);
+  private final PeerDisks disks = new PeerDisks(A);
   private List<String> voters = List.of(A, B, C);
 
   private static String peer(String node) {
@@ -33,7 +34,8 @@ class PeerDisksTest {
 
   /// Polls once, and returns what the leader refuses then.
   private List<DiskUse> poll() {
-    disks.poll(Map.of(0, voters));
+    new PeerStatusPoller(A, peers, disks, new PeerBacklogs(() -> 0))
+        .poll(Map.of(0, voters), List.of());
     return Stream.of(DiskUse.values()).filter(use -> disks.refusal(0, use) != null).toList();
   }
 
@@ -107,11 +109,13 @@ class PeerDisksTest {
     final Set<String> down = new HashSet<>();
 
     @Override
-    public CompletableFuture<DiskRoom> disk(String peerId) {
-      var sent = DiskRoomMessages.of(rooms.getOrDefault(peerId, DiskRoom.ROOM));
+    public CompletableFuture<PeerStatus> status(String peerId) {
+      var sent = ConfirmTermsResponse.newBuilder();
+      PeerStatusMessages.write(
+          new PeerStatus(rooms.getOrDefault(peerId, DiskRoom.ROOM), List.of()), sent);
       return down.contains(peerId)
           ? CompletableFuture.failedFuture(new IOException("down"))
-          : CompletableFuture.completedFuture(DiskRoomMessages.read(sent));
+          : CompletableFuture.completedFuture(PeerStatusMessages.read(sent.build()));
     }
 
     @Override

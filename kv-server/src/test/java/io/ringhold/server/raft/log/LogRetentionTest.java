@@ -2,47 +2,103 @@ package io.ringhold.server.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.UUID;
+import io.ringhold.server.raft.log.LogRetention.Limit;
+import io.ringhold.server.raft.log.LogRetention.Truncation;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
+/// The log has the entries 1,001 to 11,000 in 100 segments of 10 MiB. All but the last segment are
+/// flushed.
 class LogRetentionTest {
-  private static final long NOBODY = Long.MAX_VALUE;
-  private static final long NOT_KNOWN = -1;
+  private static final long MIB = 1 << 20;
+  private static final long CURRENT = 11_000;
+  private static final long DURABLE = 10_900;
+  private static final LogSizes SIZES =
+      new LogSizes(
+          LongStream.rangeClosed(1, 100)
+              .mapToObj(i -> new LogSizes.Segment(1_000 + 100 * i, 10 * MIB))
+              .toList());
 
-  @TempDir Path root;
+  private List<Long> holds = List.of();
+  private long copyBytes = 4_000 * MIB;
+  private LogBudget budget = new LogBudget(10_000 * MIB, 100_000);
 
-  /// What follows is appended behind it, and a leader must still know its term.
-  @Test
-  void theLastEntryOfACheckpointThatSomebodyIsGivenStaysInTheLog() throws Exception {
-    LogDirectories logs = LogDirectories.under(root);
-    UUID group = UUID.randomUUID();
-    Path segments = logs.served().resolve(group.toString()).resolve("current");
-    Files.createDirectories(segments);
-    Files.writeString(segments.resolve("log_0-100"), "older");
-    Files.writeString(segments.resolve("log_101-200"), "newer");
-    LogRetention keeping = new LogRetention(logs, group, 0, () -> 100);
-    assertThat(keeping.cut(200, NOT_KNOWN, NOBODY)).isLessThan(100);
-    assertThat(new LogRetention(logs, group, 0, () -> Long.MAX_VALUE).cut(200, NOT_KNOWN, NOBODY))
-        .isEqualTo(200);
+  private Truncation withPeersAt(Long... indexes) {
+    return new LogRetention(
+            SIZES, 1_001, CURRENT, DURABLE, List.of(indexes), holds, copyBytes, budget)
+        .truncation();
   }
 
   @Test
-  void manySmallEntriesAreKeptForATransferAndACatchUpButNotForAReplicaThatIsAway()
-      throws Exception {
-    LogDirectories logs = LogDirectories.under(root);
-    UUID group = UUID.randomUUID();
-    Path segments = logs.served().resolve(group.toString()).resolve("current");
-    Files.createDirectories(segments);
-    Files.writeString(segments.resolve("log_0-80000"), "far below the bound on bytes");
-    long bytes = LogRetention.BYTES_FOR_LATE_MAX;
-    var withoutTransfer = new LogRetention(logs, group, bytes, () -> Long.MAX_VALUE);
-    assertThat(withoutTransfer.cut(40_000, 10, NOBODY)).isEqualTo(10);
-    assertThat(withoutTransfer.cut(80_000, 10, NOBODY)).isEqualTo(30_000);
-    assertThat(withoutTransfer.cut(80_000, 10, 20_000)).isEqualTo(19_999);
-    assertThat(new LogRetention(logs, group, bytes, () -> 100).cut(80_000, 10, NOBODY))
-        .isEqualTo(99);
+  void whatIsFlushedGoesIfAllReplicasHaveIt() {
+    assertThat(withPeersAt(CURRENT, CURRENT)).isEqualTo(new Truncation(DURABLE, null));
+  }
+
+  @Test
+  void theLogOfAnAbsentReplicaStaysWhileItIsSmallerThanTheShard() {
+    assertThat(withPeersAt(CURRENT, 2_000L)).isEqualTo(new Truncation(1_968, null));
+
+    copyBytes = 500 * MIB;
+    assertThat(withPeersAt(CURRENT, 2_000L)).isEqualTo(new Truncation(6_000, Limit.COST_OF_A_COPY));
+  }
+
+  @Test
+  void aReplicaThatWasNotHeardOfMayNeedAllOfIt() {
+    assertThat(withPeersAt(CURRENT, LogRetention.UNKNOWN).index()).isLessThan(1_001);
+  }
+
+  @Test
+  void nothingStaysForAReplicaOrACopyThatTheLogNoLongerReaches() {
+    holds = List.of(999L);
+
+    assertThat(withPeersAt(CURRENT, 999L)).isEqualTo(new Truncation(DURABLE, null));
+    assertThat(withPeersAt(999L, 5_000L)).isEqualTo(new Truncation(4_968, null));
+    assertThat(withPeersAt(CURRENT, 1_000L).index()).isLessThan(1_001);
+  }
+
+  /// What follows is appended behind it, and a leader must still know its term.
+  @Test
+  void theLastEntryOfACheckpointStaysHoweverSmallTheShardIs() {
+    copyBytes = 0;
+    holds = List.of(3_000L);
+
+    assertThat(withPeersAt(CURRENT, 2_000L).index()).isEqualTo(2_999);
+  }
+
+  @Test
+  void theDiskAndTheHeapWinOverAbsentReplicasAndCopies() {
+    holds = List.of(3_000L);
+
+    budget = new LogBudget(200 * MIB, 100_000);
+    assertThat(withPeersAt(CURRENT, 2_000L)).isEqualTo(new Truncation(9_000, Limit.DISK));
+
+    budget = new LogBudget(200 * MIB, 500);
+    assertThat(withPeersAt(CURRENT, 2_000L)).isEqualTo(new Truncation(10_500, Limit.HEAP));
+  }
+
+  @Test
+  void noBudgetDeletesAnEntryThatIsNotInTheTables() {
+    copyBytes = 0;
+    budget = new LogBudget(0, 0);
+
+    assertThat(withPeersAt(CURRENT, 2_000L).index()).isEqualTo(DURABLE);
+  }
+
+  @Test
+  void theLogsOfANodeGetHalfOfWhatWouldBeSpareWithoutThem() {
+    assertThat(new LogLimits(() -> 700 * MIB, 9).budget(300 * MIB))
+        .isEqualTo(new LogBudget(500 * MIB, 9));
+    assertThat(new LogLimits(() -> -200 * MIB, 9).budget(100 * MIB).bytes()).isZero();
+  }
+
+  @Test
+  void aLogMayUseWhatTheOthersLeaveAndAlwaysGetsAnEqualShare() {
+    var node = new LogBudget(1_000 * MIB, 1_000);
+
+    assertThat(node.shareOfOne(new LogBudget(100 * MIB, 900), 4))
+        .isEqualTo(new LogBudget(900 * MIB, 250));
+    assertThat(node.shareOfOne(new LogBudget(2_000 * MIB, 0), 100))
+        .isEqualTo(new LogBudget(LogLimits.BYTES_MIN, 1_000));
   }
 }

@@ -88,6 +88,14 @@ public final class Families {
             new Need(Kind.METHODS, log + "Worker", "purge"),
             new Need(Kind.METHODS, log + "Cache$TruncationSegments", Need.CONSTRUCTOR))
         .forEach(need -> needs.put(need, "LogWriterWaker"));
+    String server = "org.apache.ratis.server.impl.";
+    List.of(
+            new Need(Kind.FIELDS, server + "RaftServerImpl", "transactionManager"),
+            new Need(Kind.FIELDS, server + "TransactionManager", "contexts"),
+            new Need(Kind.FIELDS, log, "cache"),
+            new Need(Kind.METHODS, log, "checkAndEvictCache"),
+            new Need(Kind.METHODS, log + "Cache", "getCachedSegmentNum"))
+        .forEach(need -> needs.put(need, "LogCacheEvictor"));
   }
 
   private static List<String> classes(Path root) throws IOException {

@@ -1,0 +1,60 @@
+package io.ringhold.server.raft.group;
+
+import io.ringhold.server.transfer.LogHold;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/// Remembers the last [ReplicaBacklog] that each replica of another node has reported.
+public final class PeerBacklogs {
+  /// After this time a report slows no writer and stops no entries, because its node may be down.
+  static final Duration FRESH = Duration.ofSeconds(3);
+
+  /// The holds of a silent node last longer, because a copy goes on when its source has restarted.
+  static final Duration HOLDS_KEPT = Duration.ofMinutes(5);
+
+  private record Key(String peerId, int shard) {}
+
+  private record Report(ReplicaBacklog backlog, long atNanos) {}
+
+  private final LongSupplier nanos;
+  private final Map<Key, Report> reports = new ConcurrentHashMap<>();
+
+  public PeerBacklogs(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  void note(String peerId, List<ReplicaBacklog> backlogs) {
+    long now = nanos.getAsLong();
+    for (ReplicaBacklog backlog : backlogs) {
+      reports.put(new Key(peerId, backlog.shard()), new Report(backlog, now));
+    }
+  }
+
+  void forgetOld() {
+    long now = nanos.getAsLong();
+    reports.values().removeIf(report -> now - report.atNanos() > HOLDS_KEPT.toNanos());
+  }
+
+  /// Returns what these peers ask for a shard, by peer id.
+  public Map<String, ReplicaBacklog> of(int shard, Collection<String> peerIds) {
+    long now = nanos.getAsLong();
+    Map<String, ReplicaBacklog> backlogs = new HashMap<>();
+    for (String peerId : peerIds) {
+      if (reports.get(new Key(peerId, shard)) instanceof Report(var backlog, var atNanos)) {
+        backlogs.put(peerId, now - atNanos <= FRESH.toNanos() ? backlog : onlyHolds(backlog));
+      }
+    }
+    return backlogs;
+  }
+
+  private static ReplicaBacklog onlyHolds(ReplicaBacklog old) {
+    List<LogHold> holds =
+        old.holds().stream().map(hold -> new LogHold(hold.index(), null)).toList();
+    return new ReplicaBacklog(old.shard(), holds, 0, false);
+  }
+}

@@ -1,0 +1,59 @@
+package io.ringhold.server.raft.log;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Computes the rate of writes that a follower asks its leader not to exceed. Only one thread at a
+/// time may use it.
+public final class ApplyRateTracker {
+  public static final long NO_LIMIT = 0;
+
+  /// A follower that would need slower writes counts as failed, and slows nobody. Its shard goes on
+  /// without it, as it does when a node is down.
+  static final long BYTES_PER_SECOND_MIN = 1 << 20;
+
+  /// Writers get this share of the rate at which a follower applies its backlog.
+  static final double WRITERS_SHARE = 0.6;
+
+  /// A compaction can stop the applying for seconds, so a shorter measurement says little.
+  static final Duration MEASURED_MIN = Duration.ofSeconds(4);
+
+  static final Duration MEASURED_MAX = Duration.ofSeconds(20);
+
+  /// The pressure of a current follower counts a little less than the leader's own. Otherwise the
+  /// writers would always follow the worst of several replicas that are equally fast.
+  private static final double PRESSURE_ALLOWANCE = 0.1;
+
+  private record Sample(long appliedBytes, long atNanos) {}
+
+  private final Deque<Sample> whileBehind = new ArrayDeque<>();
+
+  /// Returns the limit of a follower that has kept up so far, from the pressure of its store.
+  public long whileCurrent(double pressure) {
+    whileBehind.clear();
+    double rate = WriteBackpressure.bytesPerSecond(pressure - PRESSURE_ALLOWANCE);
+    return Double.isInfinite(rate) ? NO_LIMIT : Math.max(BYTES_PER_SECOND_MIN, (long) rate);
+  }
+
+  /// Returns the limit of a follower that is behind, from the rate at which it applies entries.
+  ///
+  /// @param appliedBytes the size of all entries that it has applied since it was opened
+  public long whileBehind(long appliedBytes, long nowNanos) {
+    // The time in which it waits for a leader or for a copy says nothing about its speed.
+    if (whileBehind.size() == 1 && whileBehind.getFirst().appliedBytes() == appliedBytes) {
+      whileBehind.clear();
+    }
+    whileBehind.add(new Sample(appliedBytes, nowNanos));
+    while (nowNanos - whileBehind.getFirst().atNanos() > MEASURED_MAX.toNanos()) {
+      whileBehind.removeFirst();
+    }
+    Sample first = whileBehind.getFirst();
+    long nanos = nowNanos - first.atNanos();
+    if (nanos < MEASURED_MIN.toNanos()) {
+      return NO_LIMIT;
+    }
+    long limit = (long) (WRITERS_SHARE * (appliedBytes - first.appliedBytes()) * 1e9 / nanos);
+    return limit < BYTES_PER_SECOND_MIN ? NO_LIMIT : limit;
+  }
+}

@@ -1,0 +1,36 @@
+package io.ringhold.server.raft.log;
+
+import java.util.List;
+
+/// The sizes of a Raft log's segment files at one moment. A log is truncated by whole segments, so
+/// all answers are exact to one segment.
+///
+/// @param segments oldest first
+public record LogSizes(List<Segment> segments) {
+  /// @param lastIndex [Long#MAX_VALUE] for the segment that is being written
+  public record Segment(long lastIndex, long bytes) {}
+
+  public long bytes() {
+    return bytesAfter(Long.MIN_VALUE);
+  }
+
+  /// Returns the size of the segments that hold entries after this index.
+  public long bytesAfter(long index) {
+    return segments.stream()
+        .filter(segment -> segment.lastIndex() > index)
+        .mapToLong(Segment::bytes)
+        .sum();
+  }
+
+  /// Returns the last index that is followed by at least this many bytes, or -1 if there is none.
+  long lastIndexBefore(long bytes) {
+    long sum = 0;
+    for (Segment segment : segments.reversed()) {
+      if (sum >= bytes) {
+        return segment.lastIndex();
+      }
+      sum += segment.bytes();
+    }
+    return -1;
+  }
+}

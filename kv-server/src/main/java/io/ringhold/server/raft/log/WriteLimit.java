@@ -1,0 +1,46 @@
+package io.ringhold.server.raft.log;
+
+import java.time.Duration;
+
+/// A rate to which a leader slows its writers for the sake of another replica.
+///
+/// @param reason completes the sentence "The writes of the shard are slowed, because ..."
+public record WriteLimit(double bytesPerSecond, double entriesPerSecond, String reason) {
+  /// A shard never stands still for another replica. Where this is not slow enough, the log is
+  /// truncated when its budget is spent.
+  private static final Duration PAUSE_MAX = Duration.ofMillis(500);
+
+  /// After its last byte a copy still has to be installed, and the replica has to be opened.
+  private static final Duration INSTALLATION = Duration.ofSeconds(10);
+
+  /// The rest of the budget covers errors in the estimate of a copy's end.
+  private static final double PLANNED_SHARE = 0.8;
+
+  /// Returns the rate at which the log reaches its budget no sooner than a copy ends.
+  ///
+  /// @param held what the log holds after the copy's checkpoint
+  public static WriteLimit untilCopyEnds(LogBudget budget, LogBudget held, Duration remaining) {
+    double seconds = remaining.plus(INSTALLATION).toMillis() / 1e3;
+    return new WriteLimit(
+        Math.max(0, PLANNED_SHARE * budget.bytes() - held.bytes()) / seconds,
+        Math.max(0, PLANNED_SHARE * budget.entries() - held.entries()) / seconds,
+        ("a copy of the shard needs %d s more, and until then the log must fit into %d MiB of disk"
+                + " and %d entries on the heap. A higher `kv move limit` ends the copy sooner")
+            .formatted(remaining.toSeconds(), budget.bytes() >> 20, budget.entries()));
+  }
+
+  /// Returns the rate that a follower has asked for; see [ApplyRateTracker].
+  public static WriteLimit ofFollower(String node, long bytesPerSecond) {
+    return new WriteLimit(
+        (double) bytesPerSecond,
+        Double.POSITIVE_INFINITY,
+        "node %s would fall behind, or never catch up, above %d MiB a second"
+            .formatted(node, bytesPerSecond >> 20));
+  }
+
+  /// Returns the time from an entry of this size to the next one.
+  long pauseNanos(int entryBytes) {
+    double seconds = Math.max(Math.max(1, entryBytes) / bytesPerSecond, 1 / entriesPerSecond);
+    return Math.min(PAUSE_MAX.toNanos(), (long) (seconds * 1e9));
+  }
+}

@@ -1,0 +1,61 @@
+package io.ringhold.server.raft.log;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the [WriteLimit]s of a shard to its log entries, and knows whether one of them is what
+/// keeps the writers from going faster.
+public final class WriteThrottle {
+  /// Limits that nobody renews end by themselves, so that a hanging thread slows no writer for
+  /// ever.
+  static final Duration LIMITS_LAST = Duration.ofSeconds(5);
+
+  /// A limit that writers do not reach also yields pauses, but these end before the next entry
+  /// comes. So it slows them only if its pauses fill most of the time.
+  private static final double SLOWS_FROM_SHARE = 0.7;
+
+  private final LongSupplier nanos;
+  private List<WriteLimit> limits = List.of();
+  private long setAtNanos;
+  private long pausedNanos;
+  private @Nullable String lastReason;
+  private @Nullable String slowedBecause;
+
+  public WriteThrottle(LongSupplier nanos) {
+    this.nanos = nanos;
+    this.setAtNanos = nanos.getAsLong();
+  }
+
+  public synchronized void set(List<WriteLimit> newLimits) {
+    long now = nanos.getAsLong();
+    slowedBecause = pausedNanos > SLOWS_FROM_SHARE * (now - setAtNanos) ? lastReason : null;
+    limits = newLimits;
+    setAtNanos = now;
+    pausedNanos = 0;
+  }
+
+  /// Returns the time from an entry of this size to the next one.
+  public synchronized long pauseNanos(int entryBytes) {
+    if (limits.isEmpty() || nanos.getAsLong() - setAtNanos > LIMITS_LAST.toNanos()) {
+      return 0;
+    }
+    long longest = 0;
+    for (WriteLimit limit : limits) {
+      long pause = limit.pauseNanos(entryBytes);
+      if (pause > longest) {
+        longest = pause;
+        lastReason = limit.reason();
+      }
+    }
+    pausedNanos += longest;
+    return longest;
+  }
+
+  /// Returns the reason of the limit that slowed the writers between the last two calls of [#set],
+  /// or null if none did.
+  public synchronized @Nullable String slowedBecause() {
+    return slowedBecause;
+  }
+}

@@ -1,0 +1,121 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.raft.group.PeerBacklogs;
+import io.ringhold.server.raft.group.ReplicaBacklog;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.ApplyRateTracker;
+import io.ringhold.server.raft.log.LogBudget;
+import io.ringhold.server.raft.log.LogSizes;
+import io.ringhold.server.raft.log.WriteLimit;
+import io.ringhold.server.raft.log.WriteThrottle;
+import io.ringhold.server.transfer.LogHold;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the writers of a shard from outrunning its replicas. As a follower, a replica reports how
+/// much it can take. As the leader, it slows the writers just enough that its followers catch up,
+/// and that a copy ends while the log behind it is still kept.
+public final class FlowControl {
+  private static final Logger LOG = System.getLogger(FlowControl.class.getName());
+
+  /// This is well below the lag at which a shard stops being whole.
+  private static final Duration BEHIND_FROM = Duration.ofSeconds(2);
+
+  private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
+
+  private final Replica replica;
+  private final PeerBacklogs peers;
+  private final WriteThrottle throttle = new WriteThrottle(System::nanoTime);
+  private final ApplyRateTracker applyRate = new ApplyRateTracker();
+  private long warnedAtNanos = System.nanoTime() - BETWEEN_WARNINGS.toNanos();
+
+  FlowControl(Replica replica, PeerBacklogs peers) {
+    this.replica = replica;
+    this.peers = peers;
+  }
+
+  /// Returns the time from a log entry of this size to the next one.
+  long pauseNanos(int entryBytes) {
+    return throttle.pauseNanos(entryBytes);
+  }
+
+  /// Returns why this leader slows its writers now, or null if it does not.
+  public @Nullable String slowedBecause() {
+    return throttle.slowedBecause();
+  }
+
+  /// Sets the limits anew, and returns what this replica asks of the others.
+  ReplicaBacklog poll(LogSizes sizes, LogBudget budget) throws IOException {
+    RaftLog log = replica.view().division().getRaftLog();
+    List<LogHold> holds = replica.truncator().ownHolds();
+    Map<String, ReplicaBacklog> followers = peers.of(replica.shard(), replica.view().followerIds());
+    pauseFullFollowers(followers);
+    if (replica.leads()) {
+      throttle.set(limits(followers, log, sizes, budget));
+      warnIfSlowed();
+      return new ReplicaBacklog(replica.shard(), holds, ApplyRateTracker.NO_LIMIT, false);
+    }
+    throttle.set(List.of());
+    return new ReplicaBacklog(replica.shard(), holds, ownLimit(), isFull(log, sizes, budget));
+  }
+
+  private void pauseFullFollowers(Map<String, ReplicaBacklog> followers) {
+    Set<String> full = new HashSet<>(followers.keySet());
+    full.removeIf(peerId -> !followers.get(peerId).isLogFull());
+    replica.stateMachine().appenders().pause(full);
+  }
+
+  private List<WriteLimit> limits(
+      Map<String, ReplicaBacklog> followers, RaftLog log, LogSizes sizes, LogBudget budget) {
+    List<WriteLimit> limits = new ArrayList<>();
+    followers.forEach((peerId, backlog) -> {
+      if (backlog.bytesPerSecondMax() != ApplyRateTracker.NO_LIMIT) {
+        limits.add(WriteLimit.ofFollower(ShardGroup.nodeOf(peerId), backlog.bytesPerSecondMax()));
+      }
+    });
+    for (LogHold hold : replica.truncator().holds().toList()) {
+      // Slower writes cannot help a copy that is not advancing, or whose log is gone already.
+      if (hold.remaining() instanceof Duration remaining
+          && hold.index() + 1 >= log.getStartIndex()) {
+        var held = new LogBudget(sizes.bytesAfter(hold.index()), log.getNextIndex() - hold.index());
+        limits.add(WriteLimit.untilCopyEnds(budget, held, remaining));
+      }
+    }
+    return limits;
+  }
+
+  private long ownLimit() {
+    Duration lag = replica.stats().lagTimer().lag();
+    return lag == null || lag.compareTo(BEHIND_FROM) > 0
+        ? applyRate.whileBehind(replica.stateMachine().appliedBytes(), System.nanoTime())
+        : applyRate.whileCurrent(replica.pressure());
+  }
+
+  /// Only committed entries count. The follower can apply those without getting any further entry,
+  /// so it never waits for a leader that waits for it. A replica that has halted for a restore
+  /// applies nothing, and needs the log to go on.
+  private boolean isFull(RaftLog log, LogSizes sizes, LogBudget budget) {
+    long applied = replica.appliedIndex();
+    long committed = log.getLastCommittedIndex();
+    return replica.stateMachine().halt() == null
+        && (committed - applied > budget.entries()
+            || sizes.bytesAfter(applied) - sizes.bytesAfter(committed) > budget.bytes());
+  }
+
+  private void warnIfSlowed() {
+    long now = System.nanoTime();
+    if (slowedBecause() instanceof String why && now - warnedAtNanos > BETWEEN_WARNINGS.toNanos()) {
+      warnedAtNanos = now;
+      LOG.log(
+          Logger.Level.WARNING, "shard={0} writes are slowed, because {1}", replica.shard(), why);
+    }
+  }
+}

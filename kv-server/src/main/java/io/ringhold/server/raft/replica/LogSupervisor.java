@@ -1,0 +1,85 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.raft.group.ReplicaBacklog;
+import io.ringhold.server.raft.log.LogBudget;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.LogLimits;
+import io.ringhold.server.raft.log.LogSizes;
+import io.ringhold.server.raft.ratis.LogCacheEvictor;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/// Shares a node's disk and heap among its Raft logs, and keeps each log within its share.
+public final class LogSupervisor {
+  private static final Logger LOG = System.getLogger(LogSupervisor.class.getName());
+
+  /// A poll can hang with the disk. Its last result must not slow other nodes' writers for ever.
+  private static final Duration RESULT_LASTS = Duration.ofSeconds(5);
+
+  private record Log(Replica replica, RaftServer.Division group, LogSizes sizes, LogBudget used) {}
+
+  private record Result(List<ReplicaBacklog> backlogs, long atNanos) {}
+
+  private final LogDirectories directories;
+  private final LogLimits limits;
+  private volatile Result last = new Result(List.of(), System.nanoTime());
+
+  public LogSupervisor(LogDirectories directories, LogLimits limits) {
+    this.directories = directories;
+    this.limits = limits;
+  }
+
+  public void poll(List<Replica> replicas) {
+    List<Log> logs = new ArrayList<>();
+    for (Replica replica : replicas) {
+      unlessClosed(replica, () -> logs.add(measure(replica)));
+    }
+    LogBudget used = logs.stream().map(Log::used).reduce(new LogBudget(0, 0), LogBudget::plus);
+    LogBudget ofNode = limits.budget(used.bytes());
+    List<ReplicaBacklog> backlogs = new ArrayList<>();
+    for (Log log : logs) {
+      LogBudget budget = ofNode.shareOfOne(used.minus(log.used()), logs.size());
+      unlessClosed(
+          log.replica(),
+          () -> {
+            LogCacheEvictor.evict(log.group());
+            backlogs.add(log.replica().flowControl().poll(log.sizes(), budget));
+            log.replica().truncator().truncate(log.sizes(), budget);
+          });
+    }
+    last = new Result(List.copyOf(backlogs), System.nanoTime());
+  }
+
+  private Log measure(Replica replica) throws IOException {
+    RaftServer.Division group = replica.view().division();
+    RaftLog log = group.getRaftLog();
+    LogSizes sizes = directories.sizes(replica.group().id());
+    long entries = log.getStartIndex() < 0 ? 0 : log.getNextIndex() - log.getStartIndex();
+    return new Log(replica, group, sizes, new LogBudget(sizes.bytes(), entries));
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  /// Ratis throws an [IllegalStateException] when its log is closed.
+  private static void unlessClosed(Replica replica, Step step) {
+    try {
+      step.run();
+    } catch (IOException | IllegalStateException e) {
+      LOG.log(Logger.Level.DEBUG, "shard={0} log not checked: {1}", replica.shard(), e);
+    }
+  }
+
+  /// Returns what this node's replicas ask of their peers. Does not block.
+  public List<ReplicaBacklog> backlogs() {
+    Result result = last;
+    boolean isFresh = System.nanoTime() - result.atNanos() <= RESULT_LASTS.toNanos();
+    return isFresh ? result.backlogs() : List.of();
+  }
+}

@@ -1,0 +1,147 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.CatchUpTracker;
+import io.ringhold.server.raft.log.LogBudget;
+import io.ringhold.server.raft.log.LogLimits;
+import io.ringhold.server.raft.log.LogRetention;
+import io.ringhold.server.raft.log.LogSizes;
+import io.ringhold.server.transfer.LogHold;
+import io.ringhold.storage.ShardStats;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/// Collects what the replicas of a shard still need of this replica's log, and truncates it as
+/// [LogRetention] decides.
+public final class LogTruncator {
+  private static final Logger LOG = System.getLogger(LogTruncator.class.getName());
+
+  /// A replica that has just been opened has not yet heard what the other nodes hold.
+  private static final Duration HOLDS_UNKNOWN = Duration.ofSeconds(5);
+
+  private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
+
+  private final Replica replica;
+  private final ReplicaDependencies node;
+  private final CatchUpTracker catchUps = new CatchUpTracker();
+  private final long openedAtNanos = System.nanoTime();
+  private long warnedAtNanos = System.nanoTime() - BETWEEN_WARNINGS.toNanos();
+  private volatile List<Long> catchingUp = List.of();
+  private volatile LogBudget budget = new LogBudget(Long.MAX_VALUE, Long.MAX_VALUE);
+  private volatile boolean keepsLogForAbsent = true;
+
+  LogTruncator(Replica replica, ReplicaDependencies node) {
+    this.replica = replica;
+    this.node = node;
+  }
+
+  /// While this is off, a replica that is behind the last flush must copy the shard.
+  public void keepLogForAbsent(boolean keeps) {
+    keepsLogForAbsent = keeps;
+  }
+
+  /// Truncates the log within the budget that it was last given.
+  public void truncate() throws IOException {
+    truncate(node.logs().sizes(replica.group().id()), budget);
+  }
+
+  synchronized void truncate(LogSizes sizes, LogBudget newBudget) throws IOException {
+    budget = newBudget;
+    RaftServer.Division division = replica.view().division();
+    RaftLog log = division.getRaftLog();
+    long durable = replica.stateMachine().publishedIndex();
+    Map<String, Long> peers = commitIndexes(division);
+    long now = System.nanoTime();
+    catchingUp = catchUps.catchingUp(peers, durable - LogRetention.ENTRIES_KEPT_FOR_PEERS, now);
+
+    long first = log.getStartIndex();
+    List<Long> holds = new ArrayList<>(catchingUp);
+    holds().forEach(hold -> holds.add(hold.index()));
+    if (now - openedAtNanos < HOLDS_UNKNOWN.toNanos() && sizes.bytes() > LogLimits.BYTES_MIN) {
+      holds.add(first);
+    }
+    // Ratis needs the entry before the next one that it sends, also to a current follower.
+    holds.add(durable);
+    LogRetention.Truncation truncation =
+        new LogRetention(
+                sizes,
+                first,
+                log.getNextIndex() - 1,
+                durable,
+                keepsLogForAbsent ? List.copyOf(peers.values()) : List.of(),
+                holds,
+                copyBytes(),
+                budget)
+            .truncation();
+    replica.stateMachine().truncateLog(division, truncation.index());
+    if (truncation.limit() instanceof LogRetention.Limit limit && log.getStartIndex() > first) {
+      warn(limit, now);
+    }
+  }
+
+  /// Includes the replicas that are joining, and those that this one has not heard of.
+  private Map<String, Long> commitIndexes(RaftServer.Division division) {
+    Map<String, Long> indexes = new HashMap<>();
+    replica.view().voters().forEach(voter -> indexes.put(voter, LogRetention.UNKNOWN));
+    for (CommitInfoProto info : division.getCommitInfos()) {
+      indexes.put(info.getServer().getId().toStringUtf8(), info.getCommitIndex());
+    }
+    return indexes;
+  }
+
+  private long copyBytes() {
+    long tables =
+        replica.store().stats().levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+    return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, tables));
+  }
+
+  /// Returns the holds of this replica and of the other voters.
+  public Stream<LogHold> holds() {
+    var ofPeers = node.backlogs().of(replica.shard(), replica.view().voters()).values();
+    return Stream.concat(
+        checkpoints().stream(), ofPeers.stream().flatMap(backlog -> backlog.holds().stream()));
+  }
+
+  /// Returns what the other voters must keep. Only the leader knows of a replica that joins.
+  List<LogHold> ownHolds() {
+    Stream<Long> led = replica.leads() ? catchingUp.stream() : Stream.empty();
+    return Stream.concat(checkpoints().stream(), led.map(index -> new LogHold(index, null)))
+        .toList();
+  }
+
+  private List<LogHold> checkpoints() {
+    return node.checkpoints().holds(ShardGroup.storeName(replica.shard()));
+  }
+
+  private void warn(LogRetention.Limit limit, long nowNanos) {
+    if (nowNanos - warnedAtNanos < BETWEEN_WARNINGS.toNanos()) {
+      return;
+    }
+    warnedAtNanos = nowNanos;
+    String why =
+        switch (limit) {
+          case COST_OF_A_COPY -> "they had become larger than a copy of the shard";
+          case DISK ->
+              "the disk has room for only %d MiB of this log; a larger disk keeps more"
+                  .formatted(budget.bytes() >> 20);
+          case HEAP ->
+              "the heap has room for only %d entries of this log; more memory keeps more"
+                  .formatted(budget.entries());
+        };
+    LOG.log(
+        limit == LogRetention.Limit.COST_OF_A_COPY ? Logger.Level.INFO : Logger.Level.WARNING,
+        "shard={0} deleted log entries that another replica lacks. No data is lost, but that"
+            + " replica may have to copy the shard: {1}",
+        replica.shard(),
+        why);
+  }
+}
