@@ -45,13 +45,19 @@ final class ProposalPause {
   /// Lowers what one holder has asked for. The pause still lasts as long as another one asks.
   void shorten(Object holder, Duration longest, long now) {
     if (left(now) > 0 && holders.replace(holder, longest.toNanos()) != null) {
-      until = now + Math.clamp(since + Collections.max(holders.values()) - now, 0, left(now));
+      fitToHolders(now);
     }
   }
 
   void leave(Object holder, long now) {
-    if (holders.remove(holder) != null && holders.isEmpty() && left(now) > 0) {
-      until = now;
+    if (holders.remove(holder) != null && left(now) > 0) {
+      fitToHolders(now);
     }
+  }
+
+  /// Ends the pause as early as its remaining holders allow.
+  private void fitToHolders(long now) {
+    long longest = holders.isEmpty() ? 0 : Collections.max(holders.values());
+    until = now + Math.clamp(since + longest - now, 0, left(now));
   }
 }

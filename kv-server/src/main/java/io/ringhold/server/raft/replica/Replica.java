@@ -74,9 +74,9 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final LeaseHandover handover;
   private final LockWaits waits;
   private final ContentionQueues contention = new ContentionQueues(System::nanoTime);
-  private final SnapshotPauseLimit snapshotPause = new SnapshotPauseLimit();
   private final LogTruncator truncator;
   private final FlowControl flowControl;
+  private final SnapshotPauseLimit snapshotPause = new SnapshotPauseLimit(System::nanoTime);
   private final GroupCommitQueue commitQueue;
   private final HandoverStallTracker handoverStall;
   private final ReentrantLock votersChange = new ReentrantLock();

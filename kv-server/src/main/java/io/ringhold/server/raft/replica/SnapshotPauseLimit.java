@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.replica;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /// Decides how long a snapshot may pause the writes of one shard.
 ///
@@ -10,16 +11,32 @@ final class SnapshotPauseLimit {
   private static final long USUAL_MS = 300;
   private static final long LONGEST_MS = 3_000;
 
-  private long limitMs = USUAL_MS;
+  /// This allows for the rest after the longest pause, and for the first step of the next attempt.
+  /// An older measurement says nothing about the load, and would let one frozen node pause all
+  /// shards for seconds.
+  private static final Duration REMEMBERED_FOR = Duration.ofSeconds(10);
+
+  private final LongSupplier nanoTime;
+  private long raisedMs = USUAL_MS;
+  private long measuredAtNanos;
+
+  SnapshotPauseLimit(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
 
   /// @param leaseEndsInMs the time left of the shard's lease that ends first. Its renewal waits
   ///   with the writes
   synchronized Duration get(long leaseEndsInMs) {
-    return Duration.ofMillis(Math.clamp(leaseEndsInMs / 2, USUAL_MS, limitMs));
+    return Duration.ofMillis(Math.clamp(leaseEndsInMs / 2, USUAL_MS, limitMs()));
   }
 
   /// Notes how long a snapshot took from its pause to its confirmation, whether that failed or not.
   synchronized void needed(Duration time) {
-    limitMs = Math.clamp(Math.max(2 * time.toMillis(), limitMs / 2), USUAL_MS, LONGEST_MS);
+    raisedMs = Math.clamp(Math.max(2 * time.toMillis(), limitMs() / 2), USUAL_MS, LONGEST_MS);
+    measuredAtNanos = nanoTime.getAsLong();
+  }
+
+  private long limitMs() {
+    return nanoTime.getAsLong() - measuredAtNanos < REMEMBERED_FOR.toNanos() ? raisedMs : USUAL_MS;
   }
 }

@@ -46,6 +46,15 @@ class ProposalPauseTest {
   }
 
   @Test
+  void aHolderThatLeavesTakesItsLongerTimeAlong() {
+    hold.join("handover", Duration.ofNanos(1_000), 0);
+    hold.join("snapshot", Duration.ofNanos(300), 0);
+    hold.leave("handover", 100);
+
+    assertThat(hold.left(100)).isEqualTo(200);
+  }
+
+  @Test
   void aPauseThatIsShortenedTooLateEndsNowAndIsFollowedByItsWholeRest() {
     hold.join("snapshot", Duration.ofNanos(3_000), 0);
     hold.shorten("snapshot", Duration.ofNanos(300), 500);

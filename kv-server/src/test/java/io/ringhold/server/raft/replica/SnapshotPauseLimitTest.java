@@ -9,7 +9,19 @@ import org.junit.jupiter.api.Test;
 class SnapshotPauseLimitTest {
   private static final long NO_LEASE = Long.MAX_VALUE;
 
-  private final SnapshotPauseLimit limit = new SnapshotPauseLimit();
+  private Duration now = Duration.ZERO;
+  private final SnapshotPauseLimit limit = new SnapshotPauseLimit(() -> now.toNanos());
+
+  @Test
+  void aSlowSnapshotIsForgottenAfterTenSeconds() {
+    now = Duration.ofHours(1);
+    limit.needed(Duration.ofSeconds(2));
+    now = now.plusSeconds(9);
+    assertThat(limit.get(NO_LEASE)).hasSeconds(3);
+    now = now.plusSeconds(1);
+    assertThat(limit.get(NO_LEASE)).hasMillis(300);
+    assertThat(limitMsAfter(5)).isEqualTo(300);
+  }
 
   @Test
   void itGrowsWithSlowSnapshotsUpToThreeSecondsAndHalvesWithEachQuickOne() {
