@@ -53,19 +53,22 @@ record RecoveryFiles(Path directory) {
     if (!(stop().orElse(null) instanceof Stop stop)) {
       return Optional.empty();
     }
-    return read("confirmation")
-        .filter(lines -> lines.get(1).equals(stop.planId()))
-        .map(lines ->
-            new Confirmation(
-                stop.planId(),
-                Instant.parse(lines.get(2)),
-                lines.subList(6, lines.size()),
-                Boolean.parseBoolean(lines.get(3)),
-                new Confirmation.Replaced(idsIn(lines.get(4)), idsIn(lines.get(5)))))
-        .or(() ->
-            Optional.of(
-                new Confirmation(
-                    stop.planId(), Instant.EPOCH, List.of(), true, Confirmation.Replaced.NONE)));
+    List<String> lines = read("confirmation").orElse(List.of());
+    // A crash can leave the file of the next plan, which also lists all that this one had replaced.
+    Confirmation.Replaced replaced =
+        lines.isEmpty()
+            ? Confirmation.Replaced.NONE
+            : new Confirmation.Replaced(idsIn(lines.get(4)), idsIn(lines.get(5)));
+    if (lines.isEmpty() || !lines.get(1).equals(stop.planId())) {
+      return Optional.of(new Confirmation(stop.planId(), Instant.EPOCH, List.of(), true, replaced));
+    }
+    return Optional.of(
+        new Confirmation(
+            stop.planId(),
+            Instant.parse(lines.get(2)),
+            lines.subList(6, lines.size()),
+            Boolean.parseBoolean(lines.get(3)),
+            replaced));
   }
 
   /// The first word of the line is its label.

@@ -185,6 +185,23 @@ class RecoveryCoordinatorTest {
     assertThat(node("c").files.endedPlans().containsKey(first)).isEqualTo(!hasDecided);
   }
 
+  /// Otherwise `c` could still decide the first plan with the report that it has.
+  @Test
+  void aCrashWhileAThirdPlanIsStoredDoesNotForgetTheFirst() throws Exception {
+    String first = confirm("c", "d");
+    start("c", "d");
+    var _ = node("d").survivor.reportToPeer();
+    node("d").survivor.stopFor("second", List.of(States.disk("d")));
+    RecoveryFiles.Stop second = node("d").files.stop().orElseThrow();
+    node("d").survivor.stopFor("third", List.of(States.disk("d")));
+    // The crash has come between the two files of the third plan.
+    node("d").files.store(second);
+    start("a", "b", "d");
+
+    assertThat(node("d").step()).isEqualTo(Outcome.RESUMED);
+    assertThat(node("c").files.endedPlans()).containsKey(first);
+  }
+
   @Test
   void aConfirmationThatAnOlderVersionHasStoredEnds() throws Exception {
     String plan = confirm("d");
