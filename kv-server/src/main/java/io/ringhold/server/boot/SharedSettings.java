@@ -8,6 +8,8 @@ import io.ringhold.server.tokens.TokenIssuers;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -15,6 +17,7 @@ import java.util.Optional;
 /// trusted token issuers. They are loaded before anybody can connect.
 @ApplicationScoped
 public class SharedSettings {
+  private static final Logger LOG = System.getLogger(SharedSettings.class.getName());
 
   @Produces
   @Singleton
@@ -36,6 +39,9 @@ public class SharedSettings {
   @Produces
   @Singleton
   Optional<Certificates> certificates(ServerConfig config, Timing timing) {
+    if (config.tlsDir().isEmpty()) {
+      warnIfInvalid(config.plaintext());
+    }
     return config
         .tlsDir()
         .map(directory -> {
@@ -49,5 +55,17 @@ public class SharedSettings {
             throw ProcessExit.refuseStart(e.why());
           }
         });
+  }
+
+  /// Earlier releases start with such a value, so an upgrade must not refuse it.
+  private static void warnIfInvalid(String plaintext) {
+    try {
+      var _ = PlaintextPolicy.of(plaintext);
+    } catch (StartRefused e) {
+      LOG.log(
+          Level.WARNING,
+          "{0}. Without ringhold.tls-dir the setting has no effect, and all connections are without TLS. Correct or remove it, or the node will not start once it has certificates",
+          e.why());
+    }
   }
 }
