@@ -86,6 +86,11 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

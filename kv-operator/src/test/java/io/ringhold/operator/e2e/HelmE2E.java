@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.stream.Stream;
+import io.ringhold.fixtures.SearchPath;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +20,7 @@ final class HelmE2E {
   @ParameterizedTest
   @ValueSource(strings = {"helm", "helm3"})
   void bothChartsAreTestedAndUpgraded(String helm) throws Exception {
-    assumeTrue(isInstalled(helm), helm + " is not on the PATH");
+    assumeTrue(SearchPath.has(helm), helm + " is not on the PATH");
     run(helm + " upgrade kv-operator ../helm/kv-operator -n kv-operator --reset-then-reuse-values");
     run(helm + " test kv-operator -n kv-operator");
 
@@ -55,10 +53,5 @@ final class HelmE2E {
           .as("the volumes stay")
           .hasSize(2);
     }
-  }
-
-  private static boolean isInstalled(String program) {
-    return Stream.of(System.getenv("PATH").split(":", -1))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 }

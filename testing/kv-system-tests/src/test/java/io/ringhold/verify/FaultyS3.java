@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.backup.Bucket;
+import io.ringhold.fixtures.SearchPath;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -36,10 +37,7 @@ final class FaultyS3 implements AutoCloseable {
   private volatile String requests = "";
 
   FaultyS3(Path directory) throws IOException {
-    assumeTrue(
-        Stream.of(System.getenv("PATH").split(":"))
-            .anyMatch(bin -> Files.isExecutable(Path.of(bin, "versitygw"))),
-        "versitygw is not installed");
+    assumeTrue(SearchPath.has("versitygw"), "versitygw is not installed");
     bucket = Files.createDirectory(directory.resolve("bucket"));
     proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     try (var free = new ServerSocket(0)) {
