@@ -3,6 +3,7 @@ package io.ringhold.server.request;
 import static io.ringhold.server.available.AvailableNode.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.ringhold.available.Change;
 import io.ringhold.available.OperationContract;
 import io.ringhold.available.Quorums;
 import io.ringhold.bytes.Bytes;
@@ -66,11 +67,14 @@ record AvailablePath(Requests requests, Caller caller) {
         bytes,
         () ->
             keys.update(update, quorums, requests.nowMs().getAsLong())
-                .thenApply(values -> shown(access, values, bytes)));
+                .thenApply(values -> shown(update.change(), access, values, bytes)));
   }
 
-  private SiblingValues shown(KeyAccess access, SiblingValues values, long requestBytes) {
-    if (!requests.authorizer().permits(caller.who(), Permission.READ, access)) {
+  private SiblingValues shown(
+      Change change, KeyAccess access, SiblingValues values, long requestBytes) {
+    // A restore does not use the values, so it must not fail for lack of memory for them.
+    if (change instanceof Change.Restore
+        || !requests.authorizer().permits(caller.who(), Permission.READ, access)) {
       return SiblingValues.HIDDEN;
     }
     ResponseMemory memory = caller.call().memory();

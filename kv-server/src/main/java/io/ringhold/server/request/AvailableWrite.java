@@ -17,7 +17,7 @@ public record AvailableWrite(
     return switch (change) {
       case Change.Increment _ -> OperationContract.INCREMENT;
       case Change.Add _, Change.Remove _ -> OperationContract.ADD_AND_REMOVE;
-      case Change.Put _, Change.Delete _ ->
+      case Change.Put _, Change.Delete _, Change.Restore _ ->
           w == 0 ? OperationContract.CONTEXT : OperationContract.CHOSEN_QUORUM;
     };
   }
@@ -32,7 +32,7 @@ public record AvailableWrite(
       case Change.Put(var value, var _) -> new Change.Put(value, seen);
       case Change.Delete _ -> new Change.Delete(seen);
       case Change.Remove(var element, var _) -> new Change.Remove(element, seen);
-      case Change.Increment _, Change.Add _ -> change;
+      case Change.Increment _, Change.Add _, Change.Restore _ -> change;
     };
   }
 }

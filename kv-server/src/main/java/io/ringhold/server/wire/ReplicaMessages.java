@@ -55,7 +55,8 @@ public final class ReplicaMessages {
               .setTicket(ticket)
               .setNowAtMs(nowMs)
               .setUpdate(update(change).setKey(wrap(key)))
-              .setContext(encoded(change.context()));
+              .setContext(encoded(change.context()))
+              .setRestores(change instanceof Change.Restore);
       case Request.Merge(var key, var siblings) -> wire.setMerge(row(key, siblings));
       case Request.Get(var key) -> wire.setGet(wrap(key));
       case Request.GetDigest(var key) -> wire.setGetDigest(wrap(key));
@@ -82,7 +83,10 @@ public final class ReplicaMessages {
           case ISSUE -> {
             var issue = wire.getIssue();
             Bytes key = bytes(issue.getUpdate().getKey());
-            Change change = change(issue.getUpdate(), vector(issue.getContext()));
+            Change change =
+                issue.getRestores()
+                    ? new Change.Restore(bytes(issue.getUpdate().getPut()))
+                    : change(issue.getUpdate(), vector(issue.getContext()));
             yield new Request.Issue(issue.getTicket(), key, change, issue.getNowAtMs());
           }
           case MERGE ->
@@ -118,6 +122,7 @@ public final class ReplicaMessages {
     var wire = UpdateRequest.newBuilder();
     return switch (change) {
       case Change.Put(var value, _) -> wire.setPut(wrap(value));
+      case Change.Restore(var value) -> wire.setPut(wrap(value));
       case Change.Delete _ -> wire.setDelete(true);
       case Change.Increment(long by) -> wire.setIncrement(by);
       case Change.Add(var element) -> wire.setAdd(wrap(element));

@@ -9,6 +9,7 @@ import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.Outcome;
 import io.ringhold.available.Reply;
+import io.ringhold.available.Request;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.AuditLog;
@@ -29,6 +30,7 @@ import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
+import io.ringhold.server.wire.ReplicaMessages;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +113,28 @@ class AvailablePathTest {
     assertThat(put(Identity.NODE, "eggs", false).orThrow().all()).hasSize(2);
     put(Identity.NODE, "bread", true).orThrow();
     assertThat(get(Identity.NODE).orThrow().all()).containsExactly(Bytes.utf8("bread"));
+  }
+
+  @Test
+  void onlyARestoreTakesAKeyBeyondThreeMebibytes() {
+    put(Identity.NODE, "a".repeat(1 << 20), false).orThrow();
+    put(Identity.NODE, "b".repeat(1 << 20), false).orThrow();
+    String third = "c".repeat(1 << 20);
+    assertThat(put(Identity.NODE, third, false))
+        .matches(result -> result instanceof Result.Failed<?>(var why) && why.is("LIMIT_EXCEEDED"));
+
+    var restore =
+        new AvailableWrite("carts", KEY, new Change.Restore(Bytes.utf8(third)), "", false, 0);
+    var line = new PatientLine(WithCallMemory.oneCall(100_000).memory());
+    requests.update(new Caller(Identity.NODE, true, line), restore).orThrow();
+    assertThat(get(Identity.NODE).orThrow().all()).hasSize(3);
+  }
+
+  @Test
+  void aRestoreIsStillOneWhenItReachesAnotherNode() {
+    var issue = new Request.Issue(1, KEY, new Change.Restore(Bytes.utf8("milk")), 2);
+    var sent = new AvailableShardRequest(new ShardId(3, 4), 5, issue);
+    assertThat(ReplicaMessages.ask(ReplicaMessages.request(sent))).isEqualTo(sent);
   }
 
   @Test

@@ -19,6 +19,10 @@ public sealed interface Change {
 
   record Remove(Bytes element, VersionVector context) implements Change {}
 
+  /// Adds a sibling or an element from a backup. Merges can take a key beyond the limits of other
+  /// writes, so this may do that too.
+  record Restore(Bytes value) implements Change {}
+
   /// Whether it only takes values away.
   default boolean removes() {
     return this instanceof Delete || this instanceof Remove;
@@ -30,6 +34,7 @@ public sealed interface Change {
       case Put(var value, _) -> value.length();
       case Add(var element) -> element.length();
       case Remove(var element, _) -> element.length();
+      case Restore(var value) -> value.length();
       case Delete _, Increment _ -> 0;
     };
   }

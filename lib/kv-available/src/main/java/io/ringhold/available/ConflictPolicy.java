@@ -49,6 +49,7 @@ public enum ConflictPolicy {
           case Change.Delete _ -> this != COUNTER;
           case Change.Increment _ -> this == COUNTER;
           case Change.Add _, Change.Remove _ -> this == ADD_WINS_SET;
+          case Change.Restore _ -> this == SIBLINGS || this == ADD_WINS_SET;
         };
     return fits
         ? Optional.empty()
@@ -95,6 +96,7 @@ public enum ConflictPolicy {
     return switch (change) {
       case Change.Put(var value, _) -> new Sibling.Value(dot, time, value);
       case Change.Add(var element) -> new Sibling.Value(dot, time, element);
+      case Change.Restore(var value) -> new Sibling.Value(dot, time, value);
       case Change.Delete _ -> new Sibling.Tombstone(dot, time, null, observed);
       case Change.Remove(var element, _) -> new Sibling.Tombstone(dot, time, element, observed);
       case Change.Increment(long by) -> {

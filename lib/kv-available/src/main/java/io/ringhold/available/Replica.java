@@ -19,6 +19,15 @@ public final class Replica {
           "a key holds at most %d siblings or elements, and %d bytes"
               .formatted(SIBLINGS_MAX, KEY_BYTES_MAX),
           "read the key and write with its context, or use more keys");
+
+  /// A key must fit into a message between nodes, which has at most 16 MiB.
+  private static final long RESTORED_KEY_BYTES_MAX = 15 << 20;
+
+  private static final Refusal TOO_LARGE_TO_RESTORE =
+      new Refusal(
+          Refusal.Kind.LIMIT_EXCEEDED,
+          "a restored key holds at most %d bytes".formatted(RESTORED_KEY_BYTES_MAX),
+          "divide its values among more keys");
   private static final Refusal OUT_OF_RANGE =
       new Refusal(
           Refusal.Kind.LIMIT_EXCEEDED,
@@ -148,13 +157,21 @@ public final class Replica {
         group
             .policy()
             .apply(before, issue.change(), contents.nextDot(issue.nowMs()), issue.nowMs());
-    // Merges are never refused, so a key can be over a limit. It must be allowed to shrink.
-    if (after.live().count() > Math.max(SIBLINGS_MAX, before.live().count())
-        || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes())) {
+    if (issue.change() instanceof Change.Restore) {
+      if (after.bytes() > RESTORED_KEY_BYTES_MAX) {
+        return new Reply.Refused(TOO_LARGE_TO_RESTORE);
+      }
+    } else if (growsBeyondLimits(before, after)) {
       return new Reply.Refused(TOO_LARGE);
     }
     contents.replace(issue.key(), before, after);
     return new Reply.State(after);
+  }
+
+  /// Merges are never refused, so a key can be over a limit. It must be allowed to shrink.
+  private static boolean growsBeyondLimits(Siblings before, Siblings after) {
+    return after.live().count() > Math.max(SIBLINGS_MAX, before.live().count())
+        || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes());
   }
 
   private static ReplicaSet withMember(Actor self, ReplicaSet set) {

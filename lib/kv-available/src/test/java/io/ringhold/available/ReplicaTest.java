@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class ReplicaTest {
@@ -183,6 +185,23 @@ class ReplicaTest {
             Outcome.NotApplied.class,
             it -> assertThat(it.refusal().kind()).isEqualTo(Refusal.Kind.LIMIT_EXCEEDED));
     assertThat(trio.issue(A, new Change.Put(utf8("one"), trio.at(A).vector())).all()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SIBLINGS", "ADD_WINS_SET"})
+  void aRestoreTakesAKeyBeyondAThousandValues(ConflictPolicy policy) {
+    var replicas = new Trio(policy);
+    IntStream.range(0, 1000).forEach(i -> replicas.issue(A, new Change.Restore(utf8("v" + i))));
+    assertThat(replicas.write(new Change.Restore(utf8("more")), 3))
+        .isInstanceOf(Outcome.Done.class);
+    assertThat(replicas.at(C).values()).hasSize(1001);
+  }
+
+  @Test
+  void aRestoredKeyStillFitsIntoAMessage() {
+    var largest = new Change.Restore(Bytes.wrap(new byte[1 << 20]));
+    IntStream.range(0, 14).forEach(_ -> trio.issue(A, largest));
+    assertThat(trio.issue(A, KEY, largest, 0)).isInstanceOf(Reply.Refused.class);
   }
 
   @Test

@@ -4,18 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Siblings;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 
 /// Restores and deletes single keys of an AVAILABLE keyspace. Each operation can be repeated, as
 /// long as nobody else writes its key.
 ///
-/// @param tooLarge is told of each key that has no room for one more value
-record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Consumer<String> tooLarge) {
+/// @param fullKeys gets each key that has no room for all its values, with the number of those that
+///   were written
+record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Map<Bytes, Integer> fullKeys) {
   private static final int ATTEMPTS = 3;
 
   /// @param operations of one key: a delete, or a put for each of its values
@@ -35,12 +37,6 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Consumer<Strin
         write(key, values);
         return;
       } catch (KvException e) {
-        // An error with a `limit` is about the keyspace's settings, which the user can raise.
-        if (e.reason().equals("LIMIT_EXCEEDED") && !e.metadata().containsKey("limit")) {
-          tooLarge.accept(
-              "'%s' in keyspace %s".formatted(new String(key, UTF_8), keyspace.getName()));
-          return;
-        }
         if (e.kind() != KvException.Kind.INDETERMINATE || attempt == ATTEMPTS) {
           throw e;
         }
@@ -57,11 +53,22 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Consumer<Strin
     String context = keys.get(key).context();
     if (values.isEmpty()) {
       keys.delete(key, context);
-    } else if (keyspace.getAvailable().getPolicy() == Available.Policy.ADD_WINS_SET) {
-      values.forEach(element -> keys.add(key, element));
-    } else {
-      keys.put(key, values.getFirst(), context);
-      values.stream().skip(1).forEach(sibling -> keys.put(key, sibling, ""));
+    }
+    for (int i = 0; i < values.size(); i++) {
+      try {
+        if (keyspace.getAvailable().getPolicy() == Available.Policy.ADD_WINS_SET) {
+          keys.add(key, values.get(i));
+        } else {
+          keys.put(key, values.get(i), i == 0 ? context : "");
+        }
+      } catch (KvException e) {
+        // An error with a `limit` is about the keyspace's settings, which the user can raise.
+        if (!e.reason().equals("LIMIT_EXCEEDED") || e.metadata().containsKey("limit")) {
+          throw e;
+        }
+        fullKeys.put(Bytes.wrap(key), i);
+        return;
+      }
     }
   }
 

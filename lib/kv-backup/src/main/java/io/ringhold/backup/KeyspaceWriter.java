@@ -1,6 +1,7 @@
 package io.ringhold.backup;
 
 import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
@@ -9,6 +10,8 @@ import io.ringhold.ring.Sharding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,18 +35,15 @@ final class KeyspaceWriter implements AutoCloseable {
   /// Each shard has a partition of the writer. After a split the client divides its batches.
   private final Sharding sharding;
 
-  private final Consumer<String> tooLarge;
   private final LongConsumer progress;
   private final AtomicLong applied = new AtomicLong();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final BulkWriter<List<Operation>> keys;
   private final List<Operation> ofKey = new ArrayList<>();
+  private final Map<Bytes, Integer> fullKeys = new ConcurrentHashMap<>();
   private long reported;
 
-  /// @param tooLarge see [AvailableWriter]
-  KeyspaceWriter(
-      KvClient client, Keyspace keyspace, Consumer<String> tooLarge, LongConsumer progress) {
-    this.tooLarge = tooLarge;
+  KeyspaceWriter(KvClient client, Keyspace keyspace, LongConsumer progress) {
     this.client = client;
     this.keyspace = keyspace;
     this.progress = progress;
@@ -75,6 +75,11 @@ final class KeyspaceWriter implements AutoCloseable {
     return reported;
   }
 
+  /// See [AvailableWriter]. It is complete after [#finish].
+  Map<Bytes, Integer> fullKeys() {
+    return Map.copyOf(fullKeys);
+  }
+
   private void endKey() throws InterruptedException {
     long bytes = 0;
     for (Operation one : ofKey) {
@@ -99,7 +104,7 @@ final class KeyspaceWriter implements AutoCloseable {
     if (keyspace.hasAvailable()) {
       singly(
           batch,
-          new AvailableWriter(client.available(keyspace.getName()), keyspace, tooLarge)::apply);
+          new AvailableWriter(client.available(keyspace.getName()), keyspace, fullKeys)::apply);
     } else if (!isApplied(operations)) {
       // An earlier attempt of the restore has written some of the keys. They stay as they are.
       singly(batch, this::isApplied);

@@ -22,10 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class Restore {
   /// The limit of a cluster, without the keyspaces of [RestoreMarker]s.
   private static final int KEYSPACES_MAX = 1_000;
+
+  private static final int AVAILABLE_KEYSPACES_MAX = 16;
 
   private final Replay replay;
   private final Selection selection;
@@ -47,8 +47,7 @@ public final class Restore {
   /// An interrupted restore may be finished with --replace, although it began without.
   private final RestoreMarker otherMarker;
 
-  /// Replicas never refuse to merge, so a key of an AVAILABLE keyspace can be above its limits.
-  private final Set<String> tooLarge = new ConcurrentSkipListSet<>();
+  private final OversizedKeys oversized;
 
   private long written;
 
@@ -82,6 +81,7 @@ public final class Restore {
     this.catalog = catalog;
     this.progress = progress;
     this.warnings = warnings;
+    oversized = new OversizedKeys(replay, catalog.nodes());
     marker = RestoreMarker.of(replay, selection);
     otherMarker =
         RestoreMarker.of(
@@ -138,7 +138,7 @@ public final class Restore {
           Map.of(),
           e);
     }
-    requireNoneTooLarge();
+    oversized.requireAllComplete();
     return written;
   }
 
@@ -208,16 +208,23 @@ public final class Restore {
   }
 
   private static void requirePlaces(List<Keyspace> restored, Collection<Keyspace> existing) {
-    long needed =
+    List<Keyspace> all =
         Stream.concat(restored.stream(), existing.stream())
             .filter(keyspace -> !RestoreMarker.is(keyspace))
-            .map(Keyspace::getName)
-            .distinct()
-            .count();
-    if (needed > KEYSPACES_MAX) {
+            .toList();
+    requireAtMost(KEYSPACES_MAX, "keyspaces", all.stream());
+    requireAtMost(
+        AVAILABLE_KEYSPACES_MAX,
+        "AVAILABLE keyspaces",
+        all.stream().filter(Keyspace::hasAvailable));
+  }
+
+  private static void requireAtMost(int limit, String what, Stream<Keyspace> keyspaces) {
+    long needed = keyspaces.map(Keyspace::getName).distinct().count();
+    if (needed > limit) {
       throw new BackupException(
-          "the cluster would have %d keyspaces, and %d are possible, so nothing was changed. Drop keyspaces that you do not need. If one was dropped just before the moment of --to, choose a later moment"
-              .formatted(needed, KEYSPACES_MAX));
+          "the cluster would have %d %s, and %d are possible, so nothing was changed. Drop keyspaces that you do not need. If one was dropped just before the moment of --to, choose a later moment"
+              .formatted(needed, what, limit));
     }
   }
 
@@ -267,14 +274,6 @@ public final class Restore {
     replay.rebuilder.forEach(wave -> copy(installer.install(wave), targets));
     progress.accept("all shards have their keys");
     written += installer.installedKeys();
-  }
-
-  private void requireNoneTooLarge() {
-    if (!tooLarge.isEmpty()) {
-      throw new BackupException(
-          "the restore has finished, but %d keys lack some of their values, because they had more than 1,000 values or 3 MiB. The backup still has them. The first: %s"
-              .formatted(tooLarge.size(), tooLarge.iterator().next()));
-    }
   }
 
   private static void requireSameKind(Keyspace saved, Keyspace target) {
@@ -379,7 +378,6 @@ public final class Restore {
     return new KeyspaceWriter(
         client,
         target,
-        tooLarge::add,
         count ->
             progress.accept("keyspace %s: %,d keys %s".formatted(target.getName(), count, done)));
   }
@@ -419,6 +417,7 @@ public final class Restore {
     try (var writer = writer(target, "written")) {
       replay.forEachScanned(keyspace, selection.prefix(), writer::add);
       written += writer.finish();
+      oversized.complete(keyspace, writer.fullKeys());
     }
   }
 

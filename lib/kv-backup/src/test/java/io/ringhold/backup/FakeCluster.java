@@ -2,10 +2,13 @@ package io.ringhold.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import com.google.rpc.ErrorInfo;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.admin.v1.AccessRequest;
 import io.ringhold.api.admin.v1.AccessResponse;
@@ -28,6 +31,8 @@ import io.ringhold.api.admin.v1.OpenBackupResponse;
 import io.ringhold.api.admin.v1.ReadBackupFileRequest;
 import io.ringhold.api.admin.v1.ReadBackupFileResponse;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
+import io.ringhold.api.admin.v1.RestoreValueRequest;
+import io.ringhold.api.admin.v1.RestoreValueResponse;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
@@ -72,12 +77,18 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One node with one shard and a real engine, on a loopback port. Each write, and each read of the
-/// history, takes a millisecond of the test's clock. A key of an AVAILABLE keyspace has one value.
+/// history, takes a millisecond of the test's clock. An ordinary write gives a key of an AVAILABLE
+/// keyspace at most [#SIBLINGS_MAX] values.
 final class FakeCluster implements AutoCloseable {
   static final Duration TTL_MAX = Duration.ofDays(36_500);
+  static final int SIBLINGS_MAX = 3;
+
+  /// As an older release, it does not know `RestoreValue`.
+  volatile boolean lacksRestoreValue;
 
   volatile String id = UUID.randomUUID().toString();
 
@@ -102,6 +113,10 @@ final class FakeCluster implements AutoCloseable {
   private final Server server;
   private final Map<String, Keyspace> keyspaces = new TreeMap<>();
   private final Map<String, Map<String, String>> contents = new HashMap<>();
+
+  /// The values of a key after its first, by keyspace and key.
+  private final Map<List<String>, List<String>> siblings = new HashMap<>();
+
   private final List<Change> history = new ArrayList<>();
   private long forgottenVersion;
   private int lastKeyspaceId;
@@ -120,7 +135,7 @@ final class FakeCluster implements AutoCloseable {
   }
 
   static Keyspace.Builder named(String name) {
-    return Keyspace.newBuilder().setName(name).setKeyBytesMax(100).setValueBytesMax(100);
+    return Keyspace.newBuilder().setName(name).setKeyBytesMax(4_096).setValueBytesMax(1 << 20);
   }
 
   static Keyspace.Builder available(String name) {
@@ -160,6 +175,22 @@ final class FakeCluster implements AutoCloseable {
     return new TreeMap<>(requireNonNull(contents.get(keyspace)));
   }
 
+  synchronized List<String> values(String keyspace, String key) {
+    return Stream.concat(
+            Stream.ofNullable(requireNonNull(contents.get(keyspace)).get(key)),
+            siblings.getOrDefault(List.of(keyspace, key), List.of()).stream())
+        .toList();
+  }
+
+  /// Adds a value to those that the key has, as a merge does.
+  synchronized void addSibling(String keyspace, String key, String value) {
+    if (values(keyspace, key).isEmpty()) {
+      write(keyspace, key, value);
+    } else {
+      siblings.computeIfAbsent(List.of(keyspace, key), _ -> new ArrayList<>()).add(value);
+    }
+  }
+
   synchronized long version() {
     return shard.lastSequence();
   }
@@ -178,6 +209,7 @@ final class FakeCluster implements AutoCloseable {
       String keyspace, String key, @Nullable String value, Change.Builder change) {
     change.setWrittenAtMs(tick());
     requireNonNull(contents.get(keyspace)).compute(key, (_, _) -> value);
+    siblings.remove(List.of(keyspace, key));
     Keyspace target = requireNonNull(keyspaces.get(keyspace));
     if (target.hasAvailable()) {
       return;
@@ -333,6 +365,20 @@ final class FakeCluster implements AutoCloseable {
     }
 
     @Override
+    public void restoreValue(
+        RestoreValueRequest request, StreamObserver<RestoreValueResponse> caller) {
+      if (lacksRestoreValue) {
+        super.restoreValue(request, caller);
+        return;
+      }
+      addSibling(
+          request.getKeyspace(),
+          request.getKey().toStringUtf8(),
+          request.getValue().toStringUtf8());
+      answer(caller, RestoreValueResponse.getDefaultInstance());
+    }
+
+    @Override
     public void dropKeyspace(DropKeyspaceRequest request, StreamObserver<ChangeResponse> caller) {
       drop(request.getName());
       answer(caller, ChangeResponse.getDefaultInstance());
@@ -381,7 +427,12 @@ final class FakeCluster implements AutoCloseable {
             if (key.startsWith(request.getStart().toStringUtf8())) { // only prefixes are scanned
               page.addEntriesBuilder()
                   .setKey(ByteString.copyFromUtf8(key))
-                  .setValue(ByteString.copyFromUtf8(value));
+                  .setValue(ByteString.copyFromUtf8(value))
+                  .addAllSiblings(
+                      values(request.getKeyspace(), key).stream()
+                          .skip(1)
+                          .map(ByteString::copyFromUtf8)
+                          .toList());
             }
           });
       answer(caller, page.build());
@@ -407,15 +458,27 @@ final class FakeCluster implements AutoCloseable {
 
     @Override
     public void getSiblings(GetSiblingsRequest request, StreamObserver<Siblings> caller) {
-      answer(caller, Siblings.getDefaultInstance());
+      answer(caller, Siblings.newBuilder().setContext("all values").build());
     }
 
     @Override
     public void update(UpdateRequest request, StreamObserver<Siblings> caller) {
-      write(
-          request.getKeyspace(),
-          request.getKey().toStringUtf8(),
-          request.hasPut() ? request.getPut().toStringUtf8() : null);
+      String keyspace = request.getKeyspace();
+      String key = request.getKey().toStringUtf8();
+      if (!request.hasPut() || !request.getContext().isEmpty()) {
+        write(keyspace, key, request.hasPut() ? request.getPut().toStringUtf8() : null);
+      } else if (values(keyspace, key).size() < SIBLINGS_MAX) {
+        addSibling(keyspace, key, request.getPut().toStringUtf8());
+      } else {
+        var info = ErrorInfo.newBuilder().setDomain("ringhold.io").setReason("LIMIT_EXCEEDED");
+        caller.onError(
+            StatusProto.toStatusException(
+                com.google.rpc.Status.newBuilder()
+                    .setCode(Status.Code.INVALID_ARGUMENT.value())
+                    .addDetails(Any.pack(info.build()))
+                    .build()));
+        return;
+      }
       answer(caller, Siblings.getDefaultInstance());
     }
   }

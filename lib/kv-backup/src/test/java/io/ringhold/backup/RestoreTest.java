@@ -190,6 +190,62 @@ class RestoreTest extends WithFakeCluster {
   }
 
   @Test
+  void aKeyThatMergesHaveTakenBeyondItsLimitRestoresWhole() throws Exception {
+    for (int i = 0; i < 2 * FakeCluster.SIBLINGS_MAX; i++) {
+      cluster.addSibling("carts", "ada", "merged-" + i);
+    }
+    cluster.write("carts", "bob", "saved");
+
+    restore(of(backUp()), new Restore.Selection("carts", "copy", "", false), cluster);
+
+    assertThat(cluster.values("copy", "ada")).isEqualTo(cluster.values("carts", "ada"));
+    assertThat(cluster.values("copy", "bob")).containsExactly("saved");
+  }
+
+  @Test
+  void anOlderReleaseGetsAllButTheRestOfSuchAKey() throws Exception {
+    for (int i = 0; i < 2 * FakeCluster.SIBLINGS_MAX; i++) {
+      cluster.addSibling("carts", "ada", "merged-" + i);
+    }
+    try (var older = new FakeCluster(directory, nowMs)) {
+      older.lacksRestoreValue = true;
+      assertThatThrownBy(() -> restore(of(backUp()), Restore.Selection.ALL, older))
+          .hasMessageContainingAll(
+              "has finished, but 1 keys", "'ada' in keyspace carts", "too old");
+      assertThat(older.values("carts", "ada")).hasSize(FakeCluster.SIBLINGS_MAX);
+      assertThat(older.content("default")).containsOnlyKeys("a", "b");
+    }
+  }
+
+  @Test
+  void sixteenAvailableKeyspacesAndTheLargestKeysAndValuesRestore() throws Exception {
+    String key = "k".repeat(4_096);
+    String value = "v".repeat(1 << 20);
+    for (int i = 2; i <= 16; i++) {
+      cluster.create(FakeCluster.available("carts-" + i));
+      cluster.write("carts-" + i, key, "saved in " + i);
+    }
+    cluster.write("carts", key, value);
+    put(key, value);
+    String full = backUp();
+    put("l".repeat(4_096), value);
+    ship();
+
+    try (var other = new FakeCluster(directory, nowMs)) {
+      other.create(FakeCluster.available("one-too-many"));
+      assertThatThrownBy(() -> restore(of(full), Restore.Selection.ALL, other))
+          .hasMessageContainingAll("17 AVAILABLE keyspaces", "nothing was changed");
+      assertThat(other.keyspaces()).containsExactly("default", "one-too-many");
+
+      other.drop("one-too-many");
+      restore(Replay.Moment.LATEST, Restore.Selection.ALL, other);
+      assertThat(cluster.keyspaces())
+          .hasSize(17)
+          .allMatch(name -> other.content(name).equals(cluster.content(name)));
+    }
+  }
+
+  @Test
   void theRightToReadIsEnoughToRestore() throws Exception {
     bucket.refuse("PUT");
     assertThat(restored(of(backup))).containsOnlyKeys("a", "b");

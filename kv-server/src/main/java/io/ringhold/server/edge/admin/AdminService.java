@@ -89,6 +89,7 @@ public class AdminService implements BindableService {
             .unary(AdminGrpc.getReserveShardMethod(), RestoreCalls::reserve)
             .unary(AdminGrpc.getUploadShardMethod(), RestoreCalls::upload)
             .unary(AdminGrpc.getInstallShardMethod(), RestoreCalls::install)
+            .unary(AdminGrpc.getRestoreValueMethod(), RestoreCalls::restoreValue)
             .unary(AdminGrpc.getTransferLeaderMethod(), ClusterChangeCalls::transferLeader)
             .atMetaLeader(AdminGrpc.getClusterMethod(), (node, _) -> ClusterStateMapper.of(node))
             .atMetaLeader(AdminGrpc.getDrainNodeMethod(), ClusterChangeCalls::drain)

@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.admin;
 
+import static io.ringhold.server.wire.RequestReader.bytes;
 import static io.ringhold.server.wire.Responses.arc;
 
 import com.google.protobuf.ByteString;
@@ -7,8 +8,11 @@ import io.ringhold.api.admin.v1.InstallShardRequest;
 import io.ringhold.api.admin.v1.InstallShardResponse;
 import io.ringhold.api.admin.v1.ReserveShardRequest;
 import io.ringhold.api.admin.v1.ReserveShardResponse;
+import io.ringhold.api.admin.v1.RestoreValueRequest;
+import io.ringhold.api.admin.v1.RestoreValueResponse;
 import io.ringhold.api.admin.v1.UploadShardRequest;
 import io.ringhold.api.admin.v1.UploadShardResponse;
+import io.ringhold.available.Change;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.calls.CallRunner;
@@ -18,6 +22,7 @@ import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.RestoreTarget;
+import io.ringhold.server.request.AvailableWrite;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
@@ -28,7 +33,8 @@ import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Handles the restore RPCs: reserve an empty shard, upload SSTables, install them (ADR 32).
+/// Handles the restore RPCs: reserve an empty shard, upload SSTables, install them (ADR 32). One
+/// more adds values to a key of an AVAILABLE keyspace that is above its limits.
 final class RestoreCalls {
   private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
@@ -111,6 +117,14 @@ final class RestoreCalls {
       node.raft().admin().leadAgain(replica);
     }
     return InstallShardResponse.getDefaultInstance();
+  }
+
+  static RestoreValueResponse restoreValue(ServingNode node, RestoreValueRequest request) {
+    var change = new Change.Restore(bytes(request.getValue()));
+    var write =
+        new AvailableWrite(request.getKeyspace(), bytes(request.getKey()), change, "", false, 0);
+    var _ = node.requests().update(CallRunner.caller(), write).orThrow();
+    return RestoreValueResponse.getDefaultInstance();
   }
 
   private static Replica replica(ServingNode node, int shard) {

@@ -56,6 +56,7 @@ public enum MethodPermission {
           Map.entry(ADMIN_SERVICE + "ReserveShard", ADMIN),
           Map.entry(ADMIN_SERVICE + "UploadShard", ADMIN),
           Map.entry(ADMIN_SERVICE + "InstallShard", ADMIN),
+          Map.entry(ADMIN_SERVICE + "RestoreValue", ADMIN),
           Map.entry(ADMIN_SERVICE + "ReadHistory", ADMIN),
           Map.entry(ADMIN_SERVICE + "DigestBackup", ADMIN),
           Map.entry(ADMIN_SERVICE + "OpenBackup", ADMIN),
