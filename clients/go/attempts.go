@@ -90,8 +90,8 @@ func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
 		} else if lastCause != "" {
 			last.message += "; before that: " + lastCause
 		}
-		// A quota, a locked key, or a caller who gives up, says nothing against the node.
-		if last.reason != "QUOTA_EXCEEDED" && last.reason != "LOCKED" && !errors.Is(ctx.Err(), context.Canceled) {
+		// A quota, a locked key, a retired connection, or a caller who gives up, says nothing against the node.
+		if last.reason != "QUOTA_EXCEEDED" && last.reason != "LOCKED" && !last.isRetired() && !errors.Is(ctx.Err(), context.Canceled) {
 			// The nodes find a new leader sooner than the client, but forwarding cannot help a busy one.
 			if to.direct && last.reason != "OVERLOADED" {
 				p.key = nil

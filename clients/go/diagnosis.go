@@ -17,6 +17,10 @@ const (
 	bodyLimitAdvice = "let it take 8 MiB (in nginx, set client_max_body_size 8m)"
 	// With these words gRPC begins the message for an answer that a proxy has made itself.
 	proxyAnswer = "unexpected HTTP status code received from server: "
+	// With these words gRPC ends a call that a GOAWAY has named as unread. If they change, the client
+	// doubts more than it needs to, which is safe.
+	connectionDraining = "the connection is draining"
+	streamRejected     = "the stream is rejected because server is draining the connection"
 )
 
 type verdict int
@@ -60,6 +64,9 @@ func (f failure) isMisrouted() bool {
 func (f failure) isTimeout() bool {
 	return f.reason == "TIMEOUT" || f.reason == "UNREACHABLE" && f.verdict == notNow
 }
+
+// isRetired reports whether the other side has ended the connection in good order, before it read the call.
+func (f failure) isRetired() bool { return f.reason == "CONNECTION_LOST" && f.verdict == notNow }
 
 // isOutage reports whether the node may be unable to answer any request.
 func (f failure) isOutage() bool {
@@ -109,6 +116,9 @@ func diagnoseTransport(answer *status.Status, sent bool, address string) failure
 	switch c := answer.Code(); {
 	case c == codes.Unimplemented:
 		return own(absent, "NOT_RINGHOLD", "is not the gRPC port of a node (7400 by default), or the node is too old for this call")
+	// Unlike a refused stream, a GOAWAY can be trusted: a proxy names the last call that it has read.
+	case c == codes.Unavailable && (answer.Message() == connectionDraining || answer.Message() == streamRejected):
+		return own(notNow, "CONNECTION_LOST", "retired the connection before it read the request")
 	case !sent && (c == codes.DeadlineExceeded || c == codes.Canceled):
 		return own(notNow, "UNREACHABLE", "gave no connection in time")
 	case !sent && strings.Contains(answer.Message(), "HTTP/1.1"):

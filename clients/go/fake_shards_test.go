@@ -112,6 +112,8 @@ func (n fakeNode) answer(ctx context.Context, one *api.PipelineRequest_One) *api
 		answer.Response = &api.PipelineResponse_One_Put{Put: intercepted(ctx, n, "Put", n.Put, r.Put, &err)}
 	case *api.PipelineRequest_One_Edit:
 		answer.Response = &api.PipelineResponse_One_Edit{Edit: intercepted(ctx, n, "Edit", n.Edit, r.Edit, &err)}
+	case *api.PipelineRequest_One_Update:
+		answer.Response = &api.PipelineResponse_One_Siblings{Siblings: intercepted(ctx, n, "Update", n.Update, r.Update, &err)}
 	}
 	if err != nil {
 		answer.Response = &api.PipelineResponse_One_Error{Error: Must(proto.Marshal(status.Convert(err).Proto()))}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"path"
 	"slices"
 	"strconv"
@@ -117,8 +118,10 @@ func onFake(t *testing.T, name string, test func(*testing.T, context.Context, *f
 	})
 }
 
-func (f *fake) connect(t *testing.T, config Config) {
-	client := Must(config.connect(network{f.lookup, f.dial, func(string) bool { return false }}))
+func (f *fake) connect(t *testing.T, config Config) { f.connectOver(t, config, f.dial) }
+
+func (f *fake) connectOver(t *testing.T, config Config, dial func(context.Context, string, string) (net.Conn, error)) {
+	client := Must(config.connect(network{f.lookup, dial, func(string) bool { return false }}))
 	t.Cleanup(func() { client.Close() })
 	f.client, f.store = client, client.Keyspace("default").Prefix("p/").Strings()
 }

@@ -83,6 +83,9 @@ func newNodes(life context.Context, config Config, network network) (*nodes, err
 	}
 	n := &nodes{life: life, endpoints: endpoints, connectTo: config.ConnectTo, dialer: dialer{network: network}, options: append(credentials,
 		grpc.WithDisableRetry(),
+		// Even so, gRPC would send a message again if its stream is refused, which haproxy can do after
+		// a node has applied it. Without a buffer, gRPC repeats only what it has not sent.
+		grpc.WithDefaultCallOptions(grpc.MaxRetryRPCBufferSize(0)),
 		// To size the windows by itself, gRPC would send the node a ping after almost every answer.
 		grpc.WithStaticStreamWindowSize(streamWindowBytes),
 		grpc.WithStaticConnWindowSize(4*streamWindowBytes),

@@ -178,6 +178,9 @@ func (c *sharedCall) open() error {
 		c.end(err)
 		return err
 	}
+	// Asking for the context ends gRPC's retries now. Otherwise they end just after the first message
+	// is sent, and a refusal that receive meets in between would make gRPC send that message again.
+	stream.Context()
 	c.stream = stream
 	time.AfterFunc(time.Until(c.deadline)/deadlineShare, c.closeSend)
 	go func() { c.end(c.receive()) }()
