@@ -11,6 +11,8 @@ from . import _gevent
 
 Headers: TypeAlias = tuple[tuple[str, str], ...]
 
+# gRPC's transparent retries stay on. grpcio repeats only a call that it has not sent, or that a GOAWAY names as unread.
+# It does not repeat one whose stream is refused, which haproxy can do after a node has applied it.
 OPTIONS = (
     ("grpc.max_receive_message_length", -1),
     ("grpc.max_metadata_size", 1 << 20),  # errors quote keys
