@@ -6,6 +6,8 @@
 //	          the numbers, it starts as many as -callers says, on all clients
 //	fill N C  likewise, but the callers write each record once, and stop waits for that
 //	measure   begins to count
+//	progress  prints a line with the successful and the failed requests since the program began, and
+//	          the nanoseconds of the longest time without a success since the last such line
 //	stop      stops the callers, and prints a line for each cluster: the number of failed
 //	          requests, and then the nanoseconds that each other request took
 package main
@@ -40,9 +42,56 @@ var (
 	passwordFile   = flag.String("password-file", "", "has the user's password")
 	keys           = flag.Int("keys", 20000, "number of records")
 	keyFormat      = flag.String("key-format", "%d", "makes a key of a record's number")
+	scatter        = flag.Bool("scatter", false, "puts the keys of consecutive records far apart")
 	valueBytes     = flag.Int("value-bytes", 256, "size of a value")
 	firstFailure   sync.Once
+	requests       progress
 )
+
+// progress counts the requests of all callers, so that it can be read while they run.
+type progress struct {
+	mutex             sync.Mutex
+	succeeded, failed int
+	lastSuccess       time.Time
+	longestPause      time.Duration
+}
+
+func (p *progress) count(err error) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if err != nil {
+		p.failed++
+		return
+	}
+	now := time.Now()
+	p.succeeded++
+	p.longestPause = max(p.longestPause, now.Sub(p.lastSuccess))
+	p.lastSuccess = now
+}
+
+// beginPause keeps the time in which no caller ran from counting as a pause.
+func (p *progress) beginPause() {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.lastSuccess = time.Now()
+}
+
+// report includes a pause that is not over yet.
+func (p *progress) report() {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	fmt.Println(p.succeeded, p.failed, max(p.longestPause, time.Since(p.lastSuccess)).Nanoseconds())
+	p.longestPause = 0
+}
+
+func keyOf(record int) string {
+	number := uint64(record)
+	if *scatter {
+		// An odd factor gives each record a different number, and 59 bits fit into 18 digits.
+		number = number * 0x9E3779B97F4A7C15 % (1 << 59)
+	}
+	return fmt.Sprintf(*keyFormat, number)
+}
 
 // A caller sends its next request when the last one is answered.
 type caller struct {
@@ -52,8 +101,9 @@ type caller struct {
 	failures int
 }
 
-func (c *caller) request(workload string, record int) error {
-	key := fmt.Sprintf(*keyFormat, record)
+func (c *caller) request(workload string, record int) (err error) {
+	defer func() { requests.count(err) }()
+	key := keyOf(record)
 	if workload == "put" || workload == "mix" && rand.IntN(2) == 0 {
 		value := make([]byte, *valueBytes)
 		c.random.Read(value)
@@ -107,6 +157,7 @@ type cluster struct {
 // start spreads the callers evenly over the clients. A count of 0 means the default.
 func start(workload string, count, clientCount int, clusters []*cluster) *round {
 	r := &round{}
+	requests.beginPause()
 	for _, cluster := range clusters {
 		cluster.callers = nil
 		callers := cmp.Or(count, *callersPerNode*cluster.nodes)
@@ -172,6 +223,8 @@ func main() {
 			current = start(command, count, clientCount, clusters)
 		case "measure":
 			current.measuring.Store(true)
+		case "progress":
+			requests.report()
 		case "stop":
 			current.over.Store(true)
 			current.callers.Wait()

@@ -25,7 +25,8 @@ final class BenchOptions {
     ROLL,
     OVERLOAD,
     SCALING,
-    YCSB
+    YCSB,
+    LARGE
   }
 
   @Option(
@@ -33,7 +34,7 @@ final class BenchOptions {
       split = ",",
       paramLabel = "PART",
       description =
-          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD, SCALING and YCSB. SCALING runs only alone. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
+          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD, SCALING, YCSB and LARGE. SCALING and LARGE each run only alone. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
   private @Nullable List<Part> only;
 
   @Option(
@@ -158,6 +159,13 @@ final class BenchOptions {
     return List.copyOf(EnumSet.range(Part.THROUGHPUT, last));
   }
 
+  /// Makes this the only part, unless `--only` names others.
+  void chooseByDefault(Part part) {
+    if (only == null) {
+      only = List.of(part);
+    }
+  }
+
   /// Whether any of these parts is to run.
   boolean runs(Part... any) {
     return Stream.of(any).anyMatch(parts()::contains);
@@ -217,6 +225,9 @@ final class BenchOptions {
         runs(Part.SCALING) && (parts().size() > 1 || !others.isEmpty()),
         "scaling runs without other parts, and without --against");
     refuseIf(
+        runs(Part.LARGE) && (parts().size() > 1 || !others.isEmpty() || shards != null),
+        "large runs without other parts, and without --against or --shards");
+    refuseIf(
         parts().equals(List.of(Part.YCSB)) && !workloads.isEmpty(),
         "ycsb alone takes no --workloads");
     refuseIf(
@@ -255,7 +266,7 @@ final class BenchOptions {
     }
   }
 
-  private static Duration duration(double seconds) {
+  static Duration duration(double seconds) {
     return Duration.ofNanos((long) (seconds * 1e9));
   }
 }

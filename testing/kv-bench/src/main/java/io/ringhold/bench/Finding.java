@@ -2,7 +2,14 @@ package io.ringhold.bench;
 
 /// The result of one benchmark scenario, such as failover or overload, as text and as JSON.
 sealed interface Finding
-    permits Failover, RollingRestart, Overload, PairedRatio, Locks, WarmUp, ScalingRow {
+    permits Failover,
+        RollingRestart,
+        Overload,
+        PairedRatio,
+        Locks,
+        WarmUp,
+        ScalingRow,
+        LargeResult {
   /// For people.
   String line();
 

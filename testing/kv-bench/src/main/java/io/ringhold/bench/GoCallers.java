@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,11 +38,12 @@ final class GoCallers implements Callers {
           go.directory(home.resolve("testing/kv-bench/go").toFile()).inheritIO().start().waitFor();
     } catch (IOException e) {
       throw new IOException(
-          "Go is not installed. Leave out --go-clients, or measure scaling with --clients java", e);
+          "Go is not installed. Leave out --go-clients and the part large, or measure scaling with --clients java",
+          e);
     }
     if (exitCode != 0) {
       throw new IOException(
-          "the Go load could not be built, see above. Leave out --go-clients, or measure scaling with --clients java");
+          "the Go load could not be built, see above. Leave out --go-clients and the part large, or measure scaling with --clients java");
     }
   }
 
@@ -50,13 +52,27 @@ final class GoCallers implements Callers {
       throws IOException {
     List<String> arguments =
         clusters.stream().map(cluster -> String.join(",", cluster.endpoints())).toList();
-    return new GoCallers(home, clusters.size(), records, "-callers=" + callers, arguments);
+    return new GoCallers(
+        home,
+        clusters.size(),
+        records.count(),
+        Records.VALUE_BYTES,
+        "-callers=" + callers,
+        arguments);
   }
 
   /// Connects clients to the one store that the [#arguments] describe, for [#startLoad].
   static GoCallers withClients(Path home, Records records, int clients, List<String> arguments)
       throws IOException {
-    return new GoCallers(home, 1, records, "-clients=" + clients, arguments);
+    return new GoCallers(
+        home, 1, records.count(), Records.VALUE_BYTES, "-clients=" + clients, arguments);
+  }
+
+  /// Connects one client, whose records have scattered keys.
+  static GoCallers scattered(Path home, List<String> endpoints, int records, int valueBytes)
+      throws IOException {
+    return new GoCallers(
+        home, 1, records, valueBytes, "-clients=1", arguments(endpoints, "-scatter"));
   }
 
   static List<String> arguments(List<String> endpoints, String... flags) {
@@ -64,7 +80,7 @@ final class GoCallers implements Callers {
   }
 
   private GoCallers(
-      Path home, int clusters, Records records, String sizeFlag, List<String> arguments)
+      Path home, int clusters, int records, int valueBytes, String sizeFlag, List<String> arguments)
       throws IOException {
     this.clusters = clusters;
     var command =
@@ -72,9 +88,9 @@ final class GoCallers implements Callers {
             List.of(
                 home.resolve(PROGRAM).toString(),
                 sizeFlag,
-                "-keys=" + records.count(),
+                "-keys=" + records,
                 "-key-format=" + Records.KEY_FORMAT,
-                "-value-bytes=" + Records.VALUE_BYTES));
+                "-value-bytes=" + valueBytes));
     command.addAll(arguments);
     process = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
   }
@@ -128,13 +144,37 @@ final class GoCallers implements Callers {
     };
   }
 
+  /// Begins to write every record once. [#progress] tells when that is done.
+  void startFill(int callers) {
+    send("fill " + callers + " 0");
+  }
+
+  /// Begins to overwrite random records until [#close].
+  void startPuts(int callers) {
+    send("put " + callers + " 0");
+  }
+
+  /// The requests since the process began.
+  ///
+  /// @param longestPause the longest time without a success since the last [#progress]
+  record Progress(long succeeded, long failed, Duration longestPause) {}
+
+  Progress progress() {
+    send("progress");
+    long[] numbers = Arrays.stream(readLine().split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    return new Progress(numbers[0], numbers[1], Duration.ofNanos(numbers[2]));
+  }
+
   private Tally readTally() {
-    return parse(
-        process
-            .inputReader(UTF_8)
-            .lines()
-            .findFirst()
-            .orElseThrow(() -> new IllegalStateException(ENDED)));
+    return parse(readLine());
+  }
+
+  private String readLine() {
+    return process
+        .inputReader(UTF_8)
+        .lines()
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException(ENDED));
   }
 
   static Tally parse(String line) {
@@ -145,7 +185,8 @@ final class GoCallers implements Callers {
     return tally;
   }
 
-  private void send(String command) {
+  /// A [ClusterMonitor] asks for the progress on a thread of its own.
+  private synchronized void send(String command) {
     try {
       process.outputWriter(UTF_8).append(command).append('\n').flush();
     } catch (IOException e) {

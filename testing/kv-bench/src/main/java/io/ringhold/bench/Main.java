@@ -29,11 +29,16 @@ import picocli.CommandLine.Mixin;
       "Many small Go clients, one Go client and one Java client:",
       "  bench --go-clients 64,1,0 --outstanding 64,1",
       "Capacity of 3, 6 and 9 nodes, with a short warm-up:",
-      "  bench --only scaling --server-flags=-XX:TieredStopAtLevel=1"
+      "  bench --only scaling --server-flags=-XX:TieredStopAtLevel=1",
+      "Restarts, rebuilds and growth with 4 GB under load; a failed gate makes the exit code 1:",
+      "  bench --only large",
+      "Two of its scenarios, on data that is loaded only once:",
+      "  bench --large absence,rebuild-limited --loaded DIR"
     })
 final class Main implements Callable<Integer> {
   @Mixin private final BenchOptions options = new BenchOptions();
   @Mixin private final ScalingOptions scaling = new ScalingOptions();
+  @Mixin private final LargeOptions large = new LargeOptions();
 
   public static void main(String[] arguments) {
     System.exit(
@@ -48,8 +53,16 @@ final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
+    if (large.namesScenarios()) {
+      options.chooseByDefault(BenchOptions.Part.LARGE);
+    }
     options.check();
+    large.check(options.runs(BenchOptions.Part.LARGE));
     try (var servers = new Servers(options.data())) {
+      if (options.runs(BenchOptions.Part.LARGE)) {
+        boolean passed = new LargeBench(options, large, servers, this::print).run();
+        return passed ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+      }
       if (options.runs(BenchOptions.Part.SCALING)) {
         measureScaling(servers);
       } else {

@@ -1,11 +1,14 @@
 package io.ringhold.bench;
 
+import io.ringhold.client.Answer;
+import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Starts and controls a Ringhold cluster for the benchmark as a user would: with `./kv local`.
 final class RingholdCluster implements Cluster {
@@ -22,6 +26,7 @@ final class RingholdCluster implements Cluster {
   private static final int MANAGEMENT_PORT_OFFSET = 300;
   private static final Duration POLL = Duration.ofMillis(500);
   private static final Pattern PID = Pattern.compile("\"pid\":(\\d+)");
+  private static final Pattern BASE_PORT = Pattern.compile("\"base_port\":(\\d+)");
 
   private final String name;
   private final Path home;
@@ -30,7 +35,7 @@ final class RingholdCluster implements Cluster {
   private final int port;
   private final RingholdStore store;
   private Subject subject;
-  private int size;
+  private volatile int size;
   private List<ProcessHandle> nodes = List.of();
 
   /// @param founders the nodes that the cluster starts with
@@ -48,7 +53,7 @@ final class RingholdCluster implements Cluster {
     }
   }
 
-  /// Starts it.
+  /// Starts the cluster that is in its directory, or a new one.
   ///
   /// @param name of the subject, and of its directory
   /// @param home of the checkout
@@ -58,7 +63,7 @@ final class RingholdCluster implements Cluster {
     this.home = home;
     this.setup = setup;
     this.servers = servers;
-    port = Ports.base(setup.nodes());
+    port = basePort(directory(), setup.nodes());
     size = setup.founders();
     if (!setup.jvmFlags().isEmpty()) {
       build(home);
@@ -66,6 +71,13 @@ final class RingholdCluster implements Cluster {
     local("up", "--detach", "--nodes=" + size, "--base-port=" + port);
     store = new RingholdStore(options());
     subject = new Subject(name, store, nodes.stream().map(ProcessHandle::pid).toList());
+  }
+
+  /// A cluster keeps the ports that it was created with.
+  private static int basePort(Path directory, int nodes) throws IOException {
+    Path description = directory.resolve("cluster.json");
+    var stored = BASE_PORT.matcher(Files.exists(description) ? Files.readString(description) : "");
+    return stored.find() ? Integer.parseInt(stored.group(1)) : Ports.base(nodes);
   }
 
   /// If `kv local` had to build the server, the JVM flags would reach its training, and stay in its
@@ -79,12 +91,21 @@ final class RingholdCluster implements Cluster {
 
   /// Adds the missing nodes, and rebalances once, after the last of them.
   void grow() throws IOException, InterruptedException {
+    grow("add");
+  }
+
+  /// Like [#grow], but returns as soon as the rebalance has begun.
+  void beginToGrow() throws IOException, InterruptedException {
+    grow("add", "--no-wait");
+  }
+
+  private void grow(String... lastCommand) throws IOException, InterruptedException {
     while (size < setup.nodes()) {
       size++;
       if (size < setup.nodes()) {
         local("add", "--no-rebalance");
       } else {
-        local("add");
+        local(lastCommand);
       }
     }
     subject = new Subject(name, store, nodes.stream().map(ProcessHandle::pid).toList());
@@ -103,6 +124,12 @@ final class RingholdCluster implements Cluster {
     }
   }
 
+  boolean isWholeAndSettled() {
+    return admin().isSettled() instanceof Answer.Known<Boolean>(var isSettled)
+        && isSettled
+        && leaderIfWhole().isPresent();
+  }
+
   int size() {
     return size;
   }
@@ -117,11 +144,70 @@ final class RingholdCluster implements Cluster {
     nodes.forEach(ProcessHandle::destroyForcibly);
   }
 
+  Path directory() {
+    return servers.directory().resolve(name);
+  }
+
+  KvAdmin admin() {
+    return store.admin();
+  }
+
+  /// Stops a node with SIGTERM, and waits for its end.
+  void stop(int node) throws IOException, InterruptedException {
+    var _ = runLocal("stop", Integer.toString(node));
+  }
+
+  /// Kills a node and empties its disk.
+  void wipe(int node) throws IOException, InterruptedException {
+    var _ = runLocal("wipe", Integer.toString(node));
+  }
+
+  /// Ends the client, stops all nodes with SIGTERM, and waits for their end.
+  void down() throws IOException, InterruptedException {
+    store.close();
+    var _ = runLocal("down");
+  }
+
+  /// Starts a node that may need longer to catch up than `kv local start` waits.
+  void startLagging(int node) throws IOException, InterruptedException {
+    try {
+      restart(node);
+    } catch (IOException _) {
+      // This fails too, unless all nodes run.
+      local("ps");
+    }
+  }
+
+  /// Runs a command of `kv` for the cluster, such as `node replace`.
+  void administer(String... arguments) throws IOException, InterruptedException {
+    var _ = kv(List.of(arguments), "--endpoints", String.join(",", endpoints()));
+  }
+
   /// Runs a command of `kv local` after which all nodes run.
   private void local(String... arguments) throws IOException, InterruptedException {
-    var command = new ArrayList<>(List.of(home.resolve("kv").toString(), "local"));
-    command.addAll(List.of(arguments));
-    command.addAll(List.of("--json", "--data", servers.directory().resolve(name).toString()));
+    nodes =
+        PID.matcher(runLocal(arguments))
+            .results()
+            .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.group(1))).stream())
+            .toList();
+    nodes.forEach(servers::add);
+    if (nodes.size() != size) {
+      throw new IOException(
+          "%d of %d nodes run after kv local %s".formatted(nodes.size(), size, arguments[0]));
+    }
+  }
+
+  private String runLocal(String... arguments) throws IOException, InterruptedException {
+    var words = Stream.concat(Stream.of("local"), Stream.of(arguments)).toList();
+    return kv(words, "--data", directory().toString());
+  }
+
+  /// Returns the answer in JSON. The option and its value tell `kv` which cluster is meant.
+  private String kv(List<String> words, String option, String value)
+      throws IOException, InterruptedException {
+    var command = new ArrayList<>(List.of(home.resolve("kv").toString()));
+    command.addAll(words);
+    command.addAll(List.of("--json", option, value));
     var builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
     // The user's own commands shall go on meaning the user's own cluster.
     builder.environment().put("XDG_STATE_HOME", servers.directory().toString());
@@ -133,15 +219,11 @@ final class RingholdCluster implements Cluster {
       kv.children().forEach(servers::add);
     }
     var answer = new String(kv.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    nodes =
-        PID.matcher(answer)
-            .results()
-            .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.group(1))).stream())
-            .toList();
-    nodes.forEach(servers::add);
-    if (kv.exitValue() != 0 || nodes.size() != size) {
-      throw new IOException("kv local " + arguments[0] + " failed, see above");
+    if (kv.exitValue() != 0) {
+      throw new IOException(
+          "kv %s failed, see above. %s".formatted(String.join(" ", words), answer).strip());
     }
+    return answer;
   }
 
   KvClientOptions options() {
@@ -193,22 +275,26 @@ final class RingholdCluster implements Cluster {
     return pages;
   }
 
-  private HttpPage metrics(int node) throws IOException {
+  HttpPage metrics(int node) throws IOException {
     return HttpPage.at(port + MANAGEMENT_PORT_OFFSET + node, "/q/metrics");
   }
 
   /// Of each node.
   List<Long> heapMibAfterGc() throws IOException, InterruptedException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     List<Long> heaps = new ArrayList<>();
     for (int node = 0; node < size; node++) {
-      var gc = new ProcessBuilder(jcmd, Long.toString(nodes.get(node).pid()), "GC.run");
-      gc.redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
-      if (gc.start().waitFor() != 0) {
-        throw new IOException("jcmd could not collect the garbage of node-" + node);
-      }
-      heaps.add(metrics(node).sum("jvm_memory_used_bytes{area=\"heap\"") >> 20);
+      heaps.add(heapMibAfterGc(node));
     }
     return heaps;
+  }
+
+  long heapMibAfterGc(int node) throws IOException, InterruptedException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    var gc = new ProcessBuilder(jcmd, Long.toString(nodes.get(node).pid()), "GC.run");
+    gc.redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
+    if (gc.start().waitFor() != 0) {
+      throw new IOException("jcmd could not collect the garbage of node-" + node);
+    }
+    return metrics(node).sum("jvm_memory_used_bytes{area=\"heap\"") >> 20;
   }
 }

@@ -7,6 +7,7 @@ import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Condition;
+import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
@@ -124,6 +125,10 @@ final class RingholdStore implements ValueStore {
     return health.shards().stream()
         .anyMatch(shard ->
             shard.shard() == placed.shard() && shard.leader().equals(placed.nodes().getFirst()));
+  }
+
+  KvAdmin admin() {
+    return client.admin();
   }
 
   int shards() {

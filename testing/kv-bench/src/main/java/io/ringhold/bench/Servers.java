@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -68,10 +67,8 @@ final class Servers implements AutoCloseable {
     } catch (Exception e) {
       System.err.println("bench: waiting for the servers to end: " + e);
     }
-    try (var files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      ClusterFiles.delete(directory);
     } catch (IOException | UncheckedIOException e) {
       System.err.println("bench: " + directory + " could not be removed: " + e.getMessage());
     }

@@ -1,0 +1,88 @@
+package io.ringhold.bench;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/// Copies, measures and deletes the directory of a `kv local` cluster.
+final class ClusterFiles {
+  private static final String LOG_DIRECTORY = "log";
+
+  private ClusterFiles() {}
+
+  static String nodeName(int node) {
+    return "node-" + node;
+  }
+
+  /// Copies a stopped cluster without its servers' logs. Tables never change, so they become hard
+  /// links if both directories are on one file system.
+  static void copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to);
+    boolean canLink = Files.getFileStore(from).equals(Files.getFileStore(to));
+    try (var files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Path copy = to.resolve(from.relativize(file));
+        if (Files.isDirectory(file)) {
+          Files.createDirectories(copy);
+        } else if (canLink && file.toString().endsWith(".sst")) {
+          Files.createLink(copy, file);
+        } else if (!file.endsWith("server.log")) {
+          Files.copy(file, copy);
+        }
+      }
+    }
+  }
+
+  /// The size of a node's data while it runs. A file with several hard links counts once.
+  static long bytes(Path cluster, int node) throws IOException {
+    Path data = cluster.resolve(nodeName(node));
+    Map<Object, Long> sizes = new HashMap<>();
+    Files.walkFileTree(
+        data,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (!file.startsWith(data.resolve(LOG_DIRECTORY))) {
+              sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+            // The node deletes files all the time.
+            return e instanceof NoSuchFileException
+                ? FileVisitResult.CONTINUE
+                : super.visitFileFailed(file, e);
+          }
+        });
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// Makes hard links to the servers' logs, which can be read at once and outlive the cluster.
+  static void keepLogs(Path cluster, int nodes, Path logs) throws IOException {
+    for (int node = 0; node < nodes; node++) {
+      Path log = cluster.resolve(nodeName(node), LOG_DIRECTORY, "server.log");
+      Path kept = logs.resolve(cluster.getFileName() + "-" + nodeName(node) + ".log");
+      if (Files.exists(log) && !Files.exists(kept)) {
+        Files.createLink(kept, log);
+      }
+    }
+  }
+
+  static void delete(Path directory) throws IOException {
+    try (var files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

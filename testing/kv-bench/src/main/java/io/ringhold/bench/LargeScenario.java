@@ -1,0 +1,27 @@
+package io.ringhold.bench;
+
+import java.util.Locale;
+
+/// The scenarios of the part `large`, in their default order. [LargeTrial] carries them out.
+enum LargeScenario {
+  ABSENCE,
+  ROLL,
+  REBUILD,
+  REBUILD_LIMITED,
+  GROW,
+  GROW_LIMITED,
+  ENTRIES;
+
+  /// Whether the cluster has three nodes with the loaded records afterwards.
+  boolean leavesClusterReusable() {
+    return switch (this) {
+      case ABSENCE, ROLL, REBUILD, REBUILD_LIMITED -> true;
+      case GROW, GROW_LIMITED, ENTRIES -> false;
+    };
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
