@@ -35,6 +35,9 @@ class LoadBalancer:
         self.first_http_port = self.http_port + 1
         # nginx retires a connection after 1,000 calls. On this port it does so sooner.
         self.retiring_address = f"127.0.0.1:{self.port + 100}"
+        # On these two, nginx first tries `failing_port`, where a test listens, and has the first node in reserve.
+        self.repeating_http_port, self.unrepeating_http_port = self.http_port + 2, self.http_port + 3
+        self.failing_port = self.port + 101
         # The nodes' own addresses lead to a closed port, as they would from outside of their network.
         self.hidden_nodes = ",".join(f"127.0.0.1:{node}=127.0.0.1:{self.port + 300}" for node in self.nodes)
 
@@ -48,6 +51,8 @@ class LoadBalancer:
         def server(listen: str, action: str, setting: str = "") -> str:
             return f"server {{ listen {listen}; {setting} location / {{ {action}; }} }}"
 
+        failing = f"server 127.0.0.1:{self.failing_port} max_fails=0; server 127.0.0.1:{self.nodes[0] + HTTP} backup;"
+        host = "proxy_set_header Host $http_host;"
         servers = [
             *(upstream(client, self.nodes) for client in CLIENTS),
             *(server(f"{self.address(client)} http2", f"grpc_pass {client}") for client in CLIENTS),
@@ -57,6 +62,13 @@ class LoadBalancer:
             upstream("localhost", [node + HTTP for node in self.nodes]),
             server(f"127.0.0.1:{self.http_port}", "proxy_pass http://localhost"),
             server(f"127.0.0.1:{self.first_http_port}", f"proxy_pass http://127.0.0.1:{self.nodes[0] + HTTP}"),
+            f"upstream failing {{ {failing} }}",
+            server(f"127.0.0.1:{self.repeating_http_port}", "proxy_pass http://failing", host),
+            server(
+                f"127.0.0.1:{self.unrepeating_http_port}",
+                "proxy_pass http://failing",
+                f"{host} proxy_next_upstream off;",
+            ),
         ]
         files = [f"{name}_temp_path {name};" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")]
         # Debian's file allows 768 connections for each processor, and here one process serves four clients.
