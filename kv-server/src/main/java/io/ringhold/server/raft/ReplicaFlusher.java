@@ -11,7 +11,7 @@ import java.util.List;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
-/// Flushes the memtables of this node's replicas, and lets Ratis truncate their logs afterwards.
+/// Flushes the memtables of this node's replicas, and truncates their logs afterwards.
 public final class ReplicaFlusher {
   private static final Logger LOG = System.getLogger(RaftNode.class.getName());
   private static final int FLUSH_TRIES_MAX = 3;
@@ -24,7 +24,7 @@ public final class ReplicaFlusher {
     this.groups = groups;
   }
 
-  /// Lets Ratis cut the log of a shard behind what is flushed.
+  /// Truncates the log of a shard after a flush.
   public void cutLog(String storeName) {
     raft.replicasIn(storeName)
         .forEach(replica -> Thread.startVirtualThread(() -> takeSnapshot(replica)));

@@ -29,7 +29,7 @@ public final class PeerStatusMessages {
     message
         .setShard(backlog.shard())
         .setBytesPerSecondMax(backlog.bytesPerSecondMax())
-        .setLogFull(backlog.isLogFull());
+        .setLogBytesPerSecondMax(backlog.logBytesPerSecondMax());
     for (LogHold hold : backlog.holds()) {
       var written = message.addHoldsBuilder().setIndex(hold.index());
       if (hold.remaining() instanceof Duration remaining) {
@@ -63,7 +63,7 @@ public final class PeerStatusMessages {
         backlog.getShard(),
         backlog.getHoldsList().stream().map(PeerStatusMessages::read).toList(),
         backlog.getBytesPerSecondMax(),
-        backlog.getLogFull());
+        backlog.getLogBytesPerSecondMax());
   }
 
   private static LogHold read(ConfirmTermsResponse.LogHold hold) {

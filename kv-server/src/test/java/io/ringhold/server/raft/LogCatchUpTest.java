@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.TestCluster.Weakness;
-import io.ringhold.server.raft.group.ReplicaBacklog;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogLimits;
 import io.ringhold.server.shard.Condition;
@@ -163,7 +162,8 @@ class LogCatchUpTest {
               put(cluster, leader, new Condition.None());
               return log(cluster, leader).getNextIndex() - log(cluster, slow).getNextIndex() > 50;
             });
-        assertThat(cluster.raft(slow).backlogs()).anyMatch(ReplicaBacklog::isLogFull);
+        assertThat(cluster.raft(slow).backlogs())
+            .anyMatch(backlog -> backlog.logBytesPerSecondMax() == 0);
       } finally {
         unblocked.complete(true);
       }

@@ -121,7 +121,7 @@ public final class TestCluster implements AutoCloseable {
   public volatile Duration clockAhead = Duration.ZERO;
 
   /// Runs on each thread of any node that has just read from a table.
-  volatile Runnable onTableRead = () -> {};
+  public volatile Runnable onTableRead = () -> {};
 
   /// How far single nodes' clocks are ahead of that.
   public final Map<String, Duration> wrongClocks = new ConcurrentHashMap<>();

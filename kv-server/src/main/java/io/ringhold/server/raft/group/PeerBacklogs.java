@@ -55,6 +55,6 @@ public final class PeerBacklogs {
   private static ReplicaBacklog onlyHolds(ReplicaBacklog old) {
     List<LogHold> holds =
         old.holds().stream().map(hold -> new LogHold(hold.index(), null)).toList();
-    return new ReplicaBacklog(old.shard(), holds, 0, false);
+    return new ReplicaBacklog(old.shard(), holds, 0, ReplicaBacklog.LOG_BYTES_PER_SECOND_UNTOLD);
   }
 }

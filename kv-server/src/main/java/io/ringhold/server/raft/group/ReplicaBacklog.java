@@ -8,9 +8,14 @@ import java.util.List;
 /// @param holds the log that they must keep for a replica that copies from this one, or that this
 ///   one leads while it catches up
 /// @param bytesPerSecondMax the rate of writes that this follower can take, or 0 for any
-/// @param isLogFull whether this follower must apply what it has before it gets more entries
+/// @param logBytesPerSecondMax the rate at which it may be sent the log that it lacks. At 0 it must
+///   apply what it has before it gets any entry
 public record ReplicaBacklog(
-    int shard, List<LogHold> holds, long bytesPerSecondMax, boolean isLogFull) {
+    int shard, List<LogHold> holds, long bytesPerSecondMax, long logBytesPerSecondMax) {
+  /// The rate for a follower that has not told how much room it has, because it has just started or
+  /// runs an older build. An older build keeps its whole backlog on the heap.
+  public static final long LOG_BYTES_PER_SECOND_UNTOLD = 16 << 20;
+
   public ReplicaBacklog {
     holds = List.copyOf(holds);
   }

@@ -39,9 +39,12 @@ public final class ApplyRateTracker {
   /// Returns the limit of a follower that is behind, from the rate at which it applies entries.
   ///
   /// @param appliedBytes the size of all entries that it has applied since it was opened
-  public long whileBehind(long appliedBytes, long nowNanos) {
+  /// @param hasBacklog whether its own log has committed entries that it has not applied
+  public long whileBehind(long appliedBytes, boolean hasBacklog, long nowNanos) {
     // The time in which it waits for a leader or for a copy says nothing about its speed.
-    if (whileBehind.size() == 1 && whileBehind.getFirst().appliedBytes() == appliedBytes) {
+    if (!hasBacklog
+        && whileBehind.peekLast() instanceof Sample last
+        && last.appliedBytes() == appliedBytes) {
       whileBehind.clear();
     }
     whileBehind.add(new Sample(appliedBytes, nowNanos));

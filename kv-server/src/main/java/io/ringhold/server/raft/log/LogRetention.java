@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how far a Raft log is truncated. It keeps entries for other replicas while sending them
-/// is cheaper than copying the shard, and within the budget of disk and heap. Every voter decides
-/// alike, because any of them may lead next.
+/// is cheaper than copying the shard, and within the budget of disk and heap. Every voter applies
+/// this rule, because any of them may lead next.
 ///
 /// @param durableIndex the last entry whose changes are in this replica's tables
 /// @param peerIndexes the commit index of each other replica, or [#UNKNOWN]

@@ -14,6 +14,15 @@ public record LogSizes(List<Segment> segments) {
     return bytesAfter(Long.MIN_VALUE);
   }
 
+  /// Returns the end of the newest segment that is closed, or -1.
+  public long lastClosedIndex() {
+    return segments.stream()
+        .mapToLong(Segment::lastIndex)
+        .filter(index -> index != Long.MAX_VALUE)
+        .max()
+        .orElse(-1);
+  }
+
   /// Returns the size of the segments that hold entries after this index.
   public long bytesAfter(long index) {
     return segments.stream()
@@ -22,7 +31,7 @@ public record LogSizes(List<Segment> segments) {
         .sum();
   }
 
-  /// Returns the last index that is followed by at least this many bytes, or -1 if there is none.
+  /// Returns the end of the newest segment that is followed by at least this many bytes, or -1.
   long lastIndexBefore(long bytes) {
     long sum = 0;
     for (Segment segment : segments.reversed()) {

@@ -43,9 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// Adapts a [ShardMachine] to the Ratis state machine interface. It passes committed entries on,
 /// triggers flushes and reports the durable log position; the rules of commands are not here.
 ///
-/// What Ratis calls a snapshot is the durable state of the shard's store: [#takeSnapshot] does no
-/// I/O, it tells Ratis how far the flushed tables reach, so that it replays from there after a
-/// restart.
+/// What Ratis calls a snapshot is the durable state of the shard's store: [#takeSnapshot] tells
+/// Ratis how far the flushed tables reach, so that it replays from there after a restart.
 public final class ShardStateMachine extends BaseStateMachine
     implements Appenders.Owner, Transport.Closing {
   private static final Logger LOG = System.getLogger(ShardStateMachine.class.getName());
@@ -193,6 +192,10 @@ public final class ShardStateMachine extends BaseStateMachine
       // Only after a flush may merges leave out what a split has given away.
       if (isDivided || isFlushDue()) {
         rotate();
+      }
+      // Ratis serves snapshot requests only between backlogs, and the log must shrink during one.
+      if (store.durable().index() > publishedIndex()) {
+        publishDurable();
       }
       applied.advanceTo(logEntry.getIndex());
       return CompletableFuture.completedFuture(new OutcomesMessage(outcomes));
@@ -397,7 +400,7 @@ public final class ShardStateMachine extends BaseStateMachine
     rotationRequested = false;
     publishDurable();
     if (published instanceof SnapshotInfo durable) {
-      // Ratis does it only when it cuts. From this it knows that it has nothing to install.
+      // From this index Ratis knows that it has nothing to install.
       log.updateSnapshotIndex(durable.getIndex());
     }
   }

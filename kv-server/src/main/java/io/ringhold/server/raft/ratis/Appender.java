@@ -35,6 +35,9 @@ public final class Appender extends GrpcLogAppender {
   /// An answer that has just come is counted a moment later.
   private static final long LOST_AFTER_NANOS = Duration.ofMillis(500).toNanos();
 
+  /// After this time a newer rate is known, which may be higher.
+  private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
   /// Ratis wakes no appender when another follower has answered.
   private static final long HELD_BACK_POLL_MS = 5;
 
@@ -56,6 +59,7 @@ public final class Appender extends GrpcLogAppender {
   private @Nullable Long heldBackSince;
   private boolean hasJustSent;
   private volatile boolean isCatchingUp;
+  private volatile long nextRequestAtNanos = System.nanoTime();
   private volatile boolean isGathering;
   private volatile long readAtNanos = System.nanoTime() - READING_NANOS;
 
@@ -238,7 +242,12 @@ public final class Appender extends GrpcLogAppender {
   private boolean mustWait() {
     boolean oneAtATime = isCatchingUp || probe.isActive(getFollower().getMatchIndex());
     return (oneAtATime && hasPendingDataRequests())
-        || Appenders.of(getServer()).isPaused(getFollowerId());
+        || (isCatchingUp && nextRequestAtNanos - System.nanoTime() > 0)
+        || bytesPerSecond() == 0;
+  }
+
+  private long bytesPerSecond() {
+    return Appenders.of(getServer()).bytesPerSecond(getFollowerId());
   }
 
   @Override
@@ -275,6 +284,10 @@ public final class Appender extends GrpcLogAppender {
     hasJustSent = true;
     long unsent = getRaftLog().getNextIndex() - next - request.getEntriesCount();
     isCatchingUp = unsent >= RaftSettings.ENTRIES_PER_SYNC_MAX;
+    if (isCatchingUp) {
+      double seconds = (double) request.getSerializedSize() / Math.max(1, bytesPerSecond());
+      nextRequestAtNanos = System.nanoTime() + Math.min(PAUSE_NANOS_MAX, (long) (seconds * 1e9));
+    }
     return last - next >= request.getEntriesCount() - 1
         ? request
         : request.toBuilder()
@@ -321,7 +334,12 @@ public final class Appender extends GrpcLogAppender {
       hasJustSent = false;
       gather();
     }
-    return heldBackSince == null ? super.getWaitTimeMs() : HELD_BACK_POLL_MS;
+    // This is read first, so that a pause that ends meanwhile does not wait for the next heartbeat.
+    long pauseNanos = nextRequestAtNanos - System.nanoTime();
+    long waitMs = heldBackSince == null ? super.getWaitTimeMs() : HELD_BACK_POLL_MS;
+    return pauseNanos > 0
+        ? Math.min(waitMs, TimeUnit.NANOSECONDS.toMillis(pauseNanos) + 1)
+        : waitMs;
   }
 
   private Stream<Appender> all() {

@@ -2,7 +2,6 @@ package io.ringhold.server.raft.ratis;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -17,29 +16,33 @@ public final class Appenders {
     Appenders appenders();
   }
 
-  /// A pause that nobody renews ends by itself, because the shard may need the follower to commit.
-  private static final Duration PAUSE_LASTS = Duration.ofSeconds(5);
+  /// Limits that nobody renews end by themselves, because the shard may need the follower to
+  /// commit.
+  private static final Duration LIMITS_LAST = Duration.ofSeconds(5);
 
   private final Map<RaftPeerId, Appender> byFollower = new ConcurrentHashMap<>();
   private final AtomicLong termOfFailure = new AtomicLong(-1);
 
   private volatile LongSupplier commitIntervalNanos = () -> 0;
-  private volatile Set<String> paused = Set.of();
-  private volatile long pausedAtNanos;
+  private volatile Map<String, Long> bytesPerSecond = Map.of();
+  private volatile long limitedAtNanos;
 
-  /// Sends only heartbeats to the followers with these peer ids, until the next call.
-  public void pause(Set<String> peerIds) {
-    Set<String> before = paused;
-    pausedAtNanos = System.nanoTime();
-    paused = Set.copyOf(peerIds);
-    if (!before.equals(peerIds)) {
+  /// Sets the rate at which each follower gets the log while it catches up, by peer id. A follower
+  /// with a rate of 0 gets only heartbeats, also if it lacks a single entry.
+  public void limit(Map<String, Long> rates) {
+    boolean wasPaused = bytesPerSecond.containsValue(0L);
+    limitedAtNanos = System.nanoTime();
+    bytesPerSecond = rates;
+    if (wasPaused) {
       byFollower.values().forEach(Appender::notifyLogAppender);
     }
   }
 
-  boolean isPaused(RaftPeerId follower) {
-    return paused.contains(follower.toString())
-        && System.nanoTime() - pausedAtNanos < PAUSE_LASTS.toNanos();
+  long bytesPerSecond(RaftPeerId follower) {
+    return bytesPerSecond.get(follower.toString()) instanceof Long rate
+            && System.nanoTime() - limitedAtNanos < LIMITS_LAST.toNanos()
+        ? rate
+        : Long.MAX_VALUE;
   }
 
   /// Sets how long a pause between two commits may be without counting as a stall.

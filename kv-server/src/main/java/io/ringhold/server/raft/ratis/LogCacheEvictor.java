@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 
 /// Removes entries from the heap that are on disk, and that nobody needs soon.
@@ -20,6 +21,9 @@ public final class LogCacheEvictor {
   private static final Field CACHE;
   private static final Method CACHED_SEGMENTS;
   private static final Method EVICT_ONE;
+  private static final Method LAST_CLOSED_INDEX;
+  private static final Field WRITER;
+  private static final Field EVICTABLE_INDEX;
 
   static {
     try {
@@ -29,14 +33,36 @@ public final class LogCacheEvictor {
       CACHE = SegmentedRaftLog.class.getDeclaredField("cache");
       CACHED_SEGMENTS = CACHE.getType().getDeclaredMethod("getCachedSegmentNum");
       EVICT_ONE = SegmentedRaftLog.class.getDeclaredMethod("checkAndEvictCache");
+      LAST_CLOSED_INDEX = CACHE.getType().getDeclaredMethod("getLastIndexInClosedSegments");
+      WRITER = SegmentedRaftLog.class.getDeclaredField("fileLogWorker");
+      EVICTABLE_INDEX = WRITER.getType().getDeclaredField("safeCacheEvictIndex");
       AccessibleObject.setAccessible(
-          new AccessibleObject[] {TRANSACTIONS, CONTEXTS, CACHE, CACHED_SEGMENTS, EVICT_ONE}, true);
+          new AccessibleObject[] {
+            TRANSACTIONS,
+            CONTEXTS,
+            CACHE,
+            CACHED_SEGMENTS,
+            EVICT_ONE,
+            LAST_CLOSED_INDEX,
+            WRITER,
+            EVICTABLE_INDEX
+          },
+          true);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("the log of Ratis has changed", e);
     }
   }
 
   private LogCacheEvictor() {}
+
+  /// After a start, Ratis evicts no segment beyond the tables until it has written a new one. So
+  /// the replay of a backlog would keep all of it on the heap. Call this before the log takes
+  /// entries.
+  public static void allowForStoredSegments(RaftLog log) {
+    long lastClosed = (Long) reflect(() -> LAST_CLOSED_INDEX.invoke(CACHE.get(log)));
+    var evictable = (RaftLogIndex) reflect(() -> EVICTABLE_INDEX.get(WRITER.get(log)));
+    var _ = evictable.updateToMax(lastClosed, _ -> {});
+  }
 
   /// Takes the lock of the log if there is a segment to evict.
   public static void evict(RaftServer.Division replica) {
@@ -49,7 +75,8 @@ public final class LogCacheEvictor {
     }
   }
 
-  /// The contexts of a leader's own proposals, which clients wait for, are kept elsewhere.
+  /// The contexts of a leader's own proposals, which clients wait for, are in Ratis'
+  /// `PendingRequests`.
   static Map<?, ?> contexts(RaftServer.Division replica) {
     return (Map<?, ?>) reflect(() -> CONTEXTS.get(TRANSACTIONS.get(replica)));
   }

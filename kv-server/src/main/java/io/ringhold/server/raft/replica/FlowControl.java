@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.replica;
 
+import com.google.common.collect.Maps;
 import io.ringhold.server.raft.group.PeerBacklogs;
 import io.ringhold.server.raft.group.ReplicaBacklog;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -13,10 +14,8 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +27,9 @@ public final class FlowControl {
 
   /// This is well below the lag at which a shard stops being whole.
   private static final Duration BEHIND_FROM = Duration.ofSeconds(2);
+
+  /// A report passes two periodic tasks and a poll before the leader acts on it.
+  private static final Duration REPORT_TAKES = Duration.ofSeconds(3);
 
   private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
@@ -56,21 +58,23 @@ public final class FlowControl {
   ReplicaBacklog poll(LogSizes sizes, LogBudget budget) throws IOException {
     RaftLog log = replica.view().division().getRaftLog();
     List<LogHold> holds = replica.truncator().ownHolds();
-    Map<String, ReplicaBacklog> followers = peers.of(replica.shard(), replica.view().followerIds());
-    pauseFullFollowers(followers);
-    if (replica.leads()) {
-      throttle.set(limits(followers, log, sizes, budget));
-      warnIfSlowed();
-      return new ReplicaBacklog(replica.shard(), holds, ApplyRateTracker.NO_LIMIT, false);
-    }
-    throttle.set(List.of());
-    return new ReplicaBacklog(replica.shard(), holds, ownLimit(), isFull(log, sizes, budget));
+    List<String> followerIds = replica.view().followerIds();
+    Map<String, ReplicaBacklog> followers = peers.of(replica.shard(), followerIds);
+    replica
+        .stateMachine()
+        .appenders()
+        .limit(Maps.toMap(followerIds, id -> logRate(followers.get(id))));
+    boolean leads = replica.leads();
+    throttle.set(leads ? limits(followers, log, sizes, budget) : List.of());
+    warnIfSlowed();
+    long writeRate = leads ? ApplyRateTracker.NO_LIMIT : ownWriteRate(log);
+    return new ReplicaBacklog(replica.shard(), holds, writeRate, ownLogRate(log, sizes, budget));
   }
 
-  private void pauseFullFollowers(Map<String, ReplicaBacklog> followers) {
-    Set<String> full = new HashSet<>(followers.keySet());
-    full.removeIf(peerId -> !followers.get(peerId).isLogFull());
-    replica.stateMachine().appenders().pause(full);
+  private static long logRate(@Nullable ReplicaBacklog follower) {
+    return follower == null
+        ? ReplicaBacklog.LOG_BYTES_PER_SECOND_UNTOLD
+        : follower.logBytesPerSecondMax();
   }
 
   private List<WriteLimit> limits(
@@ -92,22 +96,28 @@ public final class FlowControl {
     return limits;
   }
 
-  private long ownLimit() {
+  private long ownWriteRate(RaftLog log) {
     Duration lag = replica.stats().lagTimer().lag();
-    return lag == null || lag.compareTo(BEHIND_FROM) > 0
-        ? applyRate.whileBehind(replica.stateMachine().appliedBytes(), System.nanoTime())
-        : applyRate.whileCurrent(replica.pressure());
+    if (lag != null && lag.compareTo(BEHIND_FROM) <= 0) {
+      return applyRate.whileCurrent(replica.pressure());
+    }
+    boolean hasBacklog = log.getLastCommittedIndex() > replica.appliedIndex();
+    return applyRate.whileBehind(
+        replica.stateMachine().appliedBytes(), hasBacklog, System.nanoTime());
   }
 
+  /// Returns the rate that cannot spend the budget before the leader hears the next report.
+  ///
   /// Only committed entries count. The follower can apply those without getting any further entry,
   /// so it never waits for a leader that waits for it. A replica that has halted for a restore
   /// applies nothing, and needs the log to go on.
-  private boolean isFull(RaftLog log, LogSizes sizes, LogBudget budget) {
-    long applied = replica.appliedIndex();
+  private long ownLogRate(RaftLog log, LogSizes sizes, LogBudget budget) {
     long committed = log.getLastCommittedIndex();
-    return replica.stateMachine().halt() == null
-        && (committed - applied > budget.entries()
-            || sizes.bytesAfter(applied) - sizes.bytesAfter(committed) > budget.bytes());
+    long applied = replica.stateMachine().halt() == null ? replica.appliedIndex() : committed;
+    long room = budget.bytes() - (sizes.bytesAfter(applied) - sizes.bytesAfter(committed));
+    return committed - applied > budget.entries()
+        ? 0
+        : Math.max(0, room) / REPORT_TAKES.toSeconds();
   }
 
   private void warnIfSlowed() {

@@ -59,7 +59,9 @@ public final class LogSupervisor {
     RaftServer.Division group = replica.view().division();
     RaftLog log = group.getRaftLog();
     LogSizes sizes = directories.sizes(replica.group().id());
-    long entries = log.getStartIndex() < 0 ? 0 : log.getNextIndex() - log.getStartIndex();
+    // An open segment cannot be deleted. On a node with many shards, those alone would spend the
+    // budget.
+    long entries = Math.max(0, sizes.lastClosedIndex() - Math.max(0, log.getStartIndex()) + 1);
     return new Log(replica, group, sizes, new LogBudget(sizes.bytes(), entries));
   }
 

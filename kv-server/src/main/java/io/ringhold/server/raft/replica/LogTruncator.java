@@ -11,7 +11,9 @@ import io.ringhold.storage.ShardStats;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +27,17 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogTruncator {
   private static final Logger LOG = System.getLogger(LogTruncator.class.getName());
 
-  /// A replica that has just been opened has not yet heard what the other nodes hold.
-  private static final Duration HOLDS_UNKNOWN = Duration.ofSeconds(5);
+  /// The other voters hear of a new checkpoint within this time.
+  private static final Duration HOLDS_ARRIVE = Duration.ofSeconds(3);
 
   private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
+
+  private record Flushed(long index, long atNanos) {}
 
   private final Replica replica;
   private final ReplicaDependencies node;
   private final CatchUpTracker catchUps = new CatchUpTracker();
-  private final long openedAtNanos = System.nanoTime();
+  private final Deque<Flushed> recentlyFlushed = new ArrayDeque<>();
   private long warnedAtNanos = System.nanoTime() - BETWEEN_WARNINGS.toNanos();
   private volatile List<Long> catchingUp = List.of();
   private volatile LogBudget budget = new LogBudget(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -44,7 +48,7 @@ public final class LogTruncator {
     this.node = node;
   }
 
-  /// While this is off, a replica that is behind the last flush must copy the shard.
+  /// @param keeps if false, the log is kept only for replicas that copy the shard or catch up
   public void keepLogForAbsent(boolean keeps) {
     keepsLogForAbsent = keeps;
   }
@@ -66,8 +70,9 @@ public final class LogTruncator {
     long first = log.getStartIndex();
     List<Long> holds = new ArrayList<>(catchingUp);
     holds().forEach(hold -> holds.add(hold.index()));
-    if (now - openedAtNanos < HOLDS_UNKNOWN.toNanos() && sizes.bytes() > LogLimits.BYTES_MIN) {
-      holds.add(first);
+    long flushedEarlier = flushedEarlier(first, durable, now);
+    if (!replica.leads() && keepsLogForAbsent && node.logBytesForAbsentMax() > 0) {
+      holds.add(flushedEarlier);
     }
     // Ratis needs the entry before the next one that it sends, also to a current follower.
     holds.add(durable);
@@ -86,6 +91,21 @@ public final class LogTruncator {
     if (truncation.limit() instanceof LogRetention.Limit limit && log.getStartIndex() > first) {
       warn(limit, now);
     }
+  }
+
+  /// Returns the index from which a follower keeps its log for a checkpoint of the leader that it
+  /// has not heard of yet. Just after its opening it knows of none, and keeps the whole log.
+  private long flushedEarlier(long firstIndex, long durableIndex, long nowNanos) {
+    if (recentlyFlushed.isEmpty()) {
+      recentlyFlushed.add(new Flushed(firstIndex, nowNanos));
+    }
+    recentlyFlushed.add(new Flushed(durableIndex, nowNanos));
+    Flushed earlier = recentlyFlushed.removeFirst();
+    while (nowNanos - recentlyFlushed.getFirst().atNanos() > HOLDS_ARRIVE.toNanos()) {
+      earlier = recentlyFlushed.removeFirst();
+    }
+    recentlyFlushed.addFirst(earlier);
+    return earlier.index();
   }
 
   /// Includes the replicas that are joining, and those that this one has not heard of.

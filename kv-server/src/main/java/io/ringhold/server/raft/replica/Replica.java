@@ -17,6 +17,7 @@ import io.ringhold.server.raft.log.RatisProposer;
 import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.raft.log.StateDigests;
 import io.ringhold.server.raft.log.WriteBackpressure;
+import io.ringhold.server.raft.ratis.ApplyStopper;
 import io.ringhold.server.raft.ratis.HandoverStallTracker;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.reads.ReadBarrier;
@@ -476,5 +477,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   public void close() {
     proposer.closed();
     commitQueue.close();
+    if (view.divisionOrNull() instanceof RaftServer.Division division) {
+      ApplyStopper.stopIfBehind(division);
+    }
   }
 }

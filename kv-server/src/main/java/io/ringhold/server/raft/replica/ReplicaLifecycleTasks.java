@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.ratis.LogCacheEvictor;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.ShardCompactionFilter;
@@ -169,6 +170,7 @@ public record ReplicaLifecycleTasks(
       if (installed != null && !installed.votes()) {
         staging.votes(installed);
       }
+      LogCacheEvictor.allowForStoredSegments(division.getRaftLog());
       replayCommitted(group, division);
       return division;
     } catch (IOException | RuntimeException e) {

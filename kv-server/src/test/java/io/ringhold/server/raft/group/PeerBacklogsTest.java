@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class PeerBacklogsTest {
   private static final ReplicaBacklog BACKLOG =
       new ReplicaBacklog(
-          3, List.of(new LogHold(70, Duration.ofSeconds(9)), new LogHold(80, null)), 1_000, true);
+          3, List.of(new LogHold(70, Duration.ofSeconds(9)), new LogHold(80, null)), 1_000, 0);
 
   private Duration now = Duration.ZERO;
   private final PeerBacklogs backlogs = new PeerBacklogs(() -> now.toNanos());
@@ -32,7 +32,9 @@ class PeerBacklogsTest {
     backlogs.note("a", List.of());
     var holds = List.of(new LogHold(70, null), new LogHold(80, null));
     assertThat(after(Duration.ofMinutes(1)))
-        .isEqualTo(Map.of("a", new ReplicaBacklog(3, holds, 0, false)));
+        .isEqualTo(
+            Map.of(
+                "a", new ReplicaBacklog(3, holds, 0, ReplicaBacklog.LOG_BYTES_PER_SECOND_UNTOLD)));
 
     assertThat(after(PeerBacklogs.HOLDS_KEPT)).isEmpty();
   }

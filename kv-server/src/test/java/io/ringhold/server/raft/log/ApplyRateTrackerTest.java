@@ -14,6 +14,7 @@ class ApplyRateTrackerTest {
   private final ApplyRateTracker tracker = new ApplyRateTracker();
   private Duration now = Duration.ZERO;
   private long applied;
+  private boolean hasBacklog;
 
   /// Returns the last limit.
   private long behindFor(int seconds, long bytesPerSecond) {
@@ -21,7 +22,7 @@ class ApplyRateTrackerTest {
     for (int i = 0; i < seconds; i++) {
       now = now.plusSeconds(1);
       applied += bytesPerSecond;
-      limit = tracker.whileBehind(applied, now.toNanos());
+      limit = tracker.whileBehind(applied, hasBacklog, now.toNanos());
     }
     return limit;
   }
@@ -39,8 +40,18 @@ class ApplyRateTrackerTest {
 
   @Test
   void theWaitForACopyDoesNotCountAsSlowApplying() {
+    assertThat(behindFor(10, 40 * MIB)).isPositive();
+    assertThat(behindFor(1, 0)).isEqualTo(NO_LIMIT);
     assertThat(behindFor(100, 0)).isEqualTo(NO_LIMIT);
     assertThat(behindFor(4, 10 * MIB)).isEqualTo(shareOf(10 * MIB));
+  }
+
+  @Test
+  void theWaitForACompactionDoesCount() {
+    hasBacklog = true;
+
+    assertThat(behindFor(11, 20 * MIB)).isEqualTo(shareOf(20 * MIB));
+    assertThat(behindFor(10, 0)).isEqualTo(shareOf(10 * MIB));
   }
 
   @Test

@@ -109,7 +109,12 @@ final class FakeLeader implements AutoCloseable {
       request.setPreviousLog(TermIndex.valueOf(log.entries().get(first - 1)).toProto());
     }
     requests.onNext(request.build());
-    assertThat(confirmed()).isEqualTo(last);
+    assertThat(confirmed()).isEqualTo(first <= last ? last : -1);
+  }
+
+  /// Sends a heartbeat that commits the log up to this index.
+  void commit(FakeLog log, int index) throws InterruptedException {
+    replicate(log, index + 1, index, index);
   }
 
   /// Returns when the replica has taken in all that was sent: a heartbeat is answered out of turn.

@@ -94,8 +94,15 @@ public final class Families {
             new Need(Kind.FIELDS, server + "TransactionManager", "contexts"),
             new Need(Kind.FIELDS, log, "cache"),
             new Need(Kind.METHODS, log, "checkAndEvictCache"),
-            new Need(Kind.METHODS, log + "Cache", "getCachedSegmentNum"))
+            new Need(Kind.METHODS, log + "Cache", "getCachedSegmentNum"),
+            new Need(Kind.METHODS, log + "Cache", "getLastIndexInClosedSegments"),
+            new Need(Kind.FIELDS, log + "Worker", "safeCacheEvictIndex"))
         .forEach(need -> needs.put(need, "LogCacheEvictor"));
+    List.of(
+            new Need(Kind.FIELDS, server + "RaftServerImpl", "state"),
+            new Need(Kind.FIELDS, server + "ServerState", "stateMachineUpdater"),
+            new Need(Kind.FIELDS, server + "StateMachineUpdater", "stopIndex"))
+        .forEach(need -> needs.put(need, "ApplyStopper"));
   }
 
   private static List<String> classes(Path root) throws IOException {
