@@ -27,36 +27,46 @@ public final class ApplyRateTracker {
 
   private record Sample(long appliedBytes, long atNanos) {}
 
-  private final Deque<Sample> whileBehind = new ArrayDeque<>();
+  private final Deque<Sample> samples = new ArrayDeque<>();
 
-  /// Returns the limit of a follower that has kept up so far, from the pressure of its store.
-  public long whileCurrent(double pressure) {
-    whileBehind.clear();
-    double rate = WriteBackpressure.bytesPerSecond(pressure - PRESSURE_ALLOWANCE);
-    return Double.isInfinite(rate) ? NO_LIMIT : Math.max(BYTES_PER_SECOND_MIN, (long) rate);
-  }
-
-  /// Returns the limit of a follower that is behind, from the rate at which it applies entries.
-  ///
-  /// @param appliedBytes the size of all entries that it has applied since it was opened
+  /// @param appliedBytes the size of all entries that the follower has applied since it was opened
   /// @param hasBacklog whether its own log has committed entries that it has not applied
-  public long whileBehind(long appliedBytes, boolean hasBacklog, long nowNanos) {
+  public void sample(long appliedBytes, boolean hasBacklog, long nowNanos) {
     // The time in which it waits for a leader or for a copy says nothing about its speed.
     if (!hasBacklog
-        && whileBehind.peekLast() instanceof Sample last
+        && samples.peekLast() instanceof Sample last
         && last.appliedBytes() == appliedBytes) {
-      whileBehind.clear();
+      samples.clear();
     }
-    whileBehind.add(new Sample(appliedBytes, nowNanos));
-    while (nowNanos - whileBehind.getFirst().atNanos() > MEASURED_MAX.toNanos()) {
-      whileBehind.removeFirst();
+    samples.add(new Sample(appliedBytes, nowNanos));
+    while (nowNanos - samples.getFirst().atNanos() > MEASURED_MAX.toNanos()) {
+      samples.removeFirst();
     }
-    Sample first = whileBehind.getFirst();
-    long nanos = nowNanos - first.atNanos();
-    if (nanos < MEASURED_MIN.toNanos()) {
-      return NO_LIMIT;
-    }
-    long limit = (long) (WRITERS_SHARE * (appliedBytes - first.appliedBytes()) * 1e9 / nanos);
+  }
+
+  /// Returns the limit of a follower that is behind.
+  public long whileBehind() {
+    long limit = writersShare();
     return limit < BYTES_PER_SECOND_MIN ? NO_LIMIT : limit;
+  }
+
+  /// Returns the limit of a follower that has kept up so far, from the pressure of its store. The
+  /// limit approaches that rate gradually, because a store that has just applied a backlog is under
+  /// full pressure and still fast.
+  public long whileCurrent(double pressure) {
+    double rate = WriteBackpressure.bytesPerSecond(pressure - PRESSURE_ALLOWANCE);
+    return Double.isInfinite(rate)
+        ? NO_LIMIT
+        : Math.max(Math.max(BYTES_PER_SECOND_MIN, (long) rate), writersShare());
+  }
+
+  /// Returns 0 if the rate is not known yet.
+  private long writersShare() {
+    long nanos = samples.isEmpty() ? 0 : samples.getLast().atNanos() - samples.getFirst().atNanos();
+    if (nanos < MEASURED_MIN.toNanos()) {
+      return 0;
+    }
+    long bytes = samples.getLast().appliedBytes() - samples.getFirst().appliedBytes();
+    return (long) (WRITERS_SHARE * bytes * 1e9 / nanos);
   }
 }

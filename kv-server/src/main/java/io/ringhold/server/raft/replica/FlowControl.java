@@ -97,13 +97,12 @@ public final class FlowControl {
   }
 
   private long ownWriteRate(RaftLog log) {
-    Duration lag = replica.stats().lagTimer().lag();
-    if (lag != null && lag.compareTo(BEHIND_FROM) <= 0) {
-      return applyRate.whileCurrent(replica.pressure());
-    }
     boolean hasBacklog = log.getLastCommittedIndex() > replica.appliedIndex();
-    return applyRate.whileBehind(
-        replica.stateMachine().appliedBytes(), hasBacklog, System.nanoTime());
+    applyRate.sample(replica.stateMachine().appliedBytes(), hasBacklog, System.nanoTime());
+    Duration lag = replica.stats().lagTimer().lag();
+    return lag != null && lag.compareTo(BEHIND_FROM) <= 0
+        ? applyRate.whileCurrent(replica.pressure())
+        : applyRate.whileBehind();
   }
 
   /// Returns the rate that cannot spend the budget before the leader hears the next report.

@@ -18,13 +18,12 @@ class ApplyRateTrackerTest {
 
   /// Returns the last limit.
   private long behindFor(int seconds, long bytesPerSecond) {
-    long limit = -1;
     for (int i = 0; i < seconds; i++) {
       now = now.plusSeconds(1);
       applied += bytesPerSecond;
-      limit = tracker.whileBehind(applied, hasBacklog, now.toNanos());
+      tracker.sample(applied, hasBacklog, now.toNanos());
     }
-    return limit;
+    return tracker.whileBehind();
   }
 
   private static long shareOf(long bytesPerSecond) {
@@ -67,9 +66,13 @@ class ApplyRateTrackerTest {
   }
 
   @Test
-  void anEarlierBacklogIsForgotten() {
-    assertThat(behindFor(10, 10 * MIB)).isPositive();
-    assertThat(tracker.whileCurrent(0)).isEqualTo(NO_LIMIT);
-    assertThat(behindFor(1, 10 * MIB)).isEqualTo(NO_LIMIT);
+  void fullPressureSlowsTheWritersOnlyIfItLasts() {
+    assertThat(behindFor(20, 30 * MIB)).isPositive();
+    assertThat(tracker.whileCurrent(1)).isEqualTo(shareOf(30 * MIB));
+
+    for (int second = 0; second < 90; second++) {
+      var _ = behindFor(1, tracker.whileCurrent(1));
+    }
+    assertThat(tracker.whileCurrent(1)).isLessThan(2 * MIB);
   }
 }
