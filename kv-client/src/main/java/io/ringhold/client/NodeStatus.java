@@ -117,7 +117,14 @@ public record NodeStatus(
   /// A replica that is being copied to this node.
   ///
   /// @param bytesReused of tables that were here already and did not travel
-  public record Copy(int shard, String source, long bytesDone, long bytesTotal, long bytesReused) {}
+  /// @param failure why the last attempt failed; empty if none did
+  public record Copy(
+      int shard, String source, long bytesDone, long bytesTotal, long bytesReused, String failure) {
+    /// A copy of which no attempt has failed.
+    public Copy(int shard, String source, long bytesDone, long bytesTotal, long bytesReused) {
+      this(shard, source, bytesDone, bytesTotal, bytesReused, "");
+    }
+  }
 
   /// How far a follower is.
   ///

@@ -204,7 +204,8 @@ final class ProtoMapper {
         wire.getSource(),
         wire.getBytesDone(),
         wire.getBytesTotal(),
-        wire.getBytesReused());
+        wire.getBytesReused(),
+        wire.getFailure());
   }
 
   private static NodeStatus.Replica replica(ReplicaStatus wire) {

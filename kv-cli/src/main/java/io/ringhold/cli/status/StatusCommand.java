@@ -13,6 +13,7 @@ import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -128,6 +129,19 @@ public final class StatusCommand extends ClientCommand {
         console.line(node.name() + ": " + why);
       }
     }
+    for (NodeStatus status : view.statuses()) {
+      failedCopies(status).forEach(failure -> console.line(status.node() + ": " + failure));
+    }
+  }
+
+  /// A copy that has made progress since its last failure is left out.
+  private static List<String> failedCopies(NodeStatus status) {
+    return status.copies().stream()
+        .filter(copy -> !copy.failure().isEmpty() && copy.bytesDone() == copy.bytesReused())
+        .map(copy ->
+            "cannot copy shard %s: %s"
+                .formatted(copy.shard() < 0 ? "meta" : copy.shard(), copy.failure()))
+        .toList();
   }
 
   private static long leads(NodeStatus status) {

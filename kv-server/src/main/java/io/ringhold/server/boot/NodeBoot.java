@@ -59,6 +59,7 @@ import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.transaction.SnapshotPins;
+import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
@@ -228,7 +229,8 @@ final class NodeBoot {
                 new ReplicaTransfers.Options(
                     root,
                     new RemoteCheckpoints(peers, settings.node()),
-                    () -> view.state().moves().bytesPerSecond()),
+                    () -> view.state().moves().bytesPerSecond(),
+                    new CopySpace(disk::freeBytes, disk::criticalBytes)),
                 InstantSource.system()));
     events.connect(raft);
     // Before the first entry: one of an older format would end leases by the clock.

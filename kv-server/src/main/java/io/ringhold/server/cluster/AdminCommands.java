@@ -22,7 +22,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
   ///
   /// @param answering store ids of the disks that answer
   /// @param bytesHeld bytes of tables on each disk whose node serves
-  /// @param bytesFree of each disk whose node serves
+  /// @param bytesFree beyond the reserve, of each disk whose node serves
   /// @param leaderless shards of which no node knows a leader
   public record Facts(
       List<String> answering,
@@ -89,7 +89,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     if (bytes + bytes / 5 > free) {
       return new ClusterDecision.Refused(
           "TOO_LITTLE_DISK",
-          "node %s holds %d bytes and the others have %d bytes free, less than 1.2 times as much"
+          "node %s holds %d bytes and the others have %d bytes free beyond their reserves, less than 1.2 times as much"
               .formatted(member.name(), bytes, free));
     }
     return null;

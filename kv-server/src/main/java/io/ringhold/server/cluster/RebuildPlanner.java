@@ -45,6 +45,20 @@ public final class RebuildPlanner {
         inFront(planned, storeId, shard, nowMs).asOneChangeOf(state));
   }
 
+  /// Whether a disk may give up a sound replica that is far behind, to make room for its copy. The
+  /// current voters must be a majority without it.
+  public static boolean canSpare(String storeId, NextMoveStep.Group group) {
+    return group instanceof NextMoveStep.Group.Led led
+        && !led.changing()
+        && !led.isCurrent(storeId)
+        && 2 * led.voters().stream().filter(led::isCurrent).count() > led.voters().size();
+  }
+
+  /// Whether any replica of this disk is being rebuilt.
+  public static boolean isUnderWayOn(ClusterState state, String storeId) {
+    return state.moves().open().stream().anyMatch(move -> isRebuild(move) && move.touches(storeId));
+  }
+
   private static ClusterState inFront(ClusterState state, String storeId, int shard, long nowMs) {
     String reason = MARK + state.nameOf(storeId);
     // A move that takes the replica away makes a sound one elsewhere, which is as good.

@@ -136,7 +136,7 @@ record ReplicationChange(
         : Optional.of(
             refused(
                 "TOO_LITTLE_DISK",
-                "node %s would get %d bytes and has %d bytes free, less than 1.2 times as much; nothing was changed. Enlarge its disk, or add nodes",
+                "node %s would get %d bytes and has %d bytes free beyond its reserve, less than 1.2 times as much; nothing was changed. Enlarge its disk, or add nodes",
                 member.name(),
                 bytes,
                 free));

@@ -115,7 +115,8 @@ public final class DiskGuard {
         : free / LOW < freeBytesMin ? Level.LOW : Level.ENOUGH;
   }
 
-  private long criticalBytes() {
+  /// With less free space than this, the node takes no new data.
+  public long criticalBytes() {
     return freeBytesMin == 0 || ballast.isThere()
         ? freeBytesMin
         : Math.max(freeBytesMin, freeBytesMin + Ballast.BYTES);

@@ -7,6 +7,7 @@ import io.ringhold.server.cluster.NextMoveStep.Group;
 import io.ringhold.server.cluster.NextMoveStep.Observed;
 import io.ringhold.server.cluster.RebuildPlanner;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.transfer.SourceChoice;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -77,11 +78,17 @@ record MoveExecutor(
     for (Move move : state.moves().open()) {
       if (move.to() instanceof String to
           && RebuildPlanner.goesElsewhere(move)
-          && !prober.hasLasted(to, silenceTimeout)) {
+          && !prober.hasLasted(to, silenceTimeout.plus(patience(state, to, move.shard())))) {
         silent.remove(to);
       }
     }
     return silent;
+  }
+
+  /// The more a disk has copied, the longer it is waited for.
+  private Duration patience(ClusterState state, String store, int shard) {
+    return SourceChoice.patience(
+        prober.bytesCopied(store, shard), state.moves().bytesPerSecond(), false);
   }
 
   private void step(ClusterState state, Move move, Set<String> silent) {

@@ -44,6 +44,7 @@ public final class NodeReconciler implements AutoCloseable {
   private final Consumer<String> refused;
   private final Thread thread;
   private final DroppedKeyspaceSweeper droppedKeyspaces;
+  private final StaleReplicaRebuilder staleReplicas;
   private final Semaphore wakeups = new Semaphore(0);
   private final Map<Integer, Long> missingSince = new HashMap<>();
   private final ShardCheckSchedule checks = new ShardCheckSchedule();
@@ -70,6 +71,7 @@ public final class NodeReconciler implements AutoCloseable {
     this.peerCalls = peerCalls;
     this.refused = refused;
     this.droppedKeyspaces = new DroppedKeyspaceSweeper(raft);
+    this.staleReplicas = new StaleReplicaRebuilder(self, raft, peerCalls);
     this.thread = Thread.ofVirtual().name("node-reconciler").unstarted(this::run);
   }
 
@@ -381,6 +383,7 @@ public final class NodeReconciler implements AutoCloseable {
         peerCalls.reportDamage(self, shard);
       }
     }
+    staleReplicas.check(state);
   }
 
   private boolean isToGo(ClusterState state, int shard) {

@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaStatusProber {
   private record Silence(Replica answer, long sinceNanos) {}
 
+  private record Copy(String store, int shard) {}
+
   private final ControlPlaneClient peerCalls;
   private final LongSupplier nanos;
   private final Executor executor;
   private final Map<String, Silence> silent = new ConcurrentHashMap<>();
+  private final Map<Copy, Long> bytesCopied = new ConcurrentHashMap<>();
   private final Set<String> beingAsked = ConcurrentHashMap.newKeySet();
 
   ReplicaStatusProber(ControlPlaneClient peerCalls, Executor executor, LongSupplier nanos) {
@@ -51,6 +54,9 @@ final class ReplicaStatusProber {
 
   private Replica ask(Member at, int shard, long epoch) {
     Replica answer = peerCalls.replica(at, shard, epoch);
+    if (answer instanceof Replica.Copying(var done, var total) && total > 0) {
+      bytesCopied.put(new Copy(at.storeId(), shard), done);
+    }
     silent.compute(
         at.storeId(),
         (_, last) ->
@@ -58,6 +64,11 @@ final class ReplicaStatusProber {
                 ? new Silence(answer, last == null ? nanos.getAsLong() : last.sinceNanos())
                 : null);
     return answer;
+  }
+
+  /// How much of a shard the disk had copied when it last told; 0 if it has not.
+  long bytesCopied(String store, int shard) {
+    return bytesCopied.getOrDefault(new Copy(store, shard), 0L);
   }
 
   boolean hasLasted(String store, Duration time) {
@@ -68,6 +79,7 @@ final class ReplicaStatusProber {
   /// Call it when the asking stops. A disk could come back unnoticed, and still count as silent.
   void forget() {
     silent.clear();
+    bytesCopied.clear();
   }
 
   /// Those of these disks that did not answer last. The others are forgotten: nobody asks them.

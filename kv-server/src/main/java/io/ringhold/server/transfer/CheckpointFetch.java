@@ -6,7 +6,6 @@ import io.ringhold.storage.Shard;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,24 +13,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Downloads a checkpoint (Raft snapshot) from another node, skipping tables that are here already.
 ///
 /// @param bytesReceived counts what came over the network
-public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) {
-  /// Room that a transfer leaves on the disk.
-  private static final long FREE_BYTES_MIN = 64L << 20;
-
+public record CheckpointFetch(CheckpointSource source, CopySpace space, LongAdder bytesReceived) {
   /// @param indexMin the least that the checkpoint must hold
   public record Wanted(String node, int shard, UUID group, long indexMin) {}
 
   /// Returns when the whole checkpoint is in the staging directory, verified and durable. Cut short
-  /// by an interrupt or an error, it leaves there what the next try need not bring again.
+  /// by an interrupt or an error, it leaves there what the next try need not bring again. The
+  /// source keeps the checkpoint until the caller closes it there.
   ///
   /// @param local the store as it is, whose tables are used where they are the same
+  /// @throws CopySpace.NoRoom before any file is fetched
   public CheckpointDescriptor run(
-      Wanted wanted, CheckpointStaging staging, @Nullable Shard local, TransferProgress progress)
+      Wanted wanted,
+      CheckpointStaging staging,
+      @Nullable Shard local,
+      boolean mayUseReserve,
+      TransferProgress progress)
       throws IOException, InterruptedException {
     CheckpointDescriptor remote =
         source.open(wanted.node(), wanted.shard(), wanted.group(), wanted.indexMin());
@@ -41,88 +44,105 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
               .formatted(
                   wanted.node(), remote.position().index(), wanted.shard(), wanted.indexMin()));
     }
-    staging.begin(remote);
-    Path own = staging.root().resolve("own");
-    DirectoryTrees.delete(own);
+    CheckpointStaging.PartialCopy earlier = staging.partialCopy();
+    if (earlier != null && !earlier.checkpoint().equals(remote.id())) {
+      release(earlier);
+    }
+    staging.begin(wanted.node(), remote);
     try {
-      useOwn(remote, staging, local, own);
-      bring(wanted.node(), remote, staging, progress);
+      List<CheckpointFile> missing = missing(remote, staging, local);
+      var need =
+          new CopySpace.Need(
+              missing.stream().mapToLong(CheckpointFile::bytes).sum(), remote.bytes());
+      try (CopySpace.Claim claim = space.claim(need, mayUseReserve)) {
+        long[] done = {need.bytesTotal() - need.bytesMissing()};
+        progress.at(done[0], need.bytesTotal());
+        for (CheckpointFile file : missing) {
+          claim.requireRoomFor(file);
+          bring(
+              wanted.node(),
+              remote,
+              file,
+              staging,
+              bytes -> {
+                claim.written(bytes);
+                done[0] += bytes;
+                progress.at(Math.min(done[0], need.bytesTotal()), need.bytesTotal());
+              });
+        }
+      }
       staging.assemble(remote);
     } catch (ClosedByInterruptException _) {
       Thread.interrupted();
       throw new InterruptedException();
-    } finally {
-      DirectoryTrees.delete(own);
     }
-    source.close(wanted.node(), remote.id());
     return remote;
   }
 
-  /// Links tables of the local store. They are taken from a checkpoint of it, because compaction
-  /// may delete them under us.
-  private static void useOwn(
-      CheckpointDescriptor remote, CheckpointStaging staging, @Nullable Shard local, Path own)
+  /// Tells the source that a copy will not go on. Does not wait, because that node may be down.
+  public void release(CheckpointStaging.PartialCopy copy) {
+    Thread.startVirtualThread(() -> source.close(copy.node(), copy.checkpoint()));
+  }
+
+  /// Returns the files that have neither arrived earlier nor can be linked from the local store.
+  private static List<CheckpointFile> missing(
+      CheckpointDescriptor remote, CheckpointStaging staging, @Nullable Shard local)
       throws IOException {
-    if (local == null) {
-      return;
+    Path own = staging.root().resolve("own");
+    DirectoryTrees.delete(own);
+    try {
+      Map<UUID, Path> ownTables = local == null ? Map.of() : tablesOf(local, own);
+      List<CheckpointFile> missing = new ArrayList<>();
+      for (CheckpointFile file : remote.files()) {
+        if (staging.has(file)) {
+          continue;
+        }
+        Path same = file.table() == null ? null : ownTables.get(file.table());
+        if (same != null && file.isWhole(same)) {
+          staging.link(file, same);
+        } else {
+          missing.add(file);
+        }
+      }
+      return missing;
+    } finally {
+      DirectoryTrees.delete(own);
     }
-    local.checkpoint(own);
-    Map<UUID, String> tables = new HashMap<>();
-    for (Checkpoint.File file : Checkpoint.read(new DiskFileSystem(), own).files()) {
+  }
+
+  /// The tables are taken from a checkpoint of the store, because a compaction may delete its own.
+  private static Map<UUID, Path> tablesOf(Shard local, Path checkpoint) {
+    local.checkpoint(checkpoint);
+    Map<UUID, Path> tables = new HashMap<>();
+    for (Checkpoint.File file : Checkpoint.read(new DiskFileSystem(), checkpoint).files()) {
       if (file.table() != null) {
-        tables.put(file.table(), file.name());
+        tables.put(file.table(), checkpoint.resolve(file.name()));
       }
     }
-    for (CheckpointFile file : remote.files()) {
-      String name = file.table() == null ? null : tables.get(file.table());
-      if (name != null && !staging.has(file) && file.isWhole(own.resolve(name))) {
-        staging.link(file, own.resolve(name));
-      }
-    }
+    return tables;
   }
 
   private void bring(
       String node,
       CheckpointDescriptor remote,
+      CheckpointFile file,
       CheckpointStaging staging,
-      TransferProgress progress)
+      IntConsumer onBytes)
       throws IOException, InterruptedException {
-    long total = remote.bytes();
-    List<CheckpointFile> missing = new ArrayList<>();
-    for (CheckpointFile file : remote.files()) {
-      if (!staging.has(file)) {
-        missing.add(file);
-      }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
     }
-    long[] done = {total - missing.stream().mapToLong(CheckpointFile::bytes).sum()};
-    progress.at(done[0], total);
-    for (CheckpointFile file : missing) {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      requireRoom(staging.root(), file.bytes());
-      staging.receive(
-          file,
-          out ->
-              source.read(
-                  node,
-                  remote.id(),
-                  file.name(),
-                  piece -> {
-                    out.write(piece);
-                    bytesReceived.add(piece.length);
-                    done[0] += piece.length;
-                    progress.at(Math.min(done[0], total), total);
-                  }));
-    }
-  }
-
-  private static void requireRoom(Path directory, long bytes) throws IOException {
-    long free = Files.getFileStore(directory).getUsableSpace();
-    if (free < bytes + FREE_BYTES_MIN) {
-      throw new IOException(
-          "the disk of %s has %d MiB free, too little for the next table of the shard"
-              .formatted(directory, free >> 20));
-    }
+    staging.receive(
+        file,
+        out ->
+            source.read(
+                node,
+                remote.id(),
+                file.name(),
+                piece -> {
+                  out.write(piece);
+                  bytesReceived.add(piece.length);
+                  onBytes.accept(piece.length);
+                }));
   }
 }

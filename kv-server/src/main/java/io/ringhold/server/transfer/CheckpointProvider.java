@@ -5,6 +5,7 @@ import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Shard;
+import io.ringhold.storage.StorageException;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Creates and serves checkpoints for other nodes and for backups. Each is a hard-linked copy of a
@@ -29,17 +34,32 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While one is kept, and for a while after, the shard's log is held behind it, so that the one who
 /// took it can go on from the log and does not have to take another.
+///
+/// A copy can go on only from the checkpoint that it began with. So a checkpoint for another node
+/// outlasts a restart of this node, and a silence of its reader.
 public final class CheckpointProvider implements AutoCloseable {
   private static final Logger LOG = System.getLogger(CheckpointProvider.class.getName());
   private static final int PIECE_BYTES = 1 << 18;
 
+  /// A checkpoint that nobody has used for so long is idle, and stays only if it costs little.
+  private static final Duration IDLE_AFTER = Duration.ofSeconds(60);
+
   /// A reader that was not heard of for so long has gone.
-  static final Duration IDLE_MAX = Duration.ofSeconds(60);
+  private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
+
+  /// The store of a backup's checkpoints. It names no shard, so that a long backup holds no log.
+  private static final String BACKUP = "backup";
+
+  /// The directory of a checkpoint for another node is named by its store, its group and its id.
+  private static final Pattern DIRECTORY =
+      Pattern.compile("([a-z0-9-]+)_([0-9a-f-]{36})_([0-9a-f-]{36})");
 
   private static final Duration SWEEP_EVERY = Duration.ofSeconds(10);
 
   private final Path root;
   private final TransferRateLimiter limiter;
+  private final CopySpace space;
+  private final Logs logs;
   private final InstantSource clock;
   private final Maker maker;
   private final Map<String, Kept> kept = new ConcurrentHashMap<>();
@@ -58,79 +78,131 @@ public final class CheckpointProvider implements AutoCloseable {
     void make(Shard store, Runnable flush, Path target);
   }
 
-  private static final class Kept {
+  /// What the provider needs to know of this node's Raft logs.
+  public interface Logs {
+    /// Whether a store's log has lost entries that the reader of a checkpoint at this index needs.
+    boolean isCutPast(String store, long index);
+  }
+
+  private final class Kept {
     final String id;
     final String store;
+
+    /// Null for a backup.
+    final @Nullable UUID group;
+
     final Path directory;
     final Checkpoint contents;
     final Map<String, Integer> checksums = new ConcurrentHashMap<>();
     final Set<String> readers = new HashSet<>();
-    final SendProgress progress;
-    volatile long usedAtMs;
+    final SendProgress progress = new SendProgress(clock);
+    volatile long usedAtMs = clock.millis();
     volatile boolean deleted;
     volatile boolean isUrgent;
+    volatile boolean wasReadToEnd;
 
-    Kept(String id, String store, Path directory, Checkpoint contents, SendProgress progress) {
-      this.progress = progress;
+    Kept(String id, String store, @Nullable UUID group, Path directory) {
       this.id = id;
       this.store = store;
+      this.group = group;
       this.directory = directory;
-      this.contents = contents;
+      this.contents = Checkpoint.read(new DiskFileSystem(), directory);
+    }
+
+    long index() {
+      return contents.position().index();
+    }
+
+    boolean isUnusedFor(Duration time) {
+      return clock.millis() - usedAtMs > time.toMillis();
     }
   }
 
-  /// @param root a directory of its own on the stores' file system; what a former process left in
-  ///   it is deleted
+  /// @param root a directory of its own on the stores' file system. The checkpoints that a former
+  ///   process made for other nodes are kept, unless the disk is short of room
   public CheckpointProvider(
-      Path root, TransferRateLimiter limiter, InstantSource clock, Maker maker) throws IOException {
+      Path root,
+      TransferRateLimiter limiter,
+      CopySpace space,
+      Logs logs,
+      InstantSource clock,
+      Maker maker)
+      throws IOException {
     this.root = root;
     this.limiter = limiter;
+    this.space = space;
+    this.logs = logs;
     this.clock = clock;
     this.maker = maker;
+    boolean isShort = space.isShort();
     // The directory itself stays, because a full disk may have no room to create it again.
     for (Path leftover : DirectoryTrees.children(Files.createDirectories(root))) {
-      DirectoryTrees.delete(leftover);
+      if (!isShort && reopen(leftover) instanceof Kept one) {
+        kept.put(one.id, one);
+      } else {
+        DirectoryTrees.delete(leftover);
+      }
     }
     timer.every(SWEEP_EVERY, this::sweep);
   }
 
-  /// A checkpoint that is kept already and reaches far enough, so that a transfer that begins again
-  /// finds the same files.
-  public synchronized @Nullable String existing(String store, long indexMin, String reader) {
-    for (Kept one : kept.values()) {
-      if (one.store.equals(store) && !one.deleted && one.contents.position().index() >= indexMin) {
-        one.readers.add(reader);
-        touch(one);
-        return one.id;
-      }
+  /// Null for the checkpoint of a backup or of an older build, and for one that is torn.
+  private @Nullable Kept reopen(Path directory) {
+    Matcher name = DIRECTORY.matcher(directory.getFileName().toString());
+    try {
+      return name.matches()
+          ? new Kept(name.group(3), name.group(1), UUID.fromString(name.group(2)), directory)
+          : null;
+    } catch (StorageException | IllegalArgumentException e) {
+      LOG.log(Level.INFO, "an incomplete checkpoint is deleted: {0}", Causes.message(e));
+      return null;
     }
-    return null;
   }
 
-  /// Makes a checkpoint of a store.
+  /// Finds the oldest kept checkpoint that reaches far enough, so that a copy that goes on finds
+  /// the same files. An idle one is given only to a reader that asks for its exact index, because
+  /// it would leave a new reader with a long way through the log.
+  public synchronized @Nullable String existing(String store, long indexMin, String reader) {
+    Kept found =
+        kept.values().stream()
+            .filter(one -> one.store.equals(store) && !one.deleted)
+            .filter(one ->
+                one.index() == indexMin || (one.index() > indexMin && !one.isUnusedFor(IDLE_AFTER)))
+            .min(Comparator.comparingLong(Kept::index))
+            .orElse(null);
+    if (found == null) {
+      return null;
+    }
+    found.readers.add(reader);
+    touch(found);
+    return found.id;
+  }
+
+  /// Makes a checkpoint of a store for another node, and returns its id.
   ///
   /// @param flush makes durable what is only in its memtable
-  /// @return its id
-  public String open(String storeName, Shard store, Runnable flush, String reader) {
+  public String open(String storeName, UUID group, Shard store, Runnable flush, String reader) {
+    String id = UUID.randomUUID().toString();
+    Path directory = root.resolve(storeName + "_" + group + "_" + id);
+    maker.make(store, flush, directory);
+    return keep(new Kept(id, storeName, group, directory), reader);
+  }
+
+  /// Makes a checkpoint that holds no log and outlasts no restart, and returns its id.
+  public String openForBackup(Shard store, Runnable flush, String reader) {
     String id = UUID.randomUUID().toString();
     Path directory = root.resolve(id);
     maker.make(store, flush, directory);
-    Kept made =
-        new Kept(
-            id,
-            storeName,
-            directory,
-            Checkpoint.read(new DiskFileSystem(), directory),
-            new SendProgress(clock));
-    synchronized (this) {
-      made.readers.add(reader);
-      touch(made);
-      kept.put(id, made);
-    }
-    return id;
+    return keep(new Kept(id, BACKUP, null, directory), reader);
   }
 
-  /// Counts as a use, so the checkpoint is kept for another minute.
+  private synchronized String keep(Kept made, String reader) {
+    made.readers.add(reader);
+    kept.put(made.id, made);
+    return made.id;
+  }
+
+  /// Counts as a use, so the checkpoint is not idle for another minute.
   public Checkpoint use(String id) throws IOException {
     Kept one = find(id);
     touch(one);
@@ -157,7 +229,7 @@ public final class CheckpointProvider implements AutoCloseable {
   public synchronized List<InUse> inUse(String store) {
     return kept.values().stream()
         .filter(one -> one.store.equals(store) && !one.deleted)
-        .map(one -> new InUse(one.id, one.contents.position().index(), Set.copyOf(one.readers)))
+        .map(one -> new InUse(one.id, one.index(), Set.copyOf(one.readers)))
         .toList();
   }
 
@@ -201,6 +273,9 @@ public final class CheckpointProvider implements AutoCloseable {
         touch(one);
       }
       isComplete = true;
+      if (left.size() == 1) {
+        one.wasReadToEnd = true;
+      }
     } finally {
       reader.endFile(isComplete);
     }
@@ -213,30 +288,48 @@ public final class CheckpointProvider implements AutoCloseable {
     return length == PIECE_BYTES ? piece : Arrays.copyOf(piece, length);
   }
 
-  /// One reader is done with it. Unknown ids are given up already.
+  /// One reader is done with it, or has given up. Unknown ids are given up already. The log stays
+  /// held for a while only if somebody has the checkpoint to go on from.
   public synchronized void close(String id, String reader) {
     Kept one = kept.get(id);
-    if (one != null && one.readers.remove(reader) && one.readers.isEmpty()) {
+    if (one == null || one.deleted) {
+      return;
+    }
+    // After a restart a reader is unknown until it has opened the checkpoint again.
+    one.readers.remove(reader);
+    if (one.readers.isEmpty()) {
       touch(one);
       delete(one);
+      if (!one.wasReadToEnd) {
+        kept.remove(id);
+      }
     }
   }
 
-  /// The last log index in the oldest checkpoint of this store that somebody took lately;
-  /// [Long#MAX_VALUE] when there is none.
-  public long heldFrom(String store) {
-    return kept.values().stream()
-        .filter(one -> one.store.equals(store))
-        .mapToLong(one -> one.contents.position().index())
-        .min()
-        .orElse(Long.MAX_VALUE);
+  /// Deletes the checkpoints of a store whose replica is deleted.
+  public void drop(String store) {
+    dropIf(one -> one.store.equals(store));
+  }
+
+  /// Deletes the checkpoints that a store had in another Raft group, as before a recovery.
+  public void dropOtherGroups(String store, UUID group) {
+    dropIf(one -> one.store.equals(store) && !group.equals(one.group));
+  }
+
+  private synchronized void dropIf(Predicate<Kept> goes) {
+    for (Kept one : kept.values()) {
+      if (goes.test(one)) {
+        kept.remove(one.id);
+        delete(one);
+      }
+    }
   }
 
   /// Returns a hold for each checkpoint of this store that is being read, or was taken lately.
   public List<LogHold> holds(String store) {
     return kept.values().stream()
         .filter(one -> one.store.equals(store))
-        .map(one -> new LogHold(one.contents.position().index(), one.progress.remaining()))
+        .map(one -> new LogHold(one.index(), one.progress.remaining()))
         .toList();
   }
 
@@ -256,18 +349,18 @@ public final class CheckpointProvider implements AutoCloseable {
     one.usedAtMs = clock.millis();
   }
 
-  synchronized void sweep() {
-    long now = clock.millis();
-    kept.values()
-        .removeIf(one -> {
-          // After the clock was set back, its time to be idle begins anew.
-          one.usedAtMs = Math.min(one.usedAtMs, now);
-          boolean idle = now - one.usedAtMs > IDLE_MAX.toMillis();
-          if (idle) {
-            delete(one);
-          }
-          return idle;
-        });
+  void sweep() {
+    // After the clock was set back, the time to be idle begins anew.
+    kept.values().forEach(one -> one.usedAtMs = Math.min(one.usedAtMs, clock.millis()));
+    dropIf(one -> one.isUnusedFor(IDLE_AFTER) && !awaitsReader(one));
+  }
+
+  private boolean awaitsReader(Kept idle) {
+    return idle.group != null
+        && !idle.deleted
+        && !idle.isUnusedFor(SILENCE_MAX)
+        && !space.isShort()
+        && !logs.isCutPast(idle.store, idle.index());
   }
 
   private static void delete(Kept one) {
@@ -282,7 +375,7 @@ public final class CheckpointProvider implements AutoCloseable {
   @Override
   public void close() {
     timer.close();
-    kept.values().forEach(CheckpointProvider::delete);
+    drop(BACKUP);
     kept.clear();
   }
 }

@@ -24,6 +24,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// The staging directory for a shard's incoming checkpoint, on the same file system as the stores.
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// <shard>/arrived/<table id>-<bytes>-<checksum>   a table, verified and fsynced
 /// <shard>/arrived/*.part                          a file that is on its way
 /// <shard>/store/                                  the whole store, under the names it will have
-/// <shard>/target                                  the log index that is being brought
+/// <shard>/target                                  the checkpoint that is being brought
 /// <shard>/commit                                  from here on the new state counts
 /// <shard>/installed                               the last state that was installed
 /// ```
@@ -43,6 +45,7 @@ public final class CheckpointStaging {
   private static final String TARGET_HEADER = "ringhold transfer target 1";
   private static final String COMMIT_HEADER = "ringhold transfer commit 1";
   private static final String INSTALLED_HEADER = "ringhold transfer installed 1";
+  private static final String PART = ".part";
 
   private final Path root;
   private final Path arrived;
@@ -68,6 +71,14 @@ public final class CheckpointStaging {
     }
   }
 
+  /// A copy that has begun and is not committed.
+  ///
+  /// @param node its source
+  /// @param checkpoint the id of the checkpoint there
+  /// @param index the last log index that the checkpoint holds
+  /// @param bytes of the files that have arrived
+  public record PartialCopy(String node, String checkpoint, long index, long bytes) {}
+
   /// Removes what a shard's log has beside the votes.
   public interface LogEraser {
     void erase() throws IOException;
@@ -92,8 +103,22 @@ public final class CheckpointStaging {
     }
   }
 
+  /// Null if there is none, or an older build began it, which did not note the source.
+  public @Nullable PartialCopy partialCopy() throws IOException {
+    List<String> lines = read(target, TARGET_HEADER);
+    if (lines == null || lines.size() < 4 || !Files.exists(arrived)) {
+      return null;
+    }
+    long bytes = 0;
+    for (Path file : DirectoryTrees.children(arrived)) {
+      bytes += file.toString().endsWith(PART) ? 0 : Files.size(file);
+    }
+    return new PartialCopy(
+        value(lines.get(2)), value(lines.get(3)), Long.parseLong(value(lines.get(1))), bytes);
+  }
+
   /// Prepares for a checkpoint: keeps what arrived of it earlier and drops everything else.
-  void begin(CheckpointDescriptor remote) throws IOException {
+  void begin(String node, CheckpointDescriptor remote) throws IOException {
     if (Files.exists(commit)) {
       throw new IOException("an installed state waits in " + root + " to be finished");
     }
@@ -106,7 +131,13 @@ public final class CheckpointStaging {
       }
     }
     DirectoryTrees.delete(store);
-    ChecksummedFile.write(target, List.of(TARGET_HEADER, "index=" + remote.position().index()));
+    ChecksummedFile.write(
+        target,
+        List.of(
+            TARGET_HEADER,
+            "index=" + remote.position().index(),
+            "source=" + node,
+            "checkpoint=" + remote.id()));
   }
 
   /// What arrived earlier was verified then; it is looked at again, since it may be old.
@@ -123,17 +154,18 @@ public final class CheckpointStaging {
   /// Takes a file's bytes; it is there when all of them came, are what the sender says, and are
   /// durable.
   void receive(CheckpointFile file, Incoming incoming) throws IOException, InterruptedException {
-    Path part = arrived.resolve(key(file) + ".part");
+    Path part = arrived.resolve(key(file) + PART);
+    CRC32C checksum = new CRC32C();
     try (FileChannel channel =
         FileChannel.open(
             part,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      incoming.into(Channels.newOutputStream(channel));
+      incoming.into(new CheckedOutputStream(Channels.newOutputStream(channel), checksum));
       channel.force(true);
     }
-    if (!file.isWhole(part)) {
+    if (Files.size(part) != file.bytes() || (int) checksum.getValue() != file.checksum()) {
       Files.delete(part);
       throw new IOException("%s arrived damaged or incomplete".formatted(file.name()));
     }

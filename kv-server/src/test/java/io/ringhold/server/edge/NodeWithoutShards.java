@@ -41,6 +41,7 @@ import io.ringhold.server.sql.SqlRunner;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transaction.SnapshotPins;
+import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -95,7 +96,11 @@ public final class NodeWithoutShards implements AutoCloseable {
                 edge),
             engine,
             peers,
-            new ReplicaTransfers.Options(root, new RemoteCheckpoints(peers, "a"), () -> 0),
+            new ReplicaTransfers.Options(
+                root,
+                new RemoteCheckpoints(peers, "a"),
+                () -> 0,
+                new CopySpace(() -> Long.MAX_VALUE, () -> 0)),
             InstantSource.system());
   }
 

@@ -14,6 +14,21 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaStatusProberTest {
   @Test
+  void theProgressOfACopyIsRememberedWhileItsNodeIsSilent() {
+    Member node = States.member("d", "");
+    var asked = new NodeReconcilerTest.Asked();
+    var prober = new ReplicaStatusProber(asked, Runnable::run, () -> 0);
+    for (Replica answer :
+        List.of(
+            new Replica.Copying(70, 100), new Replica.Copying(0, 0), new Replica.Unknown("down"))) {
+      asked.replica = () -> answer;
+      prober.probeAsync(node, 0, 1);
+    }
+    assertThat(prober.bytesCopied(node.storeId(), 0)).isEqualTo(70);
+    assertThat(prober.bytesCopied(node.storeId(), 1)).isZero();
+  }
+
+  @Test
   void aSilentNodeIsAskedAsideUntilItAnswers() {
     Member node = States.member("d", "");
     Set<String> disk = Set.of(node.storeId());

@@ -131,7 +131,7 @@ public class CatchUpTest {
       awaitCaughtUp(cluster, away);
       assertEqualReplicas(cluster);
       // The receiver may have died on another sender than on the one that it came back to.
-      cluster.clockAhead = Duration.ofMinutes(2);
+      cluster.clockAhead = Duration.ofMinutes(11);
       await().atMost(TestCluster.TIMEOUT).untilAsserted(() -> assertNothingLeft(cluster));
     }
   }

@@ -34,6 +34,7 @@ import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.CheckpointProvider;
+import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -61,12 +62,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Nodes that come, go and are replaced, in one JVM: each has all that makes a cluster elastic, and
 /// asks the others by method calls. Three found it.
 final class ElasticCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(80);
+  static final long RESERVE_BYTES = 256L << 20;
   private static final List<String> FOUNDERS = List.of("a", "b", "c");
 
   /// @param fences see [RaftNode.Seams]
@@ -109,6 +112,9 @@ final class ElasticCluster implements AutoCloseable {
   volatile long shardBytesMax = SizeSplitPolicy.MAX;
 
   volatile LongSupplier diskFreeBytes = () -> Long.MAX_VALUE;
+
+  /// The free bytes that the copies of a node find on its disk.
+  volatile ToLongFunction<String> copyRoom = _ -> Long.MAX_VALUE;
 
   ElasticCluster(Path root, int shards, Protection protection) throws Exception {
     this.root = root;
@@ -186,7 +192,11 @@ final class ElasticCluster implements AutoCloseable {
                 PlainEdge.SERVING),
             engine,
             new InProcess.Asking(this, name, protection.addressed()),
-            new ReplicaTransfers.Options(home, new InProcess.Copying(this, name), () -> 0),
+            new ReplicaTransfers.Options(
+                home,
+                new InProcess.Copying(this, name),
+                () -> 0,
+                new CopySpace(() -> copyRoom.applyAsLong(name), () -> RESERVE_BYTES)),
             InstantSource.system(),
             new RaftNode.Seams(
                 proposer ->

@@ -32,6 +32,7 @@ import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointProvider;
 import io.ringhold.server.transfer.CheckpointSource;
+import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
@@ -203,7 +204,11 @@ public final class TestCluster implements AutoCloseable {
                 new PlainEdge(() -> !stuck.contains(name))),
             engine,
             new LocalPeers(name),
-            new ReplicaTransfers.Options(home, new LocalCheckpoints(name), () -> bytesPerSecond),
+            new ReplicaTransfers.Options(
+                home,
+                new LocalCheckpoints(name),
+                () -> bytesPerSecond,
+                new CopySpace(() -> Long.MAX_VALUE, () -> 0)),
             clock(name),
             new RaftNode.Seams(
                 real -> {

@@ -12,6 +12,7 @@ import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -68,7 +69,8 @@ class RouterTest {
                 root,
                 new RemoteCheckpoints(
                     new PeerClients(new UnreachableNodes(), Optional.empty()), "a"),
-                () -> 0),
+                () -> 0,
+                new CopySpace(() -> Long.MAX_VALUE, () -> 0)),
             InstantSource.system());
   }
 

@@ -2,47 +2,170 @@ package io.ringhold.server.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.DirectoryTrees;
 import io.ringhold.server.time.Time;
+import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
+import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointProviderTest {
+  private static final UUID GROUP = new UUID(1, 2);
+  private static final long RESERVE_BYTES = 100;
+
   @TempDir private Path root;
   private volatile Instant now = Instant.parse("2026-11-21T00:00:00Z");
+  private volatile long freeBytes = RESERVE_BYTES;
+  private volatile boolean isLogCut;
+  private Engine engine;
+  private Shard shard;
+  private CheckpointProvider checkpoints;
+  private String id;
 
-  /// As long as it is kept the shard's log grows.
+  @BeforeEach
+  void openOneCheckpoint() throws IOException {
+    engine =
+        Engine.open(
+            new DiskFileSystem(),
+            root.resolve("shards"),
+            EngineOptions.defaults(),
+            EngineListener.NONE);
+    shard = engine.openShard("s");
+    shard.write(new WriteBatch().put(Bytes.utf8("key"), Bytes.utf8("value")));
+    shard.advance(new LogPosition(1, 10, 0));
+    checkpoints = start();
+    id = checkpoints.open("s", GROUP, shard, () -> shard.flush(shard.attachment()), "reader");
+  }
+
+  @AfterEach
+  void close() {
+    checkpoints.close();
+    engine.close();
+  }
+
   @Test
-  void oneThatNobodyReadsIsGivenUpThoughTheClockWasSetBackByADay() throws Exception {
-    try (Engine engine =
-            Engine.open(
-                new DiskFileSystem(),
-                root.resolve("shards"),
-                EngineOptions.defaults(),
-                EngineListener.NONE);
-        CheckpointProvider checkpoints =
-            new CheckpointProvider(
-                root.resolve("checkpoints"),
-                new TransferRateLimiter(() -> 0, Time.SYSTEM),
-                () -> now,
-                CheckpointProvider.Maker.HONEST)) {
-      Shard shard = engine.openShard("s");
-      shard.advance(new LogPosition(1, 10, 0));
-      var _ = checkpoints.open("s", shard, () -> shard.flush(shard.attachment()), "reader");
-      now = now.minus(Duration.ofDays(1));
-      checkpoints.sweep();
-      assertThat(checkpoints.heldFrom("s")).isEqualTo(10);
-      now = now.plus(Duration.ofMinutes(2));
-      checkpoints.sweep();
-      assertThat(checkpoints.heldFrom("s")).isEqualTo(Long.MAX_VALUE);
+  void itOutlastsARestartWithItsHoldButThatOfABackupDoesNot() throws Exception {
+    Checkpoint before = checkpoints.use(id);
+    var _ = checkpoints.openForBackup(shard, () -> {}, "backup");
+    restart();
+    assertKept();
+    assertThat(checkpoints.existing("s", 10, "reader")).isEqualTo(id);
+    assertThat(checkpoints.use(id)).isEqualTo(before);
+  }
+
+  @Test
+  void aTornOneIsDeletedAtTheStart() throws Exception {
+    Path directory = DirectoryTrees.children(root.resolve("checkpoints")).getFirst();
+    Files.delete(directory.resolve(checkpoints.use(id).files().getFirst().name()));
+    restart();
+    assertGone();
+  }
+
+  @Test
+  void aStartOnAFullDiskDeletesIt() throws Exception {
+    freeBytes--;
+    restart();
+    assertGone();
+  }
+
+  @Test
+  void itGoesWhenItsStoreOpensInAnotherGroup() throws Exception {
+    restart();
+    checkpoints.dropOtherGroups("s", GROUP);
+    assertKept();
+    checkpoints.dropOtherGroups("s", new UUID(3, 4));
+    assertGone();
+  }
+
+  @Test
+  void itWaitsTenMinutesForItsOwnReaderThoughTheClockWasSetBackByADay() throws Exception {
+    sweepAfter(Duration.ofDays(-1));
+    sweepAfter(Duration.ofMinutes(9));
+    assertKept();
+    assertThat(checkpoints.existing("s", 0, "a new reader")).isNull();
+    sweepAfter(Duration.ofMinutes(2));
+    assertGone();
+  }
+
+  @Test
+  void anIdleOneGoesWhenTheLogNoLongerReachesIt() throws Exception {
+    isLogCut = true;
+    assertGoesOnceIdle();
+  }
+
+  @Test
+  void anIdleOneGoesWhenTheDiskIsShortOfRoom() throws Exception {
+    freeBytes--;
+    assertGoesOnceIdle();
+  }
+
+  @Test
+  void aReaderThatGivesUpLeavesNoHold() {
+    checkpoints.close(id, "reader");
+    assertGone();
+  }
+
+  @Test
+  void aReaderThatHasAllFilesLeavesAHoldForAMinute() throws Exception {
+    for (Checkpoint.File file : checkpoints.use(id).files()) {
+      checkpoints.read(id, file.name(), _ -> {});
     }
+    checkpoints.close(id, "reader");
+    assertThat(root.resolve("checkpoints")).isEmptyDirectory();
+    assertThat(checkpoints.holds("s")).extracting(LogHold::index).containsExactly(10L);
+    sweepAfter(Duration.ofSeconds(61));
+    assertGone();
+  }
+
+  private void assertGoesOnceIdle() throws IOException {
+    sweepAfter(Duration.ofSeconds(59));
+    assertKept();
+    sweepAfter(Duration.ofSeconds(2));
+    assertGone();
+  }
+
+  private void assertKept() throws IOException {
+    assertThat(checkpoints.holds("s")).containsExactly(new LogHold(10, null));
+    assertThat(DirectoryTrees.children(root.resolve("checkpoints"))).hasSize(1);
+  }
+
+  private void assertGone() {
+    assertThat(checkpoints.holds("s")).isEmpty();
+    assertThat(root.resolve("checkpoints")).isEmptyDirectory();
+  }
+
+  private void sweepAfter(Duration time) {
+    now = now.plus(time);
+    checkpoints.sweep();
+  }
+
+  private void restart() throws IOException {
+    checkpoints.close();
+    checkpoints = start();
+  }
+
+  private CheckpointProvider start() throws IOException {
+    return new CheckpointProvider(
+        root.resolve("checkpoints"),
+        new TransferRateLimiter(() -> 0, Time.SYSTEM),
+        new CopySpace(() -> freeBytes, () -> RESERVE_BYTES),
+        (_, _) -> isLogCut,
+        () -> now,
+        CheckpointProvider.Maker.HONEST);
   }
 }

@@ -40,6 +40,8 @@ class CheckpointStagingTest {
   private final LongAdder received = new LongAdder();
   private int piecesUntilBreak = Integer.MAX_VALUE;
   private boolean flips;
+  private long freeBytes = Long.MAX_VALUE;
+  private final CopySpace space = new CopySpace(() -> freeBytes, () -> 0);
 
   @BeforeEach
   void twoEngines() throws IOException {
@@ -50,6 +52,8 @@ class CheckpointStagingTest {
         new CheckpointProvider(
             root.resolve("giver/checkpoints"),
             new TransferRateLimiter(() -> 0, Time.SYSTEM),
+            space,
+            (_, _) -> false,
             InstantSource.system(),
             CheckpointProvider.Maker.HONEST);
     shard = giver.openShard("s");
@@ -87,6 +91,13 @@ class CheckpointStagingTest {
     assertThat(received.sum()).isLessThan(bytesListed() + tries * 2_000L);
     install(CheckpointStaging.Log.DISCARD);
     assertInstalled();
+  }
+
+  @Test
+  void aCopyThatDoesNotFitFetchesNothing() {
+    freeBytes = (64L << 20) + bytesListed() - 1;
+    assertThatThrownBy(this::fetch).isInstanceOf(CopySpace.NoRoom.class);
+    assertThat(received.sum()).isZero();
   }
 
   @Test
@@ -172,9 +183,13 @@ class CheckpointStagingTest {
   }
 
   private LogPosition fetch() throws IOException, InterruptedException {
-    return new CheckpointFetch(new Source(), received)
+    return new CheckpointFetch(new Source(), space, received)
         .run(
-            new CheckpointFetch.Wanted("giver", 0, GROUP, 30), staging, null, TransferProgress.NONE)
+            new CheckpointFetch.Wanted("giver", 0, GROUP, 30),
+            staging,
+            null,
+            false,
+            TransferProgress.NONE)
         .position();
   }
 
@@ -204,7 +219,7 @@ class CheckpointStagingTest {
       try {
         String id = checkpoints.existing("s", indexMin, "taker");
         if (id == null) {
-          id = checkpoints.open("s", shard, () -> {}, "taker");
+          id = checkpoints.open("s", GROUP, shard, () -> {}, "taker");
         }
         List<CheckpointFile> files = new ArrayList<>();
         for (Checkpoint.File file : checkpoints.use(id).files()) {

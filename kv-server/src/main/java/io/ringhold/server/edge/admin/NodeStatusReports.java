@@ -44,6 +44,7 @@ final class NodeStatusReports {
         .setReady(!isStarting)
         .setNotReadyReason(isStarting ? nodes.waitingFor() : "")
         .setDiskFreeBytes(node.disk().freeBytes())
+        .setDiskReserveBytes(node.disk().criticalBytes())
         .setDiskTotalBytes(node.disk().totalBytes())
         .setEpoch(node.view().state().epoch())
         .setZone(node.self().zone())

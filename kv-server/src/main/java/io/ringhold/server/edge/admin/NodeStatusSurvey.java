@@ -85,7 +85,9 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
     return new AdminCommands.Facts(
         List.copyOf(byStore.keySet()),
         Maps.transformValues(described(), NodeStatusSurvey::tableBytes),
-        Maps.transformValues(described(), StatusResponse::getDiskFreeBytes),
+        Maps.transformValues(
+            described(),
+            status -> Math.max(0, status.getDiskFreeBytes() - status.getDiskReserveBytes())),
         IntStream.range(ClusterState.META, state.shards())
             .filter(shard -> !led.contains(shard))
             .boxed()

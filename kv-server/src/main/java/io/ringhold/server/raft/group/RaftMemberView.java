@@ -181,10 +181,13 @@ public final class RaftMemberView implements LeadershipView {
       // when this node is deposed, and would look committed by their index.
       long committed = division.getRaftLog().getLastCommittedIndex();
       RaftConfiguration conf = division.getRaftConf();
+      // Entries can be so large that a follower within a few of them needs a copy of the shard.
+      long logStart = division.getRaftLog().getStartIndex();
       List<String> inReach =
           ReplicaReport.PeerProgress.of(division.getInfo()).stream()
               .filter(peer ->
                   peer.lastResponseMs() <= promptMs && committed - peer.matchIndex() <= NEAR)
+              .filter(peer -> peer.matchIndex() + 1 >= logStart)
               .map(ReplicaReport.PeerProgress::peerId)
               .toList();
       return new GroupReport.Confirmed(

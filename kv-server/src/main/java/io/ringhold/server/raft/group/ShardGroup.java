@@ -29,6 +29,13 @@ public record ShardGroup(int shard, UUID id, List<Member> members) {
     return shard == META ? "meta" : String.format(Locale.ROOT, "shard-%03d", shard);
   }
 
+  /// The inverse of [#storeName].
+  public static int shardOf(String storeName) {
+    return storeName.equals("meta")
+        ? META
+        : Integer.parseInt(storeName.substring("shard-".length()));
+  }
+
   public static String nodeOf(String peerId) {
     return peerId.substring(0, peerId.indexOf(SEPARATOR));
   }

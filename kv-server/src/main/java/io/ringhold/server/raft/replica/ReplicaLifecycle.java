@@ -333,7 +333,7 @@ public final class ReplicaLifecycle {
   /// no split begins in the same directory meanwhile.
   public synchronized void dropPartialCopy() throws IOException {
     if (state instanceof ReplicaState.Absent && !tasks.isOnDisk(group)) {
-      tasks.transfers().staging(shard).drop();
+      tasks.transfers().dropStaging(shard);
     }
   }
 
@@ -415,6 +415,13 @@ public final class ReplicaLifecycle {
       }
     }
 
+    /// Closes it for good, as a damaged one, so that it is deleted once it has no vote.
+    public void quarantine(String problem) {
+      if (fails(number, problem, true)) {
+        doAllAside();
+      }
+    }
+
     /// Ratis has closed its group, see [ReplicaSupervisor].
     public void hasNoVote() {
       if (tell(new Event.Voteless(number))) {
@@ -429,14 +436,14 @@ public final class ReplicaLifecycle {
       if (behind == null || problem() != null) {
         answer.completeExceptionally(new IOException("the replica is closed"));
       } else {
-        tasks.transfers().catchUp(behind, leader, firstIndex, answer);
+        tasks.transfers().catchUps().catchUp(behind, leader, firstIndex, answer);
       }
     }
 
     /// It has come to a log entry that installs tables.
     void halted() {
       if (replica instanceof Replica halted) {
-        tasks.transfers().resume(halted);
+        tasks.transfers().catchUps().resume(halted);
       }
     }
 

@@ -90,6 +90,7 @@ public record ReplicaLifecycleTasks(
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedIOException("the node stops");
     }
+    transfers.checkpoints().dropOtherGroups(ShardGroup.storeName(group.shard()), group.id());
     CheckpointStaging staging = transfers.staging(group.shard());
     Shard store = openStore(group, staging);
     Replica replica = new Replica(dependencies, group, store, incarnation);
@@ -250,7 +251,8 @@ public record ReplicaLifecycleTasks(
   void delete(ShardGroup group) throws IOException {
     logs().park(group.id());
     transfers.uploads(group.shard()).drop();
-    transfers.staging(group.shard()).drop();
+    transfers.dropStaging(group.shard());
+    transfers.checkpoints().drop(ShardGroup.storeName(group.shard()));
     engine.dropShard(ShardGroup.storeName(group.shard()));
     logs().discardAllButVotes(group.id());
   }

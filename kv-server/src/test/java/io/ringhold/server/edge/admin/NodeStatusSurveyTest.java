@@ -10,6 +10,21 @@ import org.junit.jupiter.api.Test;
 
 class NodeStatusSurveyTest {
   @Test
+  void theReserveOfADiskIsNoRoomForReplicas() {
+    var status = StatusResponse.newBuilder().setReady(true).setDiskReserveBytes(100);
+    var survey =
+        new NodeStatusSurvey(
+            States.of(2, List.of("a", "b"), List.of(List.of("a", "b"))),
+            Map.of(
+                "disk-a",
+                status.setDiskFreeBytes(130).build(),
+                "disk-b",
+                status.setDiskFreeBytes(70).build()));
+
+    assertThat(survey.facts().bytesFree()).isEqualTo(Map.of("disk-a", 30L, "disk-b", 0L));
+  }
+
+  @Test
   void aStartingNodeIsAliveButNothingIsKnownOfItsDisk() {
     var full = StatusResponse.newBuilder().setDiskTotalBytes(100).build();
     var starting = StatusResponse.newBuilder().setNotReadyReason("it starts").build();

@@ -34,6 +34,7 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFile;
+import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -98,7 +99,8 @@ class CheckpointCallsTest {
                 PlainEdge.SERVING),
             engine,
             peers,
-            new ReplicaTransfers.Options(root, remote, () -> 0),
+            new ReplicaTransfers.Options(
+                root, remote, () -> 0, new CopySpace(() -> Long.MAX_VALUE, () -> 0)),
             InstantSource.system());
     raft.addShard(
         new ShardGroup(0, GROUP, List.of(new ShardGroup.Member("a", "disk", "127.0.0.1:" + port))));

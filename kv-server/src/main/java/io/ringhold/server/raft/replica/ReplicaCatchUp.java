@@ -1,0 +1,301 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.failure.Causes;
+import io.ringhold.server.raft.group.RaftVoters;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.ShardStateMachine;
+import io.ringhold.server.time.Timing;
+import io.ringhold.server.transfer.CheckpointDescriptor;
+import io.ringhold.server.transfer.CheckpointFetch;
+import io.ringhold.server.transfer.CheckpointStaging;
+import io.ringhold.server.transfer.CheckpointStaging.Log;
+import io.ringhold.server.transfer.RestoreUploads;
+import io.ringhold.server.transfer.TransferProgress;
+import io.ringhold.storage.LogPosition;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/// Replaces the state of an open replica that cannot go on from the log: with a checkpoint of
+/// another node, or with the tables that a restore has uploaded.
+final class ReplicaCatchUp implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(ReplicaTransfers.class.getName());
+
+  /// Below the term of any leader.
+  private static final long NO_NOTICE = 0;
+
+  private final CheckpointDownloads downloads;
+  private final IntFunction<RestoreUploads> uploadsOfShard;
+  private final Consumer<Replica> flush;
+  private final FetchUrgency urgency;
+  private final Timing timing;
+  private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+
+  /// Those for which a newer state is on its way. Two would share one directory.
+  private final Set<Replica> outdated = ConcurrentHashMap.newKeySet();
+
+  ReplicaCatchUp(
+      CheckpointDownloads downloads,
+      IntFunction<RestoreUploads> uploadsOfShard,
+      Consumer<Replica> flush,
+      FetchUrgency urgency,
+      Timing timing) {
+    this.downloads = downloads;
+    this.uploadsOfShard = uploadsOfShard;
+    this.flush = flush;
+    this.urgency = urgency;
+    this.timing = timing;
+  }
+
+  /// The leader's log begins behind what it knows of this replica. When the replica has as much, it
+  /// is only flushed: as soon as its tables reach the leader's log Ratis tells the leader so by
+  /// itself. Otherwise its state is replaced; then it is closed and opened again, and nobody waits
+  /// for the answer any more.
+  void catchUp(
+      Replica replica, String leader, long firstIndex, CompletableFuture<TermIndex> answer) {
+    // One that has halted does not flush, and a leader that sends notices sends no entries.
+    long firstOfUse =
+        replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
+            ? Math.max(firstIndex, halt.position().index() + 1)
+            : firstIndex;
+    if (replica.appliedIndex() + 1 >= firstOfUse) {
+      answer.complete(null);
+      Thread.startVirtualThread(() -> flush.accept(replica));
+      return;
+    }
+    long noticeTerm = replica.term();
+    start(
+        replica,
+        () -> {
+          try {
+            if (!outdated.add(replica)) {
+              throw new IOException(
+                  "the tables of a restore or of an earlier copy are dealt with first");
+            }
+            try {
+              catchUpOnce(replica, leader, firstOfUse, noticeTerm);
+            } finally {
+              outdated.remove(replica);
+            }
+          } catch (InterruptedException e) {
+            // Without an answer, a replica that is still open would take no entry any more.
+            answer.completeExceptionally(e);
+          } catch (IOException | RuntimeException e) {
+            tryLater(replica, e, answer);
+          }
+        });
+  }
+
+  private void start(Replica replica, Runnable work) {
+    Thread thread =
+        Thread.ofVirtual()
+            .name("catch-up-" + replica.shard())
+            .unstarted(() -> {
+              try {
+                work.run();
+              } finally {
+                running.remove(Thread.currentThread());
+              }
+            });
+    running.add(thread);
+    thread.start();
+  }
+
+  /// Deletes a partial copy if the replica has passed it by the log, as that of a new leader.
+  void dropNeedlessCopy(Replica replica) throws IOException {
+    if (replica.incarnation().isOpen()
+        && !outdated.contains(replica)
+        && downloads.staging(replica.shard()).partialCopy()
+            instanceof CheckpointStaging.PartialCopy copy
+        && copy.index() <= replica.appliedIndex()
+        && outdated.add(replica)) {
+      try {
+        downloads.abandon(replica.shard());
+      } finally {
+        outdated.remove(replica);
+      }
+    }
+  }
+
+  /// Opens a replica that has halted on the state behind its [ShardStateMachine.Halt]. Does not
+  /// block. If this try fails, [ReplicaTransfers#poll] makes the next.
+  void resume(Replica replica) {
+    if (replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
+        && replica.incarnation().isOpen()
+        && outdated.add(replica)) {
+      start(
+          replica,
+          () -> {
+            try {
+              installUpload(replica, halt);
+            } catch (InterruptedException _) {
+              // The node stops, and comes to the same log entry after its start.
+            } catch (IOException | RuntimeException e) {
+              LOG.log(
+                  Level.WARNING,
+                  "shard={0} the tables of a restore are not installed here yet, trying again: {1}",
+                  replica.shard(),
+                  Causes.message(e));
+            } finally {
+              outdated.remove(replica);
+            }
+          });
+    }
+  }
+
+  /// A replica that has missed the upload asks any other: the leader may have missed it, too.
+  private void installUpload(Replica replica, ShardStateMachine.Halt halt)
+      throws IOException, InterruptedException {
+    RestoreUploads uploads = uploadsOfShard.apply(replica.shard());
+    if (uploads.has(halt.version())) {
+      LOG.log(Level.INFO, "shard={0} installs the tables of a restore", replica.shard());
+      replica
+          .incarnation()
+          .install(() -> uploads.commit(halt.version(), halt.position(), halt.attachment()));
+      return;
+    }
+    uploads.giveUp(halt.version());
+    List<String> others =
+        Stream.concat(
+                Stream.ofNullable(replica.leader()),
+                replica.view().voters().stream().map(ShardGroup::nodeOf))
+            .filter(node -> !node.equals(replica.view().node()))
+            .toList();
+    if (others.isEmpty()) {
+      throw new IOException("it knows no other replica to fetch them from");
+    }
+    String source = others.get(ThreadLocalRandom.current().nextInt(others.size()));
+    catchUpOnce(replica, source, halt.position().index() + 1, NO_NOTICE);
+  }
+
+  private void catchUpOnce(Replica replica, String leader, long firstIndex, long noticeTerm)
+      throws IOException, InterruptedException {
+    LOG.log(
+        Level.INFO,
+        "shard={0} is at log index {1,number,#}, and cannot use the log before {3,number,#}: fetching the state of node={2}",
+        replica.shard(),
+        replica.appliedIndex(),
+        leader,
+        firstIndex);
+    replica.stats().lagTimer().reset();
+    long before = downloads.bytesReceived();
+    CheckpointDownloads.Download download =
+        downloads.fetch(
+            new CheckpointFetch.Wanted(
+                leader, replica.shard(), replica.group().id(), firstIndex - 1),
+            replica.store(),
+            () -> priority(replica, firstIndex, noticeTerm),
+            TransferProgress.NONE);
+    requireVoters(replica, download.state(), noticeTerm);
+    install(replica, download);
+    LOG.log(
+        Level.INFO,
+        "shard={0} installed the state of node={1} at log index {2,number,#}, {3,number,#} bytes received",
+        replica.shard(),
+        download.node(),
+        download.state().position().index(),
+        downloads.bytesReceived() - before);
+  }
+
+  private FetchQueue.Priority priority(Replica replica, long firstIndex, long noticeTerm)
+      throws IOException {
+    if (noticeTerm != NO_NOTICE && replica.term() != noticeTerm) {
+      return FetchQueue.Priority.OBSOLETE;
+    }
+    return urgency.isUrgent(replica.view(), Set.of(replica.view().node()), firstIndex - 1)
+        ? FetchQueue.Priority.URGENT
+        : FetchQueue.Priority.NORMAL;
+  }
+
+  /// A replica that skipped a change of voters could win an election among the old ones. So it must
+  /// have them from its own log, or from the notices of a leader that knew the state's term. The
+  /// last notices may have been lost, and then the giver of the state knows other voters. The next
+  /// try finds the files that have arrived. The giver need not lead: it names the voters of the
+  /// state's position or later ones, as a leader does.
+  private static void requireVoters(Replica replica, CheckpointDescriptor state, long noticeTerm)
+      throws IOException {
+    RaftServer.Division division = replica.view().division();
+    LogPosition position = state.position();
+    boolean isLogged = position.index() <= division.getRaftLog().getLastCommittedIndex();
+    boolean isTold =
+        position.term() <= noticeTerm
+            && (state.voters().isEmpty()
+                || state.voters().equals(RaftVoters.text(division.getRaftConf())));
+    if (!isLogged && !isTold) {
+      throw new IOException(
+          "no leader has told it yet who votes at log index %d".formatted(position.index()));
+    }
+  }
+
+  /// Puts the new state in the place of the old one. The group is closed for that, so that it opens
+  /// on the new state as after a restart: nothing of the old one, in memory or in the log, is left
+  /// to fit.
+  ///
+  /// The log is kept when it holds the checkpoint's last entry, because what follows it may have
+  /// been confirmed to a leader; otherwise all of it goes (Raft, section 7). While the leader is
+  /// told that a snapshot is being installed Ratis appends nothing; what it had begun to append
+  /// before is looked for again when the log is closed.
+  private void install(Replica replica, CheckpointDownloads.Download download) throws IOException {
+    LogPosition position = download.state().position();
+    RaftServer.Division division = replica.view().division();
+    RaftLog log = division.getRaftLog();
+    // A copy that never had a vote has an empty log, which begins behind its tables.
+    TermIndex last = log.getLastEntryTermIndex();
+    long end = last == null ? log.getFlushIndex() : last.getIndex();
+    TermIndex inItsPlace = log.getTermIndex(position.index());
+    boolean keepLog = inItsPlace != null && inItsPlace.getTerm() == position.term();
+    if (!keepLog) {
+      replica.stateMachine().keepVoters(division.getRaftConf());
+    }
+    replica
+        .incarnation()
+        .install(() -> {
+          boolean grew = log.getFlushIndex() > end;
+          boolean newer = position.index() > replica.store().durable().index();
+          if (newer && (keepLog || !grew)) {
+            commit(download, keepLog ? Log.KEEP : Log.DISCARD);
+          }
+        });
+  }
+
+  /// Committed or not, either state is whole.
+  private void commit(CheckpointDownloads.Download download, Log log) {
+    try {
+      downloads.commit(download, log, true);
+    } catch (IOException e) {
+      LOG.log(
+          Level.WARNING, "a state that was fetched could not be committed: {0}", Causes.message(e));
+    }
+  }
+
+  /// Ratis would ask again at once, and again.
+  private void tryLater(Replica replica, Exception why, CompletableFuture<TermIndex> answer) {
+    LOG.log(
+        Level.WARNING,
+        "shard={0} its state could not be fetched, trying again: {1}",
+        replica.shard(),
+        Causes.message(why));
+    try {
+      Thread.sleep(timing.replicaPeriod());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    answer.completeExceptionally(why);
+  }
+
+  @Override
+  public void close() {
+    running.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,125 @@
+package io.ringhold.server.transfer;
+
+import java.io.IOException;
+import java.util.function.LongSupplier;
+
+/// Shares the free space of a node's disk among the copies that it fetches, so that none begins
+/// that cannot end.
+public final class CopySpace {
+  /// No copy leaves less than this, because a Raft log needs as much to be opened.
+  private static final long FREE_BYTES_MIN = 64L << 20;
+
+  private final LongSupplier freeBytes;
+  private final LongSupplier reserveBytes;
+
+  /// What the running copies have yet to write.
+  private long claimedBytes;
+
+  /// @param reserveBytes with less free space the node takes no writes
+  public CopySpace(LongSupplier freeBytes, LongSupplier reserveBytes) {
+    this.freeBytes = freeBytes;
+    this.reserveBytes = reserveBytes;
+  }
+
+  /// The size of a copy.
+  ///
+  /// @param bytesMissing the part of it that is not on this disk yet
+  public record Need(long bytesMissing, long bytesTotal) {}
+
+  /// A copy does not fit on the disk.
+  public static final class NoRoom extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private final transient Need need;
+
+    private NoRoom(Need need, String message) {
+      super(message);
+      this.need = need;
+    }
+
+    public Need need() {
+      return need;
+    }
+  }
+
+  /// Whether the node is below its reserve.
+  boolean isShort() {
+    return freeBytes.getAsLong() < reserveBytes.getAsLong();
+  }
+
+  /// Whether so many bytes would fit if no other copy ran.
+  public boolean fitsAlone(long bytes) {
+    return bytes <= freeBytes.getAsLong() - keptFree(false);
+  }
+
+  public synchronized boolean isClaimed() {
+    return claimedBytes > 0;
+  }
+
+  /// Checks that a copy fits beside those that run.
+  public synchronized void require(Need need, boolean mayUseReserve) throws NoRoom {
+    long free = freeBytes.getAsLong();
+    long keptFree = keptFree(mayUseReserve);
+    long spare = free - keptFree - claimedBytes;
+    if (need.bytesMissing() > spare) {
+      throw new NoRoom(
+          need,
+          ("the disk lacks %d MiB for the copy: it takes %d MiB, and of %d MiB free, %d MiB are reserved%s."
+                  + " The other replicas have the data. Enlarge the disk, or delete keys")
+              .formatted(
+                  mebibytes(need.bytesMissing() - spare),
+                  mebibytes(need.bytesMissing()),
+                  free >> 20,
+                  mebibytes(keptFree),
+                  claimedBytes == 0
+                      ? ""
+                      : " and %d MiB are for other copies".formatted(mebibytes(claimedBytes))));
+    }
+  }
+
+  /// Sets room aside for a copy, until the claim is closed.
+  synchronized Claim claim(Need need, boolean mayUseReserve) throws NoRoom {
+    require(need, mayUseReserve);
+    claimedBytes += need.bytesMissing();
+    return new Claim(need.bytesMissing());
+  }
+
+  private long keptFree(boolean mayUseReserve) {
+    return mayUseReserve ? FREE_BYTES_MIN : Math.max(FREE_BYTES_MIN, reserveBytes.getAsLong());
+  }
+
+  private static long mebibytes(long bytes) {
+    return Math.ceilDiv(bytes, 1 << 20);
+  }
+
+  /// The room that one running copy still needs.
+  final class Claim implements AutoCloseable {
+    private long bytes;
+
+    private Claim(long bytes) {
+      this.bytes = bytes;
+    }
+
+    /// Checks before each file that other writers have not filled the disk meanwhile.
+    void requireRoomFor(CheckpointFile file) throws IOException {
+      long free = freeBytes.getAsLong();
+      if (free - FREE_BYTES_MIN < file.bytes()) {
+        throw new IOException(
+            "the disk has filled up during the copy, and has %d MiB free".formatted(free >> 20));
+      }
+    }
+
+    void written(long writtenBytes) {
+      synchronized (CopySpace.this) {
+        long released = Math.min(bytes, writtenBytes);
+        bytes -= released;
+        claimedBytes -= released;
+      }
+    }
+
+    @Override
+    public void close() {
+      written(Long.MAX_VALUE);
+    }
+  }
+}
