@@ -4,6 +4,7 @@ import io.ringhold.server.raft.group.ElectionCandidate;
 import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.PreVoteStarter;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Timing;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,9 @@ public final class ElectionPolicy {
   /// By shard, since when it has had no leader and this node has left the election to others.
   private final Map<Integer, Long> yieldsSinceNanos = new ConcurrentHashMap<>();
 
+  /// By shard, the term in which this node has last asked for pre-votes.
+  private final Map<Integer, Long> preVoteTerms = new ConcurrentHashMap<>();
+
   public ElectionPolicy(RaftPeerClient peers, LeaderFitness fitness, Timing timing) {
     this.peers = peers;
     this.fitness = fitness;
@@ -63,12 +68,22 @@ public final class ElectionPolicy {
         hasLostLeader(replica));
   }
 
-  /// Silence does not count for a replica that stands itself: a rival would split the votes.
-  private boolean hasLostLeader(Replica replica) {
+  /// Silence does not count for a replica that asks for real votes: a rival would split them.
+  private boolean hasLostLeader(Replica replica) throws IOException {
     return (losses.get(replica.shard()) instanceof Loss(var term, var atNanos)
             && term == replica.term()
             && System.nanoTime() - atNanos < timing.electionMin().toNanos())
-        || replica.view().hearsNoLeader(timing.electionMin());
+        || replica.view().hearsNoLeader(timing.electionMin())
+        || isStuckInPreVote(replica);
+  }
+
+  /// While one voter is silent and another one refuses, Ratis repeats a pre-vote for ever. Such a
+  /// candidate is no rival, and must not keep the replica that can win from standing.
+  private boolean isStuckInPreVote(Replica replica) throws IOException {
+    return Objects.equals(preVoteTerms.get(replica.shard()), replica.term())
+        && replica.view().division().getInfo().getRoleInfoProto() instanceof RoleInfoProto role
+        && role.hasCandidateInfo()
+        && role.getRoleElapsedTimeMs() >= timing.firstElectionMin().toMillis();
   }
 
   private List<ElectionCandidate> candidates(Replica replica, List<String> voters)
@@ -84,8 +99,10 @@ public final class ElectionPolicy {
 
   /// Whether a replica whose election timeout has passed leaves the election to a fitter one. Not
   /// for long: that one may be unable to reach a majority. It also yields when too few answer in
-  /// time, as happens in a process that has just started. Blocks for a moment.
+  /// time, as happens in a process that has just started. Ask before each pre-vote. Blocks for a
+  /// moment.
   public boolean yields(Replica replica) throws IOException {
+    preVoteTerms.put(replica.shard(), replica.term());
     if (candidate(replica).isFit()) {
       return false;
     }
@@ -112,17 +129,19 @@ public final class ElectionPolicy {
     }
   }
 
-  /// Whether a voter that has restarted or resigned knows of no election since its last entry. So a
-  /// slow election is never overtaken by another one. It first leaves some time to a successor that
-  /// was chosen by [FirstElection] or [LeadershipTransfer].
+  /// A voter that has restarted or resigned first leaves some time to a successor that was chosen
+  /// by [FirstElection] or [LeadershipTransfer]. If it knows of an election since its last entry,
+  /// it leaves that a whole timeout, so that a slow election is not overtaken by another one.
   private boolean mayStandWithoutLeader(Replica replica) {
     try {
       RaftServer.Division division = replica.view().division();
       return replica.view().voters().contains(replica.view().peerId())
           && division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
-          && last.getTerm() == replica.term()
           && division.getInfo().getRoleInfoProto().getRoleElapsedTimeMs()
-              >= timing.firstElectionMin().toMillis();
+              >= (last.getTerm() == replica.term()
+                      ? timing.firstElectionMin()
+                      : timing.electionMin())
+                  .toMillis();
     } catch (IOException | RuntimeException _) {
       return false; // It is closed, or has closed meanwhile.
     }
@@ -146,6 +165,7 @@ public final class ElectionPolicy {
   /// @param leader null if the replica knows none. That can last long, so each poll asks only once
   private void succeed(Replica replica, @Nullable String leader) {
     int asksMax = leader == null ? 1 : ASKS_MAX;
+    long term = replica.term();
     try {
       for (int asks = 0;
           asks < asksMax && Objects.equals(leader, replica.view().leaderId());
@@ -156,15 +176,16 @@ public final class ElectionPolicy {
           return;
         }
         if (ElectionCandidate.areLeaderless(all, voters.size(), leader)) {
-          // Older builds also replace a known leader, and they compare without preferences.
+          // Older builds also replace a silent leader, and they compare without preferences. A
+          // leader that has resigned compares with them, so its followers must too, or two stand.
           List<String> preferred =
-              leader == null
+              leader == null || all.stream().anyMatch(one -> one.peerId().equals(leader))
                   ? preferredLeaders.getOrDefault(replica.shard(), List.of())
                   : List.of();
           if (ElectionCandidate.best(all, voters.size(), preferred)
               .filter(best -> best.peerId().equals(replica.view().peerId()))
               .isPresent()) {
-            stand(replica, leader);
+            stand(replica, leader, term);
           }
           return;
         }
@@ -177,12 +198,17 @@ public final class ElectionPolicy {
     }
   }
 
-  /// Ratis refuses the order if another term has begun, or another leader is known by now.
-  private static void stand(Replica replica, @Nullable String leader) throws IOException {
+  /// Does nothing if another term has begun, or another leader is known by now.
+  private static void stand(Replica replica, @Nullable String leader, long term)
+      throws IOException {
     RaftServer.Division division = replica.view().division();
     TermIndex last = RaftMemberView.lastEntry(division);
     String orderedBy = leader == null ? replica.view().peerId() : leader;
-    if (last != null && Transport.orderElection(division, division.getId(), orderedBy, last)) {
+    boolean stands =
+        last != null && last.getTerm() == term
+            ? Transport.orderElection(division, division.getId(), orderedBy, last)
+            : PreVoteStarter.start(division, term);
+    if (stands) {
       LOG.log(
           Level.INFO,
           "shard={0} {1}: standing for election",

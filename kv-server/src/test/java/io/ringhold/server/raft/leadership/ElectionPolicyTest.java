@@ -19,6 +19,7 @@ import io.ringhold.server.time.Timing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -228,7 +229,7 @@ class ElectionPolicyTest {
       long term = replica.term();
       var elections =
           new ElectionPolicy(
-              new LeaderlessPeers(),
+              new LeaderlessPeers(TermIndex.valueOf(0, 0)),
               new LeaderFitness(new PlainEdge(() -> true), TestCluster.TIMING),
               TestCluster.TIMING);
       await()
@@ -240,10 +241,89 @@ class ElectionPolicyTest {
     }
   }
 
-  private record LeaderlessPeers() implements RaftPeerClient {
+  /// Ratis restarts its own timer with each pre-vote that it grants, so here that timer never
+  /// fires.
+  @Test
+  void aReplicaStandsWhenTheCandidateThatItVotedForIsGone() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      List<String> followers = TestCluster.othersThan(settled(cluster));
+      Replica voter = cluster.replica(followers.getFirst());
+      RaftServer.Division division = voter.view().division();
+      var vote = voteRequest(cluster.server(followers.getLast()), division);
+      vote.setCandidateTerm(voter.term() + 1);
+      cluster.firewall().silence();
+      division.getRaftServer().requestVote(vote.build());
+      var elections =
+          new ElectionPolicy(
+              new LeaderlessPeers(TermIndex.valueOf(0, 0)),
+              new LeaderFitness(new PlainEdge(() -> true), TestCluster.TIMING),
+              TestCluster.TIMING);
+
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> {
+            division.getRaftServer().requestVote(vote.setPreVote(true).build());
+            elections.poll(List.of(voter));
+            return division.getInfo().isCandidate();
+          });
+    }
+  }
+
+  @Test
+  void aCandidateWhosePreVoteDoesNotEndSaysThatItHasNoLeader() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String follower = TestCluster.othersThan(settled(cluster)).getFirst();
+      RaftServer.Division division = cluster.replica(follower).view().division();
+      cluster.firewall().silence();
+
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() ->
+              division.getInfo().isCandidate()
+                  && cluster.raft(follower).admin().candidate(TestCluster.SHARD).hasLostLeader());
+    }
+  }
+
+  /// Without preferences, the last of the three nodes would win the tie.
+  @Test
+  void theFollowersOfALeaderThatHasResignedBreakATieAsItDoes() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = settled(cluster);
+      Replica follower = cluster.replica(TestCluster.othersThan(leader).getFirst());
+      long term = follower.term();
+      var elections =
+          new ElectionPolicy(
+              new LeaderlessPeers(
+                  requireNonNull(RaftMemberView.lastEntry(follower.view().division()))),
+              new LeaderFitness(new PlainEdge(() -> false), TestCluster.TIMING),
+              TestCluster.TIMING);
+      elections.prefer(Map.of(TestCluster.SHARD, List.of(follower.view().peerId())));
+
+      elections.closed(follower, cluster.replica(leader).view().peerId());
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> follower.term() > term);
+    }
+  }
+
+  /// The candidate claims to have the same log as the voter.
+  private static RequestVoteRequestProto.Builder voteRequest(
+      RaftServer candidate, RaftServer.Division voter) {
+    var vote =
+        RequestVoteRequestProto.newBuilder()
+            .setCandidateLastEntry(requireNonNull(RaftMemberView.lastEntry(voter)).toProto());
+    vote.getServerRequestBuilder()
+        .setRequestorId(candidate.getId().toByteString())
+        .setReplyId(voter.getId().toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(voter.getMemberId().getGroupId().toByteString());
+    return vote;
+  }
+
+  private record LeaderlessPeers(TermIndex last) implements RaftPeerClient {
     @Override
     public CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
-      return CompletableFuture.completedFuture(new ElectionCandidate(peerId, 0, 0, false, true));
+      return CompletableFuture.completedFuture(
+          new ElectionCandidate(peerId, last.getTerm(), last.getIndex(), false, true));
     }
 
     @Override
@@ -270,17 +350,11 @@ class ElectionPolicyTest {
       List<String> others = TestCluster.othersThan(leader);
       RaftServer.Division asked = cluster.replica(others.getFirst()).view().division();
       var vote =
-          RequestVoteRequestProto.newBuilder()
+          voteRequest(cluster.server(leader), asked)
               .setPreVote(true)
               // Each heartbeat cancels the calls of its own term and of older ones: see
               // VoteRequestCanceller.
-              .setCandidateTerm(Long.MAX_VALUE)
-              .setCandidateLastEntry(requireNonNull(RaftMemberView.lastEntry(asked)).toProto());
-      vote.getServerRequestBuilder()
-          .setRequestorId(cluster.server(leader).getId().toByteString())
-          .setReplyId(asked.getId().toByteString())
-          .getRaftGroupIdBuilder()
-          .setId(asked.getMemberId().getGroupId().toByteString());
+              .setCandidateTerm(Long.MAX_VALUE);
       var wire = cluster.server(others.getLast()).getServerRpc();
       assertThat(wire.requestVote(vote.build()).getServerReply().getSuccess()).isTrue();
 
