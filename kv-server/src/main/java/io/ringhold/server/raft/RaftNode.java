@@ -14,6 +14,7 @@ import io.ringhold.server.raft.leadership.LeaderFitness;
 import io.ringhold.server.raft.leadership.LeadershipTransfer;
 import io.ringhold.server.raft.leadership.LeadershipWatchdog;
 import io.ringhold.server.raft.leadership.PeerReconnector;
+import io.ringhold.server.raft.leadership.ReplicaConditionLogger;
 import io.ringhold.server.raft.leadership.StuckFollowerWatchdog;
 import io.ringhold.server.raft.leadership.WarmUpPacer;
 import io.ringhold.server.raft.log.GroupCommitQueue;
@@ -109,6 +110,7 @@ public final class RaftNode implements AutoCloseable {
   private final PeriodicRunner supervising = periodic("replica-supervisor");
   private final PeriodicRunner pollingPeers = periodic("peer-status");
   private final PeriodicRunner supervisingLogs = periodic("log-supervisor");
+  private final PeriodicRunner logging = periodic("replica-conditions");
   private final ExecutorService aside =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
   private final ReplicaLifecycleTasks tasks;
@@ -236,6 +238,8 @@ public final class RaftNode implements AutoCloseable {
     clocks.start();
     pollingPeers.every(timing().watchdogPeriod(), () -> poller.poll(votersByShard(), followers()));
     supervisingLogs.every(timing().replicaPeriod(), () -> logSupervisor.poll(replicas()));
+    new ReplicaConditionLogger(options.hooks(), reconnector, timing())
+        .start(logging, this::replicas);
     watching.every(timing().watchdogPeriod(), watchdog::poll);
     watching.every(
         timing().watchdogPeriod(),
@@ -453,6 +457,7 @@ public final class RaftNode implements AutoCloseable {
     supervising.close();
     pollingPeers.close();
     supervisingLogs.close();
+    logging.close();
     var _ = aside.shutdownNow();
     transfers.close();
     clocks.close();

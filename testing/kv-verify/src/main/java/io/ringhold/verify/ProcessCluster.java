@@ -62,7 +62,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /// For all nodes from their next start on, also for those that are added later.
-  void set(String variable, String value) {
+  public void set(String variable, String value) {
     settings.put(variable, value);
     nodes.forEach(node -> node.set(variable, value));
   }
@@ -225,7 +225,8 @@ public final class ProcessCluster implements AutoCloseable {
     return words.toString();
   }
 
-  private List<ServerProcess> servers() {
+  /// All servers that it has had, also those that have left it.
+  public List<ServerProcess> servers() {
     var servers = new ArrayList<>(nodes);
     servers.addAll(strays);
     return servers;

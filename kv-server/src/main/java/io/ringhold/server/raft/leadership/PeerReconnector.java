@@ -49,6 +49,12 @@ public final class PeerReconnector {
         peerId, (_, last) -> answered - last > silenceNanosMax ? last : Math.max(last, answered));
   }
 
+  /// Whether a peer has never answered, or will get a new connection when it answers again.
+  boolean isSilent(String peerId) {
+    Long last = heardAtNanos.get(peerId);
+    return last == null || nanos.getAsLong() - last > silenceNanosMax;
+  }
+
   /// A peer has just answered an RPC.
   public void heard(String peerId) {
     long now = nanos.getAsLong();

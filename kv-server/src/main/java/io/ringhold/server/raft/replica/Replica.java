@@ -79,6 +79,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final FlowControl flowControl;
   private final SnapshotPauseLimit snapshotPause = new SnapshotPauseLimit(System::nanoTime);
   private final GroupCommitQueue commitQueue;
+  private final WriteLatencyProbe writeLatency = new WriteLatencyProbe(System::nanoTime);
   private final HandoverStallTracker handoverStall;
   private final ReentrantLock votersChange = new ReentrantLock();
 
@@ -228,7 +229,9 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   private CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
     sampler.count(command);
-    return commitQueue.submit(command, deadline);
+    CompletableFuture<Outcome> outcome = commitQueue.submit(command, deadline);
+    writeLatency.submitted(outcome);
+    return outcome;
   }
 
   /// Only a leader knows the time. Returns why this replica does not, or null.
@@ -368,6 +371,10 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   CompletableFuture<Void> removal(RaftGroups groups) {
     removal = removal == null ? groups.beginRemoval(view.groupId()) : removal;
     return removal;
+  }
+
+  public WriteLatencyProbe writeLatency() {
+    return writeLatency;
   }
 
   public HandoverStallTracker handoverStall() {

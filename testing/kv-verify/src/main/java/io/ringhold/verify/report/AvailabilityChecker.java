@@ -73,7 +73,8 @@ final class AvailabilityChecker {
     }
   }
 
-  private record Traffic(int shard, boolean writes) {}
+  /// The reads or the writes of one shard.
+  record Traffic(int shard, boolean writes) {}
 
   private AvailabilityChecker() {}
 
@@ -166,7 +167,7 @@ final class AvailabilityChecker {
         .collect(Collectors.joining(", ", "faults: ", ""));
   }
 
-  private static Map<Traffic, List<Operation>> byTraffic(List<Operation> history) {
+  static Map<Traffic, List<Operation>> byTraffic(List<Operation> history) {
     Map<String, Integer> shards = new HashMap<>();
     for (Operation operation : history) {
       if (operation.outcome() instanceof Outcome.Ok(Receipt receipt, var _, var _, var _)) {

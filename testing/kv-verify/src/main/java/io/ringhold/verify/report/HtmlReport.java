@@ -77,6 +77,7 @@ public final class HtmlReport {
     list("Replicas differ", evidence.differences());
     violations();
     page.append("<h2>Operations and faults over time</h2>").append(TimelineChart.of(summary));
+    pauses();
     page.append("<div class=\"columns\">");
     operations();
     if (!transactions.isEmpty()) {
@@ -90,6 +91,25 @@ public final class HtmlReport {
     table("Longest standstill by kind of fault", "during or just after", "ms", byFault);
     page.append("</div>");
     return page.append("</html>\n").toString();
+  }
+
+  private void pauses() {
+    if (!summary.pauses().isEmpty()) {
+      page.append("<h2>What the long pauses waited for</h2>");
+    }
+    for (Pause pause : summary.pauses()) {
+      paragraph(pause.headline() + ":");
+      page.append("<table><tr><th>cause<th>nodes<th class=n>ms");
+      for (Pause.Part part : pause.parts()) {
+        page.append(
+            "<tr><td>%s<td>%s<td class=n>%s"
+                .formatted(
+                    part.cause().word(),
+                    escaped(String.join(", ", part.nodes())),
+                    Units.count(part.length().toMillis())));
+      }
+      page.append("</table>");
+    }
   }
 
   private void times(String title, Map<Integer, Duration> byShard) {

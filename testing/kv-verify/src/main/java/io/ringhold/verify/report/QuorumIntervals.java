@@ -33,7 +33,7 @@ final class QuorumIntervals {
     List<Span> spans = new ArrayList<>();
     long from = begin;
     for (long to : moments.tailSet(begin, false)) {
-      if (hasMajority(shard, placements, outages, from, to)) {
+      if (hasMajorityInEach(voters(shard, placements, from, to), outage(outages, from, to))) {
         boolean goesOn = !spans.isEmpty() && spans.getLast().endNanos == from;
         spans.add(new Span(goesOn ? spans.removeLast().beginNanos : from, to));
       }
@@ -42,13 +42,8 @@ final class QuorumIntervals {
     return spans;
   }
 
-  /// Whether it had one from the first moment to the second, between which nothing changes.
-  private static boolean hasMajority(
-      int shard,
-      List<Placement> placements,
-      List<FaultLog.OutageSpan> outages,
-      long from,
-      long to) {
+  /// All that was out of order from the first moment to the second, between which nothing changes.
+  static Outage outage(List<FaultLog.OutageSpan> outages, long from, long to) {
     Set<String> down = new HashSet<>();
     Set<Set<String>> apart = new HashSet<>();
     for (FaultLog.OutageSpan span : outages) {
@@ -57,13 +52,19 @@ final class QuorumIntervals {
         apart.addAll(span.outage().apart());
       }
     }
-    var outage = new Outage(down, apart);
-    List<Set<String>> voters =
-        placements.stream()
-            .filter(placement -> placement.beginNanos() < to && placement.endNanos() > from)
-            .flatMap(placement -> placement.voters().getOrDefault(shard, Set.of()).stream())
-            .distinct()
-            .toList();
+    return new Outage(down, apart);
+  }
+
+  /// Each set of voters that the shard may have had from the first moment to the second.
+  static List<Set<String>> voters(int shard, List<Placement> placements, long from, long to) {
+    return placements.stream()
+        .filter(placement -> placement.beginNanos() < to && placement.endNanos() > from)
+        .flatMap(placement -> placement.voters().getOrDefault(shard, Set.of()).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static boolean hasMajorityInEach(List<Set<String>> voters, Outage outage) {
     return !voters.isEmpty() && voters.stream().allMatch(all -> hasMajority(all, outage));
   }
 

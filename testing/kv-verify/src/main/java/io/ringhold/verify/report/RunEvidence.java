@@ -7,6 +7,7 @@ import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
 import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
+import io.ringhold.verify.nemesis.ProcessEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param faultsIntended those of the asked kinds that this run can make
 /// @param outages what was out of order when
 /// @param samples what the cluster said of itself; empty when nobody looked
+/// @param events what the replicas waited for, and when a process stood still
 /// @param voidReasons why the run may not show what it was meant to show: faults that failed,
 ///   clients that ended early
 /// @param replicas null when they could not be compared
@@ -43,6 +45,7 @@ public record RunEvidence(
     List<FaultLog.Event> faults,
     List<FaultLog.OutageSpan> outages,
     List<StateSample> samples,
+    List<ProcessEvent> events,
     List<String> voidReasons,
     @Nullable ReplicaComparison replicas,
     HistoryCheck judgement) {
@@ -55,6 +58,7 @@ public record RunEvidence(
     faults = List.copyOf(faults);
     outages = List.copyOf(outages);
     samples = List.copyOf(samples);
+    events = List.copyOf(events);
     voidReasons = List.copyOf(voidReasons);
   }
 

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// @param writePauses the longest time in which no write to a shard was acknowledged
 /// @param standstills the longest time in which a shard answered nobody though it had a majority
 /// @param standstillsByFault the longest of them during or just after each kind of fault
+/// @param pauses the long ones among them, each split into what it waited for
 /// @param judgement of the checkers, and what else must not be: shards that stood still, changes of
 ///   the cluster that nobody had asked for, entries that are lost
 /// @param reasons why the run would be VOID; empty if nothing is missing
@@ -35,6 +36,7 @@ public record RunSummary(
     Map<Integer, Duration> writePauses,
     Map<Integer, Duration> standstills,
     Map<String, Duration> standstillsByFault,
+    List<Pause> pauses,
     HistoryCheck judgement,
     List<String> reasons,
     List<String> notLookedAt,
@@ -76,6 +78,7 @@ public record RunSummary(
         writePauses(evidence),
         lengths,
         AvailabilityChecker.longestByFault(all, evidence.faults()),
+        PauseBreakdown.of(all, evidence),
         judgement,
         reasons,
         Stream.concat(CoverageGaps.of(evidence).stream(), notLookedAt.stream()).toList(),

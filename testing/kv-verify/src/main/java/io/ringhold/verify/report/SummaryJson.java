@@ -39,6 +39,9 @@ public final class SummaryJson {
         .with("keys", evidence.judgement().keys())
         .with("faults", numbers(summary.faults()))
         .with("faults_left_out", texts(evidence.faultsLeftOut()))
+        .with(
+            "pauses",
+            new Json.Array(summary.pauses().stream().<Json>map(SummaryJson::pause).toList()))
         .with("longest_standstill_ms_by_fault", millis(summary.standstillsByFault()))
         .with("longest_write_pause_ms", millis(summary.writePauses()))
         .with("longest_standstill_ms", millis(summary.standstills()))
@@ -53,6 +56,23 @@ public final class SummaryJson {
                     .<Json>map(SummaryJson::violation)
                     .toList()))
         .with("transactions", numbers(transactions));
+  }
+
+  private static Json.Struct pause(Pause pause) {
+    return Json.object()
+        .with("shard", pause.shard())
+        .with("operations", pause.writes() ? "writes" : "reads")
+        .with("begin_ms", pause.begin().toMillis())
+        .with("ms", pause.length().toMillis())
+        .with(
+            "parts", new Json.Array(pause.parts().stream().<Json>map(SummaryJson::part).toList()));
+  }
+
+  private static Json.Struct part(Pause.Part part) {
+    return Json.object()
+        .with("cause", part.cause().word())
+        .with("nodes", texts(part.nodes()))
+        .with("ms", part.length().toMillis());
   }
 
   private static Json.Struct violation(Violation violation) {

@@ -16,10 +16,13 @@ import io.ringhold.verify.check.SplitHistory;
 import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.HistoryWriter;
 import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.nemesis.ConditionLog;
 import io.ringhold.verify.nemesis.FaultKind;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Nemesis;
 import io.ringhold.verify.nemesis.PlacementRecorder.StateSample;
+import io.ringhold.verify.nemesis.ProcessEvent;
+import io.ringhold.verify.nemesis.ProcessStallRecorder;
 import io.ringhold.verify.nemesis.StallSampler;
 import io.ringhold.verify.report.RunEvidence;
 import io.ringhold.verify.report.RunSummary;
@@ -98,6 +101,7 @@ final class StrongRun {
   private List<Nemesis.Intended> intended = List.of();
   private List<Violation> stuck = List.of();
   private List<StateSample> samples = List.of();
+  private List<ProcessEvent> events = List.of();
   private TxnFindings findings = TxnFindings.NONE;
 
   StrongRun(Plan plan, Watcher watcher, EarlyStop stop) {
@@ -119,14 +123,19 @@ final class StrongRun {
   private RunSummary on(Testbed testbed) throws IOException, InterruptedException {
     ProcessCluster cluster = testbed.cluster();
     try (var writer = HistoryWriter.create(plan.out.resolve("history.jsonl"));
-        var faults = FaultLog.create(plan.out.resolve("faults.jsonl"))) {
+        var faults = FaultLog.create(plan.out.resolve("faults.jsonl"));
+        var ownStalls = ProcessStallRecorder.start()) {
       watcher.phase("starting %d servers".formatted(plan.nodes));
+      ConditionLog.enable(cluster);
       cluster.start();
       try (var transactions = transactions(cluster.options(), "transactions")) {
         if (transactions != null && plan.restores > 0) {
           transactions.archiveIn(plan.out.resolve(BACKUP));
         }
         loadAndHarm(testbed, faults, writer, transactions);
+        events =
+            Stream.concat(ConditionLog.read(cluster).stream(), ownStalls.stalls().stream())
+                .toList();
         ReplicaComparison replicas = compare(() -> ReplicaComparison.of(cluster));
         List<Violation> deaths = deaths(cluster);
         if (transactions != null) {
@@ -317,6 +326,7 @@ final class StrongRun {
             faults.events(),
             faults.outages(),
             samples,
+            events,
             voidReasons,
             replicas,
             judgement(operations, split).and(findings.violations()).and(deaths).and(stuck));

@@ -419,6 +419,7 @@ final class VerifyCommand implements Callable<Integer> {
                   Collectors.joining(
                       ", ", "longest pause with a majority in reach, by fault: ", "")));
     }
+    summary.pauses().forEach(pause -> console.line(pause.inWords()));
     if (!transactions.isEmpty()) {
       console.line("transactions: " + transactions);
     }

@@ -155,6 +155,7 @@ final class PlantedRun {
             List.of(),
             samples,
             List.of(),
+            List.of(),
             replicas,
             HistoryCheck.of(history)),
         List.of());

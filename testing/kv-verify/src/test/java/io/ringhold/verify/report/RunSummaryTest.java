@@ -81,7 +81,10 @@ class RunSummaryTest {
         .asString()
         .startsWith("no write was answered for 11.0 s, from 10.0 s after the beginning");
     assertThat(SummaryJson.json(summary, Map.of()).toString())
-        .contains("\"2\":11001},\"replica_differences", "\"standstill\":1");
+        .contains("\"2\":11001},\"replica_differences", "\"standstill\":1")
+        .contains("\"ms\":11001,\"parts\":[{\"cause\":\"unexplained\",\"nodes\":[],\"ms\":11001}]");
+    assertThat(HtmlReport.of(summary, Map.of()))
+        .contains("shard 2 answered no write for 11.00 s", "<td>unexplained<td><td class=n>11,001");
   }
 
   @Test

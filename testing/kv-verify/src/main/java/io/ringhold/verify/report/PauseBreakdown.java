@@ -1,0 +1,184 @@
+package io.ringhold.verify.report;
+
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.nemesis.FaultLog.OutageSpan;
+import io.ringhold.verify.nemesis.PlacementRecorder;
+import io.ringhold.verify.nemesis.PlacementRecorder.Placement;
+import io.ringhold.verify.nemesis.ProcessEvent;
+import io.ringhold.verify.nemesis.ProcessEvent.Changed;
+import io.ringhold.verify.nemesis.ProcessEvent.Condition;
+import io.ringhold.verify.nemesis.ProcessEvent.Stalled;
+import io.ringhold.verify.nemesis.ProcessEvent.Started;
+import io.ringhold.verify.report.AvailabilityChecker.Standstill;
+import io.ringhold.verify.report.AvailabilityChecker.Traffic;
+import io.ringhold.verify.report.Pause.Cause;
+import io.ringhold.verify.report.Pause.Part;
+import io.ringhold.verify.report.ShardMoment.Wait;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Splits a standstill at each moment at which the evidence changes, and asks [ShardMoment] what
+/// the shard waited for in between.
+record PauseBreakdown(
+    List<Placement> placements, List<OutageSpan> outages, List<ProcessEvent> events) {
+  /// Longer standstills are broken down.
+  static final Duration LONG = Duration.ofSeconds(3);
+
+  /// Reads wait for none of these.
+  private static final Set<Cause> OF_WRITES_ONLY =
+      Set.of(Cause.COMMIT, Cause.WRITE_QUEUE, Cause.HANDOVER);
+
+  /// A fault is logged before it strikes, so its victim can still log for a moment.
+  private static final long STRIKING_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+  private record Slice(Wait waitsFor, long beginNanos, long endNanos) {}
+
+  PauseBreakdown {
+    events = events.stream().sorted(Comparator.comparingLong(ProcessEvent::nanos)).toList();
+  }
+
+  /// The long ones among the standstills of a run, in the order of time.
+  static List<Pause> of(List<Standstill> standstills, RunEvidence evidence) {
+    List<Standstill> longOnes =
+        standstills.stream()
+            .filter(standstill -> standstill.length().compareTo(LONG) > 0)
+            .sorted(Comparator.comparingLong(Standstill::beginNanos))
+            .toList();
+    if (longOnes.isEmpty()) {
+      return List.of();
+    }
+    var breakdown =
+        new PauseBreakdown(
+            PlacementRecorder.of(evidence.samples()), evidence.outages(), evidence.events());
+    Map<Traffic, List<Operation>> traffic = AvailabilityChecker.byTraffic(evidence.history());
+    long runBeginNanos = evidence.beginNanos();
+    return longOnes.stream()
+        .map(one ->
+            new Pause(
+                one.shard(),
+                one.writes(),
+                Duration.ofNanos(one.beginNanos() - runBeginNanos),
+                breakdown.parts(
+                    one, traffic.getOrDefault(new Traffic(one.shard(), one.writes()), List.of()))))
+        .toList();
+  }
+
+  /// Each part is a whole number of milliseconds, and together they are as long as the standstill.
+  ///
+  /// @param operations the reads or writes of its shard
+  List<Part> parts(Standstill standstill, List<Operation> operations) {
+    List<Part> parts = new ArrayList<>();
+    for (Slice slice : slices(standstill)) {
+      Duration length =
+          millisInto(standstill, slice.endNanos())
+              .minus(millisInto(standstill, slice.beginNanos()));
+      var part = new Part(cause(slice, standstill, operations), slice.waitsFor().nodes(), length);
+      if (!parts.isEmpty() && parts.getLast().cause() == part.cause()) {
+        parts.add(parts.removeLast().plus(part));
+      } else if (!length.isZero()) {
+        parts.add(part);
+      }
+    }
+    return parts;
+  }
+
+  private static Cause cause(Slice slice, Standstill standstill, List<Operation> operations) {
+    Cause cause = slice.waitsFor().cause();
+    boolean explains =
+        cause != Cause.UNEXPLAINED && (standstill.writes() || !OF_WRITES_ONLY.contains(cause));
+    return explains ? cause : toldToClients(slice, operations);
+  }
+
+  private static Duration millisInto(Standstill standstill, long nanos) {
+    return Duration.ofMillis(Duration.ofNanos(nanos - standstill.beginNanos()).toMillis());
+  }
+
+  private List<Slice> slices(Standstill standstill) {
+    List<Slice> slices = new ArrayList<>();
+    long from = standstill.beginNanos();
+    for (long to : ends(standstill)) {
+      Wait wait = moment(standstill.shard(), from, to).waitsFor();
+      boolean goesOn = !slices.isEmpty() && slices.getLast().waitsFor().equals(wait);
+      slices.add(new Slice(wait, goesOn ? slices.removeLast().beginNanos() : from, to));
+      from = to;
+    }
+    return slices;
+  }
+
+  /// The moments within a standstill at which any evidence changes, and its end.
+  private Set<Long> ends(Standstill standstill) {
+    var moments = new TreeSet<>(List.of(standstill.endNanos()));
+    placements.forEach(one -> moments.addAll(List.of(one.beginNanos(), one.endNanos())));
+    outages.forEach(one -> moments.addAll(List.of(one.beginNanos(), one.endNanos())));
+    for (ProcessEvent event : events) {
+      moments.add(event.nanos());
+      if (event instanceof Stalled stall) {
+        moments.add(stall.endNanos());
+      }
+    }
+    return moments.subSet(standstill.beginNanos(), false, standstill.endNanos(), true);
+  }
+
+  private ShardMoment moment(int shard, long from, long to) {
+    Map<String, Changed> replicas = new HashMap<>();
+    Set<String> stalled = new HashSet<>();
+    for (ProcessEvent event : events.stream().takeWhile(one -> one.nanos() <= from).toList()) {
+      switch (event) {
+        case Started(var node, long nanos) ->
+            replicas.put(node, new Changed(node, nanos, shard, 0, Condition.CLOSED));
+        case Changed change when change.shard() == shard -> replicas.put(change.process(), change);
+        case Stalled stall when stall.endNanos() > from -> stalled.add(stall.process());
+        case Changed _, Stalled _ -> {}
+      }
+    }
+    return new ShardMoment(
+        QuorumIntervals.voters(shard, placements, from, to),
+        QuorumIntervals.outage(outages, from, to),
+        replicas,
+        replicas.values().stream()
+            .filter(replica -> isSilenced(replica, from))
+            .map(Changed::process)
+            .collect(Collectors.toSet()),
+        stalled);
+  }
+
+  /// A node counts as down during a whole fault, also while it is only slow or has recovered.
+  private boolean isSilenced(Changed last, long nanos) {
+    return outages.stream()
+        .filter(span -> span.beginNanos() <= nanos && span.endNanos() > nanos)
+        .filter(span -> span.outage().down().contains(last.process()))
+        .anyMatch(span -> last.nanos() < span.beginNanos() + STRIKING_NANOS_MAX);
+  }
+
+  /// A request that is refused, or finds no connection, never reaches a replica. Only the clients
+  /// know of it. Their errors count if most of those that ended in the slice have the same cause.
+  private static Cause toldToClients(Slice slice, List<Operation> operations) {
+    List<Cause> causes =
+        operations.stream()
+            .filter(one -> one.endNanos() > slice.beginNanos() && one.endNanos() < slice.endNanos())
+            .map(one -> causeOf(one.outcome()))
+            .toList();
+    return Stream.of(Cause.ADMISSION, Cause.CONNECTION)
+        .filter(cause -> 2 * causes.stream().filter(cause::equals).count() > causes.size())
+        .findFirst()
+        .orElse(Cause.UNEXPLAINED);
+  }
+
+  private static Cause causeOf(Outcome outcome) {
+    return switch (outcome instanceof Outcome.Failed failed ? failed.reason() : "") {
+      case "OVERLOADED" -> Cause.ADMISSION;
+      case "UNREACHABLE" -> Cause.CONNECTION;
+      default -> Cause.UNEXPLAINED;
+    };
+  }
+}
