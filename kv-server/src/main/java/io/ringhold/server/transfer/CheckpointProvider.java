@@ -138,6 +138,8 @@ public final class CheckpointProvider implements AutoCloseable {
     // The directory itself stays, because a full disk may have no room to create it again.
     for (Path leftover : DirectoryTrees.children(Files.createDirectories(root))) {
       if (!isShort && reopen(leftover) instanceof Kept one) {
+        // A reader that has all files by now reads none again, and still needs the log.
+        one.wasReadToEnd = true;
         kept.put(one.id, one);
       } else {
         DirectoryTrees.delete(leftover);

@@ -103,6 +103,8 @@ public final class Families {
             new Need(Kind.FIELDS, server + "ServerState", "stateMachineUpdater"),
             new Need(Kind.FIELDS, server + "StateMachineUpdater", "stopIndex"))
         .forEach(need -> needs.put(need, "ApplyStopper"));
+    needs.put(
+        new Need(Kind.METHODS, server + "RaftServerImpl", "changeToCandidate"), "PreVoteStarter");
   }
 
   private static List<String> classes(Path root) throws IOException {

@@ -75,6 +75,7 @@ class PromisesIT {
         ReadLevel.LINEARIZABLE,
         broken.needsTransactions() ? TxnWorkloadRunner.clientsBeside(CLIENTS) : 0,
         0,
+        false,
         directory.resolve(seconds + " s"));
   }
 

@@ -7,6 +7,7 @@ import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.KvException;
+import io.ringhold.client.Move;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.tooling.connection.EpochRetry;
 import io.ringhold.verify.ProcessCluster;
@@ -54,6 +55,11 @@ final class StrongRun {
   /// A run of this length must have committed across shards, and read a snapshot.
   private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
 
+  /// The load writes this many entries within seconds, and a copy at this rate takes as long.
+  private static final int SHORT_LOG_ENTRIES = 200;
+
+  private static final long SLOW_COPY_BYTES_PER_SECOND = 512 << 10;
+
   /// In a run's directory.
   static final String BACKUP = "backup";
 
@@ -64,6 +70,7 @@ final class StrongRun {
   /// @param level what the clients' reads ask for, though they are judged as linearizable
   /// @param transactionClients 0 leaves the workloads of transactions out
   /// @param restores how many moments are rebuilt from a backup and the log; needs transactions
+  /// @param shortLogs whether the nodes keep so little log that absences end in slow copies
   /// @param out directory for history, fault log and the servers' data
   record Plan(
       String commit,
@@ -79,6 +86,7 @@ final class StrongRun {
       ReadLevel level,
       int transactionClients,
       int restores,
+      boolean shortLogs,
       Path out) {
     /// Whether others may write to the cluster and do things to it.
     boolean isForeign() {
@@ -127,7 +135,11 @@ final class StrongRun {
         var ownStalls = ProcessStallRecorder.start()) {
       watcher.phase("starting %d servers".formatted(plan.nodes));
       ConditionLog.enable(cluster);
-      cluster.start();
+      if (plan.shortLogs) {
+        startWithShortLogs(cluster);
+      } else {
+        cluster.start();
+      }
       try (var transactions = transactions(cluster.options(), "transactions")) {
         if (transactions != null && plan.restores > 0) {
           transactions.archiveIn(plan.out.resolve(BACKUP));
@@ -144,6 +156,15 @@ final class StrongRun {
         }
         return judge(plan.nodes, plan.shards, faults, replicas, deaths);
       }
+    }
+  }
+
+  private static void startWithShortLogs(ProcessCluster cluster) throws IOException {
+    cluster.set("RINGHOLD_LOG_ENTRIES_MAX", Integer.toString(SHORT_LOG_ENTRIES));
+    cluster.start();
+    try (var client = KvClient.connect(cluster.options())) {
+      var limits = new Move.Limits(null, SLOW_COPY_BYTES_PER_SECOND);
+      EpochRetry.change(client.admin(), epoch -> client.admin().limitMoves(limits, epoch));
     }
   }
 

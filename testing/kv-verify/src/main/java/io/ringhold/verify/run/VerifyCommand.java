@@ -152,6 +152,14 @@ final class VerifyCommand implements Callable<Integer> {
   private int restores;
 
   @Option(
+      names = "--short-logs",
+      description = {
+        "Nodes keep little log and copy slowly, so that absences end in copies, and copies slow the",
+        "writers."
+      })
+  private boolean shortLogs;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       description = "Default: target/verify/SEED of the checkout.")
@@ -204,6 +212,9 @@ final class VerifyCommand implements Callable<Integer> {
         && (noTransactions || mode.equals("available") || check != null || !endpoints.isEmpty())) {
       throw Failure.usage(
           "--restores takes no --no-transactions, --mode available, --check or --endpoints");
+    }
+    if (shortLogs && (mode.equals("available") || check != null || !endpoints.isEmpty())) {
+      throw Failure.usage("--short-logs takes no --mode available, --check or --endpoints");
     }
     if (mode.equals("available")) {
       return runAvailable();
@@ -380,6 +391,7 @@ final class VerifyCommand implements Callable<Integer> {
             ? 0
             : requireNonNullElse(transactionClients, TxnWorkloadRunner.clientsBeside(clients)),
         restores,
+        shortLogs,
         directory.toAbsolutePath().normalize());
   }
 

@@ -85,6 +85,12 @@ class MainTest {
   }
 
   @Test
+  void shortLogsNeedRaftShardsOfItsOwnCluster() {
+    assertThat(run("--short-logs", "--mode", "available")).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("--short-logs takes no");
+  }
+
+  @Test
   void transactionClientsNeedTransactions() {
     assertThat(run("--transaction-clients", "0")).isEqualTo(ExitCode.USAGE);
     assertThat(run("--transaction-clients", "8", "--no-transactions")).isEqualTo(ExitCode.USAGE);
