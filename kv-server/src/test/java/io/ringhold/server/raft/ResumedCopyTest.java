@@ -55,6 +55,7 @@ class ResumedCopyTest {
     assertThatThrownBy(() -> joining.copyShard(cluster.group(), () -> leader))
         .hasMessageContaining(source + " is out of reach");
     cluster.start(source);
+    CatchUpTest.awaitCaughtUp(cluster, source);
     joining.copyShard(cluster.group(), () -> leader);
 
     assertThat(joining.transfers().bytesReceived() - before)
