@@ -202,6 +202,9 @@ public final class ElectionPolicy {
   private static void stand(Replica replica, @Nullable String leader, long term)
       throws IOException {
     RaftServer.Division division = replica.view().division();
+    if (!division.getInfo().isFollower()) {
+      return; // It stands already, and Ratis would log a warning for the order.
+    }
     TermIndex last = RaftMemberView.lastEntry(division);
     String orderedBy = leader == null ? replica.view().peerId() : leader;
     boolean stands =
