@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Creates and serves checkpoints for other nodes and for backups. Each is a hard-linked copy of a
@@ -216,7 +217,7 @@ public final class CheckpointProvider implements AutoCloseable {
     Kept one = find(id);
     Integer checksum = one.checksums.get(file.name());
     if (checksum == null) {
-      checksum = CheckpointFile.checksum(one.directory.resolve(file.name()));
+      checksum = reading(one, () -> CheckpointFile.checksum(one.directory.resolve(file.name())));
       one.checksums.put(file.name(), checksum);
     }
     touch(one);
@@ -267,12 +268,19 @@ public final class CheckpointProvider implements AutoCloseable {
     SendProgress.Reader reader =
         one.progress.begin(left.stream().mapToLong(Checkpoint.File::bytes).sum());
     boolean isComplete = false;
-    try (InputStream in = Files.newInputStream(one.directory.resolve(file))) {
-      for (byte[] piece = next(in); piece.length > 0; piece = next(in)) {
+    var sent = new CRC32C();
+    try (InputStream in = reading(one, () -> Files.newInputStream(one.directory.resolve(file)))) {
+      for (byte[] piece; (piece = reading(one, () -> next(in))).length > 0; ) {
+        sent.update(piece);
         pieces.take(piece);
         bytesSent.add(piece.length);
         reader.sent(piece.length);
         touch(one);
+      }
+      if (one.checksums.get(file) instanceof Integer told && told != (int) sent.getValue()) {
+        dropIf(one::equals);
+        throw new IOException(
+            "%s of checkpoint %s has changed on disk; open another".formatted(file, id));
       }
       isComplete = true;
       if (left.size() == 1) {
@@ -280,6 +288,20 @@ public final class CheckpointProvider implements AutoCloseable {
       }
     } finally {
       reader.endFile(isComplete);
+    }
+  }
+
+  private interface FileRead<T> {
+    T run() throws IOException;
+  }
+
+  /// A checkpoint that cannot be read is deleted, or its reader would come back to it for ever.
+  private <T> T reading(Kept one, FileRead<T> read) throws IOException {
+    try {
+      return read.run();
+    } catch (IOException e) {
+      dropIf(one::equals);
+      throw e;
     }
   }
 

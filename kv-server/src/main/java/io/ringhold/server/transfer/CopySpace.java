@@ -1,6 +1,9 @@
 package io.ringhold.server.transfer;
 
+import io.ringhold.server.disk.DirectoryTrees;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /// Shares the free space of a node's disk among the copies that it fetches, so that none begins
@@ -48,19 +51,35 @@ public final class CopySpace {
   }
 
   /// Whether so many bytes would fit if no other copy ran.
-  public boolean fitsAlone(long bytes) {
-    return bytes <= freeBytes.getAsLong() - keptFree(false);
+  public boolean fitsAlone(long bytes, boolean mayUseReserve) {
+    return bytes <= freeBytes.getAsLong() - keptFree(mayUseReserve);
+  }
+
+  /// Returns the size of a directory's files without those that have another link, as tables do
+  /// after a split or during a backup. Returns 0 if that cannot be told now.
+  public static long freedByDeleting(Path directory) {
+    try {
+      long bytes = 0;
+      for (Path file : DirectoryTrees.children(directory)) {
+        bytes += Files.getAttribute(file, "unix:nlink").equals(1) ? Files.size(file) : 0;
+      }
+      return bytes;
+    } catch (IOException | UnsupportedOperationException _) {
+      return 0;
+    }
   }
 
   public synchronized boolean isClaimed() {
     return claimedBytes > 0;
   }
 
-  /// Checks that a copy fits beside those that run.
+  /// Checks that a copy fits beside those that run. One that may use the reserve goes before them,
+  /// because a shard waits for it. They stop at their next file if the disk fills up.
   public synchronized void require(Need need, boolean mayUseReserve) throws NoRoom {
     long free = freeBytes.getAsLong();
     long keptFree = keptFree(mayUseReserve);
-    long spare = free - keptFree - claimedBytes;
+    long forOthers = mayUseReserve ? 0 : claimedBytes;
+    long spare = free - keptFree - forOthers;
     if (need.bytesMissing() > spare) {
       throw new NoRoom(
           need,
@@ -71,9 +90,9 @@ public final class CopySpace {
                   mebibytes(need.bytesMissing()),
                   free >> 20,
                   mebibytes(keptFree),
-                  claimedBytes == 0
+                  forOthers == 0
                       ? ""
-                      : " and %d MiB are for other copies".formatted(mebibytes(claimedBytes))));
+                      : " and %d MiB are for other copies".formatted(mebibytes(forOthers))));
     }
   }
 

@@ -22,6 +22,9 @@ public final class SourceChoice {
 
   private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
+  /// A shard that takes no writes meanwhile waits only as long as a restart of the source takes.
+  private static final Duration URGENT_WAIT_MAX = Duration.ofSeconds(20);
+
   /// Since when the attempts have found a partial copy unchanged.
   private record Seen(PartialCopy copy, long sinceNanos) {}
 
@@ -67,6 +70,7 @@ public final class SourceChoice {
     long rate =
         isUrgent || limit <= 0 ? FULL_BYTES_PER_SECOND : Math.min(limit, FULL_BYTES_PER_SECOND);
     Duration fetchAgain = Duration.ofSeconds(bytesArrived).dividedBy(rate);
-    return Comparators.min(fetchAgain.multipliedBy(isUrgent ? 1 : WAIT_FACTOR), WAIT_MAX);
+    return Comparators.min(
+        fetchAgain.multipliedBy(isUrgent ? 1 : WAIT_FACTOR), isUrgent ? URGENT_WAIT_MAX : WAIT_MAX);
   }
 }

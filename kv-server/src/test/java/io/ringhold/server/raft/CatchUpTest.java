@@ -304,7 +304,10 @@ public class CatchUpTest {
 
   private static void assertNothingLeft(TestCluster cluster) throws IOException {
     for (String node : NODES) {
-      assertThat(cluster.home(node).resolve("checkpoints")).isEmptyDirectory();
+      // The receiver tells the source in the background.
+      await()
+          .untilAsserted(
+              () -> assertThat(cluster.home(node).resolve("checkpoints")).isEmptyDirectory());
       assertThat(cluster.home(node).resolve("transfers/shard-000/arrived")).doesNotExist();
       assertThat(cluster.home(node).resolve("transfers/shard-000/commit")).doesNotExist();
     }

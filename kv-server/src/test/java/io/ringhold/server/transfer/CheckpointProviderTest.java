@@ -1,6 +1,7 @@
 package io.ringhold.server.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.disk.DirectoryTrees;
@@ -66,6 +67,29 @@ class CheckpointProviderTest {
     assertKept();
     assertThat(checkpoints.existing("s", 10, "reader")).isEqualTo(id);
     assertThat(checkpoints.use(id)).isEqualTo(before);
+  }
+
+  @Test
+  void oneWhoseFileHasChangedIsDeleted() throws Exception {
+    Checkpoint.File file = checkpoints.use(id).files().getFirst();
+    var _ = checkpoints.describe(id, file);
+    Path directory = DirectoryTrees.children(root.resolve("checkpoints")).getFirst();
+    Files.delete(directory.resolve(file.name()));
+    Files.writeString(directory.resolve(file.name()), "damaged");
+
+    assertThatThrownBy(() -> checkpoints.read(id, file.name(), _ -> {}))
+        .hasMessageContaining("has changed on disk");
+    assertGone();
+  }
+
+  @Test
+  void oneWhoseFileCannotBeReadIsDeleted() throws Exception {
+    Checkpoint.File file = checkpoints.use(id).files().getFirst();
+    Files.delete(
+        DirectoryTrees.children(root.resolve("checkpoints")).getFirst().resolve(file.name()));
+
+    assertThatThrownBy(() -> checkpoints.describe(id, file)).isInstanceOf(IOException.class);
+    assertGone();
   }
 
   @Test

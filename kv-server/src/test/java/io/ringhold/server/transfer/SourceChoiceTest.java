@@ -24,7 +24,8 @@ class SourceChoiceTest {
     "16, 256, false, 64",
     "0, 256, false, 8",
     "16, 16384, false, 300",
-    "16, 256, true, 2"
+    "16, 256, true, 2",
+    "16, 30000, true, 20"
   })
   void itWaitsInProportionToWhatANewStartCosts(
       long limitMib, long arrivedMib, boolean isUrgent, long seconds) {

@@ -482,5 +482,9 @@ public final class ShardStateMachine extends BaseStateMachine
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
     onFailure.accept(cause);
+    // The writer of a leader's log goes on to close that log, and would wait 3 s for its own end.
+    if (failedEntry != null && Thread.currentThread().getName().contains("RaftLogWorker")) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.ringhold.server.raft.replica;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.server.cluster.ReplicaCopy;
 import io.ringhold.server.failure.Causes;
-import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
@@ -15,8 +14,8 @@ import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.server.transfer.SourceChoice;
 import io.ringhold.server.transfer.TransferProgress;
 import io.ringhold.storage.Shard;
-import io.ringhold.storage.ShardStats;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +145,7 @@ final class CheckpointDownloads {
     } catch (CopySpace.NoRoom e) {
       Duration pause = Duration.ofNanos(PAUSE_FACTOR * (System.nanoTime() - beganAtNanos));
       // What has arrived is kept while only other copies are in the way, because those end.
-      if (!goesOn || !options.space().fitsAlone(e.need().bytesMissing())) {
+      if (!goesOn || !options.space().fitsAlone(e.need().bytesMissing(), mayUseReserve)) {
         abandon(shard);
       }
       shortages.put(shard, new Shortage(e.need(), Deadline.in(pause.plus(timing.mendPeriod()))));
@@ -157,7 +156,8 @@ final class CheckpointDownloads {
   /// See [CheckpointStaging#commit]. Until now another attempt could need the source's checkpoint.
   void commit(Download download, Log log, boolean votes) throws IOException {
     staging(download.shard()).commit(download.state().position(), log, votes);
-    options.source().close(download.node(), download.state().id());
+    // The replica is closed meanwhile, and must not wait for another node.
+    Thread.startVirtualThread(() -> options.source().close(download.node(), download.state().id()));
   }
 
   /// Deletes a partial copy, and lets its source free the checkpoint and the log behind it.
@@ -180,11 +180,11 @@ final class CheckpointDownloads {
     if (!(shortages.get(replica.shard()) instanceof Shortage(var need, var trusted))
         || trusted.isOver()
         || space.isClaimed()
-        || space.fitsAlone(need.bytesMissing())) {
+        || space.fitsAlone(need.bytesMissing(), false)) {
       return false;
     }
-    ReplicaReport own = replica.stats().report();
-    long tableBytes = own.store().levels().stream().mapToLong(ShardStats.Level::bytes).sum();
-    return space.fitsAlone(need.bytesTotal() - tableBytes - own.logBytes());
+    Path store = options.root().resolve("shards").resolve(ShardGroup.storeName(replica.shard()));
+    long freed = CopySpace.freedByDeleting(store) + replica.stats().report().logBytes();
+    return space.fitsAlone(need.bytesTotal() - freed, false);
   }
 }

@@ -29,6 +29,7 @@ public record Pause(int shard, boolean writes, Duration begin, List<Part> parts)
     COMMIT,
     REPLAY,
     HANDOVER,
+    SPLIT,
     ADMISSION,
     WRITE_QUEUE,
     PROCESS_STALL,

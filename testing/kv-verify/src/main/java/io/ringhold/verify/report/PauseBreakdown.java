@@ -149,7 +149,12 @@ record PauseBreakdown(
             .filter(replica -> isSilenced(replica, from))
             .map(Changed::process)
             .collect(Collectors.toSet()),
-        stalled);
+        stalled,
+        placements.stream()
+            .anyMatch(one ->
+                one.beginNanos() < to
+                    && one.endNanos() > from
+                    && !one.voters().containsKey(shard)));
   }
 
   /// A node counts as down during a whole fault, also while it is only slow or has recovered.
@@ -168,7 +173,7 @@ record PauseBreakdown(
             .filter(one -> one.endNanos() > slice.beginNanos() && one.endNanos() < slice.endNanos())
             .map(one -> causeOf(one.outcome()))
             .toList();
-    return Stream.of(Cause.ADMISSION, Cause.CONNECTION)
+    return Stream.of(Cause.ADMISSION, Cause.CONNECTION, Cause.SPLIT)
         .filter(cause -> 2 * causes.stream().filter(cause::equals).count() > causes.size())
         .findFirst()
         .orElse(Cause.UNEXPLAINED);
@@ -177,6 +182,7 @@ record PauseBreakdown(
   private static Cause causeOf(Outcome outcome) {
     return switch (outcome instanceof Outcome.Failed failed ? failed.reason() : "") {
       case "OVERLOADED" -> Cause.ADMISSION;
+      case "SHARD_SPLIT" -> Cause.SPLIT;
       case "UNREACHABLE" -> Cause.CONNECTION;
       default -> Cause.UNEXPLAINED;
     };

@@ -20,12 +20,14 @@ import java.util.function.Predicate;
 /// @param silenced the nodes that have logged nothing since a fault took them down, so that their
 ///   last condition may be outdated
 /// @param stalled the processes that stood still
+/// @param isBeingSplitOff whether the cluster document may not have named the shard yet
 record ShardMoment(
     List<Set<String>> voters,
     Outage outage,
     Map<String, Changed> replicas,
     Set<String> silenced,
-    Set<String> stalled) {
+    Set<String> stalled,
+    boolean isBeingSplitOff) {
   record Wait(Cause cause, List<String> nodes) {}
 
   /// The tests go from the most basic need to the least: running processes, open replicas, a
@@ -46,9 +48,12 @@ record ShardMoment(
 
   /// A replica that still follows may be the one whose vote is missing, or a new leader may not
   /// have logged its role yet. So only a replica that says that it hears no leader proves an
-  /// election.
+  /// election. If none does and one is closed, the others still follow that one.
   private Wait election() {
     List<String> electing = running(Condition.ELECTING);
+    if (electing.isEmpty() && !running(Condition.CLOSED).isEmpty()) {
+      return new Wait(Cause.FAILURE_DETECTION, running(Condition.CLOSED));
+    }
     return new Wait(electing.isEmpty() ? Cause.UNEXPLAINED : Cause.ELECTION, electing);
   }
 
@@ -75,7 +80,8 @@ record ShardMoment(
       return Optional.of(new Wait(Cause.FAILURE_DETECTION, List.of(name)));
     }
     Cause cause = stalled.contains(name) ? Cause.PROCESS_STALL : causeOf(leader.condition());
-    return Optional.of(new Wait(cause, List.of(name)));
+    boolean awaitsDocument = cause == Cause.UNEXPLAINED && isBeingSplitOff;
+    return Optional.of(new Wait(awaitsDocument ? Cause.SPLIT : cause, List.of(name)));
   }
 
   private static Cause causeOf(Condition leader) {

@@ -41,6 +41,7 @@ class PauseBreakdownTest {
   private final List<OutageSpan> outages = new ArrayList<>();
   private final List<Operation> operations = new ArrayList<>();
   private Set<Set<String>> voters = Set.of(Set.of("a", "b", "c"));
+  private long splitOffAtMs;
 
   @BeforeEach
   void aLeads() {
@@ -68,8 +69,9 @@ class PauseBreakdownTest {
 
   private List<Part> parts(boolean writes) {
     var placement = new Placement(Map.of(0, voters), Long.MIN_VALUE, Long.MAX_VALUE);
+    var withoutTheShard = new Placement(Map.of(), Long.MIN_VALUE, splitOffAtMs * MILLI);
     List<Part> parts =
-        new PauseBreakdown(List.of(placement), outages, events)
+        new PauseBreakdown(List.of(withoutTheShard, placement), outages, events)
             .parts(new Standstill(0, writes, 1_000 * MILLI, 6_000 * MILLI), operations);
     assertThat(new Pause(0, writes, Duration.ZERO, parts).length()).hasMillis(5_000);
     return parts;
@@ -162,6 +164,23 @@ class PauseBreakdownTest {
     fails(5_000, "TIMEOUT");
     assertThat(words(parts(true)))
         .containsExactly("admission [a] 1000", "commit [a] 1000", "unexplained [a] 3000");
+  }
+
+  @Test
+  void aNewShardWithAReadyLeaderWaitsForTheClusterDocument() {
+    splitOffAtMs = 4_000;
+    logs(500, "a", 1, FIRST_COMMIT);
+    logs(2_000, "a", 1, SERVING);
+    assertThat(words(parts(true)))
+        .containsExactly("first commit [a] 1000", "split [a] 2000", "unexplained [a] 2000");
+  }
+
+  @Test
+  void followersMustNoticeThatTheReplicaOfTheirLeaderHasClosed() {
+    logs(500, "a", 0, Condition.CLOSED);
+    logs(2_000, "b", 1, ELECTING);
+    assertThat(words(parts(true)))
+        .containsExactly("failure detection [a] 1000", "election [b] 4000");
   }
 
   @Test
