@@ -21,10 +21,6 @@ public final class ApplyRateTracker {
 
   static final Duration MEASURED_MAX = Duration.ofSeconds(20);
 
-  /// The pressure of a current follower counts a little less than the leader's own. Otherwise the
-  /// writers would always follow the worst of several replicas that are equally fast.
-  private static final double PRESSURE_ALLOWANCE = 0.1;
-
   private record Sample(long appliedBytes, long atNanos) {}
 
   private final Deque<Sample> samples = new ArrayDeque<>();
@@ -51,13 +47,11 @@ public final class ApplyRateTracker {
   }
 
   /// Returns the limit of a follower that has kept up so far, from the pressure of its store. The
-  /// limit approaches that rate gradually, because a store that has just applied a backlog is under
-  /// full pressure and still fast.
+  /// limit approaches that rate gradually, because a follower can fall a little behind without
+  /// harm.
   public long whileCurrent(double pressure) {
-    double rate = WriteBackpressure.bytesPerSecond(pressure - PRESSURE_ALLOWANCE);
-    return Double.isInfinite(rate)
-        ? NO_LIMIT
-        : Math.max(Math.max(BYTES_PER_SECOND_MIN, (long) rate), writersShare());
+    double rate = WriteBackpressure.followerBytesPerSecond(pressure);
+    return Double.isInfinite(rate) ? NO_LIMIT : Math.max((long) rate, writersShare());
   }
 
   /// Returns 0 if the rate is not known yet.

@@ -23,6 +23,19 @@ public record LogSizes(List<Segment> segments) {
         .orElse(-1);
   }
 
+  /// Returns the end of the oldest segment with which the log has this many bytes, or
+  /// [Long#MAX_VALUE] if it is smaller.
+  public long lastIndexWithin(long bytes) {
+    long sum = 0;
+    for (Segment segment : segments) {
+      sum += segment.bytes();
+      if (sum >= bytes) {
+        return segment.lastIndex();
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
   /// Returns the size of the segments that hold entries after this index.
   public long bytesAfter(long index) {
     return segments.stream()

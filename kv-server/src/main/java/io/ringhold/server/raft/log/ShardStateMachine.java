@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.log;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.Appenders;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -159,6 +162,9 @@ public final class ShardStateMachine extends BaseStateMachine
     if (skips()) {
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     }
+    if (transaction.getServerRole() != RaftPeerRole.LEADER) {
+      pause(WriteBackpressure.followerNanos(store.pressure(), logEntry.getSerializedSize()));
+    }
     writing.lock();
     try {
       LogEntry entry = entryOf(transaction, logEntry);
@@ -204,6 +210,12 @@ public final class ShardStateMachine extends BaseStateMachine
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     } finally {
       writing.unlock();
+    }
+  }
+
+  private static void pause(long nanos) {
+    if (nanos > 0) {
+      Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(nanos));
     }
   }
 

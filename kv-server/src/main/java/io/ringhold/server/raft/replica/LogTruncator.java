@@ -30,6 +30,9 @@ public final class LogTruncator {
   /// The other voters hear of a new checkpoint within this time.
   private static final Duration HOLDS_ARRIVE = Duration.ofSeconds(3);
 
+  /// The thread that deletes segments also writes the log, so gigabytes go in steps of this size.
+  private static final long STEP_BYTES = 256L << 20;
+
   private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
   private record Flushed(long index, long atNanos) {}
@@ -87,7 +90,9 @@ public final class LogTruncator {
                 copyBytes(),
                 budget)
             .truncation();
-    replica.stateMachine().truncateLog(division, truncation.index());
+    replica
+        .stateMachine()
+        .truncateLog(division, Math.min(truncation.index(), sizes.lastIndexWithin(STEP_BYTES)));
     if (truncation.limit() instanceof LogRetention.Limit limit && log.getStartIndex() > first) {
       warn(limit, now);
     }

@@ -86,6 +86,12 @@ class LogRetentionTest {
   }
 
   @Test
+  void aStepOfATruncationEndsWithASegment() {
+    assertThat(SIZES.lastIndexWithin(25 * MIB)).isEqualTo(1_300);
+    assertThat(SIZES.lastIndexWithin(2_000 * MIB)).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
   void theLogsOfANodeGetHalfOfWhatWouldBeSpareWithoutThem() {
     assertThat(new LogLimits(() -> 700 * MIB, 9).budget(300 * MIB))
         .isEqualTo(new LogBudget(500 * MIB, 9));

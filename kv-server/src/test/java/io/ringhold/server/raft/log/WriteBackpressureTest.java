@@ -20,4 +20,14 @@ class WriteBackpressureTest {
   void thePauseGrowsWithPressureAndBytesUpToALimit(double pressure, int kib, long micros) {
     assertThat(WriteBackpressure.nanos(pressure, kib << 10) / 1_000).isEqualTo(micros);
   }
+
+  @Test
+  void aFollowerAppliesSlowerAsItsLevelZeroFillsButNeverStops() {
+    int entry = 256 << 10;
+
+    assertThat(WriteBackpressure.followerNanos(0.55, entry)).isZero();
+    assertThat(WriteBackpressure.followerNanos(0.85, entry)).isBetween(15_000_000L, 16_000_000L);
+    assertThat(WriteBackpressure.followerNanos(1, entry)).isBetween(249_000_000L, 251_000_000L);
+    assertThat(WriteBackpressure.followerNanos(1, 100)).isLessThan(100_000L);
+  }
 }
