@@ -64,7 +64,8 @@ public record LogRetention(
 
   private Truncation atLeast(Truncation truncation, long index, Limit limit) {
     long allowed = Math.min(index, durableIndex);
-    return allowed > truncation.index() ? new Truncation(allowed, limit) : truncation;
+    boolean deletesMore = allowed > truncation.index() && allowed >= Math.max(0, firstIndex);
+    return deletesMore ? new Truncation(allowed, limit) : truncation;
   }
 
   /// Whether the log has all entries after this index.

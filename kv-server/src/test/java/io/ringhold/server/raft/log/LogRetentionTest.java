@@ -45,7 +45,10 @@ class LogRetentionTest {
 
   @Test
   void aReplicaThatWasNotHeardOfMayNeedAllOfIt() {
-    assertThat(withPeersAt(CURRENT, LogRetention.UNKNOWN).index()).isLessThan(1_001);
+    Truncation truncation = withPeersAt(CURRENT, LogRetention.UNKNOWN);
+
+    assertThat(truncation.index()).isLessThan(1_001);
+    assertThat(truncation.limit()).isNull();
   }
 
   @Test
