@@ -303,7 +303,9 @@ public final class Transport implements RpcType {
       }
       MonotonicVoteFile.storeTerm(replica, request.getLeaderTerm());
       long unapplied = request.getEntries(0).getIndex() - replica.getInfo().getLastAppliedIndex();
-      var reply = DuplicateAppendFilter.append(replica, request);
+      var reply =
+          TruncatedVotersRepair.after(
+              DuplicateAppendFilter.append(replica, request), replica, request);
       if (unapplied > 2L * RaftSettings.ENTRIES_PER_SYNC_MAX) {
         // The eviction takes the lock of the log, which a network thread must not wait for.
         var _ =

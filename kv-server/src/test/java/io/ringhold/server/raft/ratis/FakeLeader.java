@@ -99,6 +99,11 @@ final class FakeLeader implements AutoCloseable {
 
   /// Returns when the replica has confirmed this part of the log.
   void replicate(FakeLog log, int first, int last, long committed) throws InterruptedException {
+    requests.onNext(request(log, first, last, committed));
+    assertThat(confirmed()).isEqualTo(first <= last ? last : -1);
+  }
+
+  AppendEntriesRequestProto request(FakeLog log, int first, int last, long committed) {
     var request =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(addressed)
@@ -108,8 +113,7 @@ final class FakeLeader implements AutoCloseable {
     if (first > 0) {
       request.setPreviousLog(TermIndex.valueOf(log.entries().get(first - 1)).toProto());
     }
-    requests.onNext(request.build());
-    assertThat(confirmed()).isEqualTo(first <= last ? last : -1);
+    return request.build();
   }
 
   /// Sends a heartbeat that commits the log up to this index.

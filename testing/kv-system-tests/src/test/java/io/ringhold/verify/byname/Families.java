@@ -98,6 +98,8 @@ public final class Families {
             new Need(Kind.METHODS, log + "Cache", "getLastIndexInClosedSegments"),
             new Need(Kind.FIELDS, log + "Worker", "safeCacheEvictIndex"))
         .forEach(need -> needs.put(need, "LogCacheEvictor"));
+    needs.put(
+        new Need(Kind.METHODS, server + "ServerState", "setRaftConf"), "TruncatedVotersRepair");
     List.of(
             new Need(Kind.FIELDS, server + "RaftServerImpl", "state"),
             new Need(Kind.FIELDS, server + "ServerState", "stateMachineUpdater"),
