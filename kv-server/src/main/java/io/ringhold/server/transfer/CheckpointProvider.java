@@ -270,7 +270,8 @@ public final class CheckpointProvider implements AutoCloseable {
     boolean isComplete = false;
     var sent = new CRC32C();
     try (InputStream in = reading(one, () -> Files.newInputStream(one.directory.resolve(file)))) {
-      for (byte[] piece; (piece = reading(one, () -> next(in))).length > 0; ) {
+      FileRead<byte[]> next = () -> next(in);
+      for (byte[] piece = reading(one, next); piece.length > 0; piece = reading(one, next)) {
         sent.update(piece);
         pieces.take(piece);
         bytesSent.add(piece.length);
@@ -341,7 +342,7 @@ public final class CheckpointProvider implements AutoCloseable {
   }
 
   private synchronized void dropIf(Predicate<Kept> goes) {
-    for (Kept one : kept.values()) {
+    for (Kept one : List.copyOf(kept.values())) {
       if (goes.test(one)) {
         kept.remove(one.id);
         delete(one);

@@ -102,7 +102,7 @@ class CheckpointProviderTest {
 
   @Test
   void aStartOnAFullDiskDeletesIt() throws Exception {
-    freeBytes--;
+    freeBytes = RESERVE_BYTES - 1;
     restart();
     assertGone();
   }
@@ -134,7 +134,7 @@ class CheckpointProviderTest {
 
   @Test
   void anIdleOneGoesWhenTheDiskIsShortOfRoom() throws Exception {
-    freeBytes--;
+    freeBytes = RESERVE_BYTES - 1;
     assertGoesOnceIdle();
   }
 

@@ -99,7 +99,7 @@ final class RingholdCluster implements Cluster {
     grow("add", "--no-wait");
   }
 
-  private void grow(String... lastCommand) throws IOException, InterruptedException {
+  private synchronized void grow(String... lastCommand) throws IOException, InterruptedException {
     while (size < setup.nodes()) {
       size++;
       if (size < setup.nodes()) {

@@ -208,7 +208,7 @@ public final class ElectionPolicy {
     TermIndex last = RaftMemberView.lastEntry(division);
     String orderedBy = leader == null ? replica.view().peerId() : leader;
     boolean stands =
-        last != null && last.getTerm() == term
+        (last != null && last.getTerm() == term)
             ? Transport.orderElection(division, division.getId(), orderedBy, last)
             : PreVoteStarter.start(division, term);
     if (stands) {

@@ -123,6 +123,7 @@ final class AppendEntriesSequencer {
     return request.toBuilder().setLeaderCommit(Math.min(index, request.getLeaderCommit())).build();
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // The replies are compared by identity.
   private CompletableFuture<AppendEntriesReplyProto> handOver(AppendEntriesRequestProto request) {
     if (isClosed) {
       return CompletableFuture.failedFuture(closed());
