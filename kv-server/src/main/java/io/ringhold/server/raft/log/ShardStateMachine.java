@@ -26,7 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -74,6 +73,8 @@ public final class ShardStateMachine extends BaseStateMachine
 
   private volatile @Nullable SnapshotInfo published;
   private ReplayBacklog backlog = new ReplayBacklog();
+  private volatile boolean isElected;
+  private volatile boolean isClosing;
   private volatile boolean flushRequested;
   private volatile boolean rotationRequested;
   private volatile long flushedDeletedBytes;
@@ -162,7 +163,7 @@ public final class ShardStateMachine extends BaseStateMachine
     if (skips()) {
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     }
-    if (transaction.getServerRole() != RaftPeerRole.LEADER) {
+    if (!isElected && !isClosing) {
       pause(WriteBackpressure.followerNanos(store.pressure(), logEntry.getSerializedSize()));
     }
     writing.lock();
@@ -211,6 +212,11 @@ public final class ShardStateMachine extends BaseStateMachine
     } finally {
       writing.unlock();
     }
+  }
+
+  /// Ends the pauses between entries, because Ratis applies the last ones before it closes.
+  public void beginToClose() {
+    isClosing = true;
   }
 
   private static void pause(long nanos) {
@@ -307,9 +313,10 @@ public final class ShardStateMachine extends BaseStateMachine
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-    Level level = member.getPeerId().equals(leader) ? Level.INFO : Level.DEBUG;
+    isElected = member.getPeerId().equals(leader);
+    Level level = isElected ? Level.INFO : Level.DEBUG;
     LOG.log(level, "shard={0} leader={1}", machine.shard(), ShardGroup.nodeOf(leader.toString()));
-    if (member.getPeerId().equals(leader)) {
+    if (isElected) {
       keepOwnVote();
     }
   }

@@ -484,6 +484,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   public void close() {
     proposer.closed();
     commitQueue.close();
+    stateMachine.beginToClose();
     if (view.divisionOrNull() instanceof RaftServer.Division division) {
       ApplyStopper.stopIfBehind(division);
     }
