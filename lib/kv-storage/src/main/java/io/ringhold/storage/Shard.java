@@ -322,10 +322,14 @@ public final class Shard implements AutoCloseable {
     var now = view;
     double active = (double) now.active().bytes() / options.memtableBytesMax();
     double memtables = (now.sealed().size() - 1 + active) / SEALED_MAX;
-    int trigger = options.levelZeroTablesMax();
-    double levelZero = (double) (now.version().level(0).size() - trigger) / (4 * trigger);
     double budget = (double) engine.memtableBytes() / options.memtableBudgetBytes() - 1;
-    return Math.clamp(Math.max(memtables, Math.max(levelZero, budget)), 0, 1);
+    return Math.clamp(Math.max(memtables, Math.max(levelZeroPressure(), budget)), 0, 1);
+  }
+
+  /// Returns the part of [#pressure] that comes from compactions that fall behind, from 0 to 1.
+  public double levelZeroPressure() {
+    int trigger = engine.options().levelZeroTablesMax();
+    return Math.clamp((double) (levelZeroTables() - trigger) / (4 * trigger), 0, 1);
   }
 
   int levelZeroTables() {

@@ -164,7 +164,8 @@ public final class ShardStateMachine extends BaseStateMachine
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     }
     if (!isElected && !isClosing) {
-      pause(WriteBackpressure.followerNanos(store.pressure(), logEntry.getSerializedSize()));
+      pause(
+          WriteBackpressure.followerNanos(store.levelZeroPressure(), logEntry.getSerializedSize()));
     }
     writing.lock();
     try {

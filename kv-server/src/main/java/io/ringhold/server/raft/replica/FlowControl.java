@@ -101,7 +101,7 @@ public final class FlowControl {
     applyRate.sample(replica.stateMachine().appliedBytes(), hasBacklog, System.nanoTime());
     Duration lag = replica.stats().lagTimer().lag();
     return lag != null && lag.compareTo(BEHIND_FROM) <= 0
-        ? applyRate.whileCurrent(replica.pressure())
+        ? applyRate.whileCurrent(replica.store().levelZeroPressure())
         : applyRate.whileBehind();
   }
 
