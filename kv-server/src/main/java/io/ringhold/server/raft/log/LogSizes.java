@@ -45,7 +45,7 @@ public record LogSizes(List<Segment> segments) {
   }
 
   /// Returns the end of the newest segment that is followed by at least this many bytes, or -1.
-  long lastIndexBefore(long bytes) {
+  public long lastIndexBefore(long bytes) {
     long sum = 0;
     for (Segment segment : segments.reversed()) {
       if (sum >= bytes) {

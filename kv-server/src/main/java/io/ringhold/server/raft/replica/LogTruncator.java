@@ -30,6 +30,9 @@ public final class LogTruncator {
   /// The other voters hear of a new checkpoint within this time.
   private static final Duration HOLDS_ARRIVE = Duration.ofSeconds(3);
 
+  /// No more than this is kept for a checkpoint that may not even exist.
+  private static final long UNHEARD_BYTES_MAX = 32L << 20;
+
   /// The thread that deletes segments also writes the log, so gigabytes go in steps of this size.
   private static final long STEP_BYTES = 256L << 20;
 
@@ -41,6 +44,7 @@ public final class LogTruncator {
   private final ReplicaDependencies node;
   private final CatchUpTracker catchUps = new CatchUpTracker();
   private final Deque<Flushed> recentlyFlushed = new ArrayDeque<>();
+  private long bytesAtOpening;
   private long warnedAtNanos = System.nanoTime() - BETWEEN_WARNINGS.toNanos();
   private volatile List<Long> catchingUp = List.of();
   private volatile LogBudget budget = new LogBudget(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -73,9 +77,13 @@ public final class LogTruncator {
     long first = log.getStartIndex();
     List<Long> holds = new ArrayList<>(catchingUp);
     holds().forEach(hold -> holds.add(hold.index()));
+    bytesAtOpening = recentlyFlushed.isEmpty() ? sizes.bytes() : bytesAtOpening;
     long flushedEarlier = flushedEarlier(first, durable, now);
     if (!replica.leads() && keepsLogForAbsent && node.logBytesForAbsentMax() > 0) {
-      holds.add(flushedEarlier);
+      // A log that was long at the opening is kept for a copy, or for a replica that is absent.
+      boolean isLongAtOpening = flushedEarlier == first && bytesAtOpening > LogLimits.BYTES_MIN;
+      long bound = isLongAtOpening ? first : sizes.lastIndexBefore(UNHEARD_BYTES_MAX) + 1;
+      holds.add(Math.max(flushedEarlier, bound));
     }
     // Ratis needs the entry before the next one that it sends, also to a current follower.
     holds.add(durable);
