@@ -121,7 +121,7 @@ final class StoreShell {
   private End stats() {
     ShardStats stats = store.stats();
     long tables = stats.levels().stream().mapToLong(ShardStats.Level::tables).sum();
-    long bytes = stats.levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+    long bytes = stats.tableBytes();
     if (json) {
       console.line(
           Json.object()

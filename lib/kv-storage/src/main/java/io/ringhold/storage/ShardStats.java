@@ -16,4 +16,9 @@ public record ShardStats(
     long bytesWritten) {
 
   public record Level(int tables, long bytes) {}
+
+  /// Returns the size of the tables of all levels.
+  public long tableBytes() {
+    return levels.stream().mapToLong(Level::bytes).sum();
+  }
 }

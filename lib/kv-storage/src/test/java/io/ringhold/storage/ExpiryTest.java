@@ -51,7 +51,7 @@ class ExpiryTest {
   }
 
   private long tableBytes() {
-    return shard.stats().levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+    return shard.stats().tableBytes();
   }
 
   @Test

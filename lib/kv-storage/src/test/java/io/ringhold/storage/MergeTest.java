@@ -97,7 +97,7 @@ class MergeTest {
         background.runAll();
       }
       var stats = shard.stats();
-      long stored = stats.levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+      long stored = stats.tableBytes();
       assertThat(stats.bytesWritten()).isLessThan(3 * stored);
       assertAllThere(shard, 100);
     }

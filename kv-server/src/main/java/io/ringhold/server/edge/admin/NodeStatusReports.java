@@ -151,7 +151,7 @@ final class NodeStatusReports {
             .setLastSequence(report.lastSequence())
             .setLogBytes(report.logBytes())
             .setTableBytes(
-                report.store().levels().stream().mapToLong(ShardStats.Level::bytes).sum())
+                report.store().tableBytes())
             .setTables(report.store().levels().stream().mapToInt(ShardStats.Level::tables).sum())
             .setMemtableBytes(report.store().memtableBytes())
             .addAllVoters(report.voters())

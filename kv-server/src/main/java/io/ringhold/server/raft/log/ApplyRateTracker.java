@@ -51,7 +51,7 @@ public final class ApplyRateTracker {
   /// harm.
   public long whileCurrent(double pressure) {
     double rate = WriteBackpressure.followerBytesPerSecond(pressure);
-    return Double.isInfinite(rate) ? NO_LIMIT : Math.max((long) rate, writersShare());
+    return Double.isInfinite(rate) ? NO_LIMIT : Math.max(Math.round(rate), writersShare());
   }
 
   /// Returns 0 if the rate is not known yet.

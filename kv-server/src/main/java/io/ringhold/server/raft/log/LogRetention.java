@@ -44,13 +44,13 @@ public record LogRetention(
     long unneeded = durableIndex;
     for (long index : peerIndexes) {
       // A replica that the log no longer reaches has to copy the shard in any case.
-      if (index <= 0 || reaches(index)) {
+      if (index <= 0 || reaches(firstIndex, index)) {
         unneeded = Math.min(unneeded, index - ENTRIES_KEPT_FOR_PEERS);
       }
     }
     long unheld = durableIndex;
     for (long index : holds) {
-      if (reaches(index)) {
+      if (reaches(firstIndex, index)) {
         // Ratis appends nothing to a replica whose last entry is the one right before its log.
         unheld = Math.min(unheld, index - 1);
       }
@@ -68,8 +68,8 @@ public record LogRetention(
     return deletesMore ? new Truncation(allowed, limit) : truncation;
   }
 
-  /// Whether the log has all entries after this index.
-  public boolean reaches(long index) {
+  /// Whether a log that begins at `firstIndex` has all entries after `index`.
+  public static boolean reaches(long firstIndex, long index) {
     return index + 1 >= firstIndex;
   }
 }

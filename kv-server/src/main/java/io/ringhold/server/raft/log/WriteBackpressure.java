@@ -18,7 +18,7 @@ public final class WriteBackpressure {
   /// would always follow the worst of several replicas that are equally fast.
   private static final double FOLLOWER_ALLOWANCE = 0.1;
 
-  /// A replica that closes waits for this time.
+  /// A pause is not interrupted, so a replica that closes or is elected may wait for this time.
   private static final long FOLLOWER_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
   private WriteBackpressure() {}

@@ -1,5 +1,7 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.server.raft.log.LogRetention;
+import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.collect.Maps;
 import io.ringhold.server.raft.group.PeerBacklogs;
 import io.ringhold.server.raft.group.ReplicaBacklog;
@@ -31,13 +33,11 @@ public final class FlowControl {
   /// A report passes two periodic tasks and a poll before the leader acts on it.
   private static final Duration REPORT_TAKES = Duration.ofSeconds(3);
 
-  private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
-
   private final Replica replica;
   private final PeerBacklogs peers;
   private final WriteThrottle throttle = new WriteThrottle(System::nanoTime);
   private final ApplyRateTracker applyRate = new ApplyRateTracker();
-  private long warnedAtNanos = System.nanoTime() - BETWEEN_WARNINGS.toNanos();
+  private final RateLimiter oneWarningAMinute = RateLimiter.create(1.0 / 60);
 
   FlowControl(Replica replica, PeerBacklogs peers) {
     this.replica = replica;
@@ -88,7 +88,7 @@ public final class FlowControl {
     for (LogHold hold : replica.truncator().holds().toList()) {
       // Slower writes cannot help a copy that is not advancing, or whose log is gone already.
       if (hold.remaining() instanceof Duration remaining
-          && hold.index() + 1 >= log.getStartIndex()) {
+          && LogRetention.reaches(log.getStartIndex(), hold.index())) {
         var held = new LogBudget(sizes.bytesAfter(hold.index()), log.getNextIndex() - hold.index());
         limits.add(WriteLimit.untilCopyEnds(budget, held, remaining));
       }
@@ -120,9 +120,7 @@ public final class FlowControl {
   }
 
   private void warnIfSlowed() {
-    long now = System.nanoTime();
-    if (slowedBecause() instanceof String why && now - warnedAtNanos > BETWEEN_WARNINGS.toNanos()) {
-      warnedAtNanos = now;
+    if (slowedBecause() instanceof String why && oneWarningAMinute.tryAcquire()) {
       LOG.log(
           Logger.Level.WARNING, "shard={0} writes are slowed, because {1}", replica.shard(), why);
     }

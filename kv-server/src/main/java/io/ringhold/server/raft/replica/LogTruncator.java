@@ -1,5 +1,7 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.server.raft.log.FollowerLogHold;
+import com.google.common.util.concurrent.RateLimiter;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.CatchUpTracker;
 import io.ringhold.server.raft.log.LogBudget;
@@ -27,25 +29,14 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogTruncator {
   private static final Logger LOG = System.getLogger(LogTruncator.class.getName());
 
-  /// The other voters hear of a new checkpoint within this time.
-  private static final Duration HOLDS_ARRIVE = Duration.ofSeconds(3);
-
-  /// No more than this is kept for a checkpoint that may not even exist.
-  private static final long UNHEARD_BYTES_MAX = 32L << 20;
-
   /// The thread that deletes segments also writes the log, so gigabytes go in steps of this size.
   private static final long STEP_BYTES = 256L << 20;
-
-  private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
-
-  private record Flushed(long index, long atNanos) {}
 
   private final Replica replica;
   private final ReplicaDependencies node;
   private final CatchUpTracker catchUps = new CatchUpTracker();
-  private final Deque<Flushed> recentlyFlushed = new ArrayDeque<>();
-  private long bytesAtOpening;
-  private long warnedAtNanos = System.nanoTime() - BETWEEN_WARNINGS.toNanos();
+  private final FollowerLogHold followerHold = new FollowerLogHold();
+  private final RateLimiter oneWarningAMinute = RateLimiter.create(1.0 / 60);
   private volatile List<Long> catchingUp = List.of();
   private volatile LogBudget budget = new LogBudget(Long.MAX_VALUE, Long.MAX_VALUE);
   private volatile boolean keepsLogForAbsent = true;
@@ -77,13 +68,9 @@ public final class LogTruncator {
     long first = log.getStartIndex();
     List<Long> holds = new ArrayList<>(catchingUp);
     holds().forEach(hold -> holds.add(hold.index()));
-    bytesAtOpening = recentlyFlushed.isEmpty() ? sizes.bytes() : bytesAtOpening;
-    long flushedEarlier = flushedEarlier(first, durable, now);
+    long asFollower = followerHold.index(sizes, first, durable, now);
     if (!replica.leads() && keepsLogForAbsent && node.logBytesForAbsentMax() > 0) {
-      // A log that was long at the opening is kept for a copy, or for a replica that is absent.
-      boolean isLongAtOpening = flushedEarlier == first && bytesAtOpening > LogLimits.BYTES_MIN;
-      long bound = isLongAtOpening ? first : sizes.lastIndexBefore(UNHEARD_BYTES_MAX) + 1;
-      holds.add(Math.max(flushedEarlier, bound));
+      holds.add(asFollower);
     }
     // Ratis needs the entry before the next one that it sends, also to a current follower.
     holds.add(durable);
@@ -101,24 +88,9 @@ public final class LogTruncator {
     replica
         .stateMachine()
         .truncateLog(division, Math.min(truncation.index(), sizes.lastIndexWithin(STEP_BYTES)));
-    if (truncation.limit() instanceof LogRetention.Limit limit && log.getStartIndex() > first) {
-      warn(limit, now);
+    if (truncation.limit() instanceof LogRetention.Limit limit && log.getStartIndex() > first && oneWarningAMinute.tryAcquire()) {
+      warn(limit);
     }
-  }
-
-  /// Returns the index from which a follower keeps its log for a checkpoint of the leader that it
-  /// has not heard of yet. Just after its opening it knows of none, and keeps the whole log.
-  private long flushedEarlier(long firstIndex, long durableIndex, long nowNanos) {
-    if (recentlyFlushed.isEmpty()) {
-      recentlyFlushed.add(new Flushed(firstIndex, nowNanos));
-    }
-    recentlyFlushed.add(new Flushed(durableIndex, nowNanos));
-    Flushed earlier = recentlyFlushed.removeFirst();
-    while (nowNanos - recentlyFlushed.getFirst().atNanos() > HOLDS_ARRIVE.toNanos()) {
-      earlier = recentlyFlushed.removeFirst();
-    }
-    recentlyFlushed.addFirst(earlier);
-    return earlier.index();
   }
 
   /// Includes the replicas that are joining, and those that this one has not heard of.
@@ -133,7 +105,7 @@ public final class LogTruncator {
 
   private long copyBytes() {
     long tables =
-        replica.store().stats().levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+        replica.store().stats().tableBytes();
     return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, tables));
   }
 
@@ -155,11 +127,7 @@ public final class LogTruncator {
     return node.checkpoints().holds(ShardGroup.storeName(replica.shard()));
   }
 
-  private void warn(LogRetention.Limit limit, long nowNanos) {
-    if (nowNanos - warnedAtNanos < BETWEEN_WARNINGS.toNanos()) {
-      return;
-    }
-    warnedAtNanos = nowNanos;
+  private void warn(LogRetention.Limit limit) {
     String why =
         switch (limit) {
           case COST_OF_A_COPY -> "they had become larger than a copy of the shard";

@@ -1,5 +1,7 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.server.transfer.CopySpace;
+import com.google.common.util.concurrent.RateLimiter;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -40,6 +42,7 @@ final class ReplicaCatchUp implements AutoCloseable {
   private final Consumer<Replica> flush;
   private final FetchUrgency urgency;
   private final Timing timing;
+  private final RateLimiter oneWarningAMinute = RateLimiter.create(1.0 / 60);
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
 
   /// Those for which a newer state is on its way. Two would share one directory.
@@ -281,8 +284,10 @@ final class ReplicaCatchUp implements AutoCloseable {
 
   /// Ratis would ask again at once, and again.
   private void tryLater(Replica replica, Exception why, CompletableFuture<TermIndex> answer) {
+    // A lack of room lasts until somebody acts, and `kv health` shows it for each shard.
+    boolean isRepeated = why instanceof CopySpace.NoRoom && !oneWarningAMinute.tryAcquire();
     LOG.log(
-        Level.WARNING,
+        isRepeated ? Level.DEBUG : Level.WARNING,
         "shard={0} its state could not be fetched, trying again: {1}",
         replica.shard(),
         Causes.message(why));

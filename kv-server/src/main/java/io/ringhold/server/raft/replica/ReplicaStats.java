@@ -110,7 +110,7 @@ public final class ReplicaStats {
           (_, index) -> Math.max(index, info.getCommitIndex()));
     }
     RaftLog log = division.getRaftLog();
-    long tables = store.levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+    long tables = store.tableBytes();
     Map<String, Long> missing = new HashMap<>();
     reached.forEach((peer, index) -> {
       long ofLog =

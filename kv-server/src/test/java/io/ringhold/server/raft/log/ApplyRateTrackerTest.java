@@ -62,7 +62,7 @@ class ApplyRateTrackerTest {
   void aCurrentFollowerAsksForSlowerWritesBeforeItsStoreStops() {
     assertThat(tracker.whileCurrent(0.55)).isEqualTo(NO_LIMIT);
     assertThat(tracker.whileCurrent(0.85)).isBetween(15 * MIB, 17 * MIB);
-    assertThat(tracker.whileCurrent(1)).isBetween(BYTES_PER_SECOND_MIN - 1, 2 * MIB);
+    assertThat(tracker.whileCurrent(1)).isBetween(BYTES_PER_SECOND_MIN, 2 * MIB);
   }
 
   @Test

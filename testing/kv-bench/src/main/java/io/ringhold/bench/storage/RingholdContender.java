@@ -135,7 +135,7 @@ final class RingholdContender implements Contender {
 
   @Override
   public long diskBytes() {
-    return shard.stats().levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+    return shard.stats().tableBytes();
   }
 
   @Override

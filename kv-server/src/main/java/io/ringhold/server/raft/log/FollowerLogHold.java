@@ -1,0 +1,39 @@
+package io.ringhold.server.raft.log;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Decides how much log a follower keeps for a checkpoint of its leader that it has not heard of
+/// yet. If the follower is elected, the replica that copies that checkpoint needs the log behind
+/// it. Only one thread at a time may use this class.
+public final class FollowerLogHold {
+  /// The other voters hear of a new checkpoint within this time.
+  static final Duration NEWS_TAKES = Duration.ofSeconds(3);
+
+  /// No more than this is kept for a checkpoint that may not even exist.
+  static final long BYTES_MAX = 32L << 20;
+
+  private record Flushed(long index, long atNanos) {}
+
+  private final Deque<Flushed> recentlyFlushed = new ArrayDeque<>();
+  private boolean wasLongAtOpening;
+
+  /// Returns the index from which the log is kept.
+  public long index(LogSizes sizes, long firstIndex, long durableIndex, long nowNanos) {
+    if (recentlyFlushed.isEmpty()) {
+      wasLongAtOpening = sizes.bytes() > LogLimits.BYTES_MIN;
+      recentlyFlushed.add(new Flushed(firstIndex, nowNanos));
+    }
+    recentlyFlushed.add(new Flushed(durableIndex, nowNanos));
+    Flushed earlier = recentlyFlushed.removeFirst();
+    while (nowNanos - recentlyFlushed.getFirst().atNanos() > NEWS_TAKES.toNanos()) {
+      earlier = recentlyFlushed.removeFirst();
+    }
+    recentlyFlushed.addFirst(earlier);
+    // A log that was long at the opening had been kept for a copy, or for an absent replica.
+    return wasLongAtOpening && earlier.index() == firstIndex
+        ? firstIndex
+        : Math.max(earlier.index(), sizes.lastIndexBefore(BYTES_MAX) + 1);
+  }
+}
