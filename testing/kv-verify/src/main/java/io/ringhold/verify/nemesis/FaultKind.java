@@ -26,16 +26,18 @@ public enum FaultKind {
   OVERLOAD,
   SPLIT,
   GROW,
-  REPLICAS;
+  REPLICAS,
+  LAG,
+  FULL;
 
-  /// Kinds that split shards. See [io.ringhold.verify.check.HistoryCheck#acrossSplits] for what is
-  /// not looked at then.
+  /// The kinds that split shards. [io.ringhold.verify.check.HistoryCheck#acrossSplits] says what
+  /// cannot be checked after a split.
   public static final Set<FaultKind> SPLITTING =
       Collections.unmodifiableSet(EnumSet.of(SPLIT, GROW));
 
   /// Whether `--nemesis all` includes this kind.
   public boolean isPartOfAll() {
-    return this != REPLICAS && !SPLITTING.contains(this);
+    return this != REPLICAS && this != LAG && this != FULL && !SPLITTING.contains(this);
   }
 
   public String word() {

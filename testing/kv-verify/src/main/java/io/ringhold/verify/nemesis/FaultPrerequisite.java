@@ -6,19 +6,19 @@ import java.util.function.BooleanSupplier;
 
 /// A prerequisite of some kinds of faults, such as root, libfaketime or a minimum number of nodes.
 ///
-/// @param otherwise for a person: what is missing when it is not met
+/// @param otherwise tells the user what is missing if the prerequisite is not met
 /// @param met may start programs to find out
 public record FaultPrerequisite(Set<FaultKind> of, String otherwise, BooleanSupplier met) {
-  /// For a cluster that this user starts on this machine.
+  /// Returns the prerequisites of a cluster that this user starts on this machine.
   public static List<FaultPrerequisite> here(int nodes) {
     Set<FaultKind> network =
-        Set.of(FaultKind.PARTITION, FaultKind.LOSS, FaultKind.SLOW, FaultKind.REOPEN);
+        Set.of(FaultKind.PARTITION, FaultKind.LOSS, FaultKind.SLOW, FaultKind.REOPEN, FaultKind.LAG);
     return List.of(
         new FaultPrerequisite(network, "network faults need 2 nodes or more", () -> nodes >= 2),
         new FaultPrerequisite(
             network, NetworkNamespaces.howToGetThem(), NetworkNamespaces::arePossible),
         new FaultPrerequisite(
-            Set.of(FaultKind.SETBACK),
+            Set.of(FaultKind.SETBACK, FaultKind.FULL),
             "a disk can be replaced only with 3 nodes or more",
             () -> nodes >= 3),
         new FaultPrerequisite(
@@ -26,7 +26,7 @@ public record FaultPrerequisite(Set<FaultKind> of, String otherwise, BooleanSupp
             "5 replicas need 5 nodes or more",
             () -> nodes >= ReplicationFaults.NODES_MIN),
         new FaultPrerequisite(
-            Set.of(FaultKind.POWER), PowerCutDisks.howToGetThem(), PowerCutDisks::arePossible),
+            Set.of(FaultKind.POWER, FaultKind.FULL), PowerCutDisks.howToGetThem(), PowerCutDisks::arePossible),
         new FaultPrerequisite(
             Set.of(FaultKind.CLOCK), FaketimeClocks.howToGetThem(), FaketimeClocks::arePossible),
         new FaultPrerequisite(

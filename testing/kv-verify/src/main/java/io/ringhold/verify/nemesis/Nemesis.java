@@ -1,5 +1,6 @@
 package io.ringhold.verify.nemesis;
 
+import java.util.stream.Stream;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.ringhold.client.KvClient;
@@ -35,10 +36,11 @@ public final class Nemesis implements AutoCloseable {
   private static final int CLOCK_REST_MILLIS_MAX = 6_500;
   private static final int REOPEN_REST_MILLIS_MAX = 20_000;
   private static final int SESSIONS_REST_MILLIS_MAX = 15_000;
+  private static final int CATCH_UP_REST_MILLIS = 120_000;
   private static final int OVERLOAD_REST_MILLIS_MIN = 20_000;
   private static final int OVERLOAD_REST_MILLIS_MAX = 60_000;
 
-  /// Before the first fault of a kind, so that short runs have one of each.
+  /// The longest rest before the first fault of a kind, so that short runs have one of each.
   private static final int FIRST_REST_MILLIS_MAX = 500;
 
   /// A run that has this much time for each fault of a thread must have played them all. That
@@ -46,8 +48,8 @@ public final class Nemesis implements AutoCloseable {
   /// in which no other node is killed.
   private static final Duration TIME_FOR_EACH = Duration.ofMinutes(2);
 
-  /// What is broken off sooner may not even have begun to harm: a clock that is set is seen after a
-  /// second, and a leader must be silent for some before it is replaced.
+  /// A fault that is broken off sooner may have had no effect. A changed clock is noticed after a
+  /// second, and a leader must be silent for several seconds before it is replaced.
   private static final Duration SHOWS_SOMETHING = Duration.ofSeconds(5);
 
   // Kills and cuts come in storms. In between shards serve, so that the next storm meets operations
@@ -55,7 +57,7 @@ public final class Nemesis implements AutoCloseable {
   private static final long STORM_MILLIS = 39_000;
   private static final long CALM_MILLIS = 22_000;
 
-  /// A fault that a run has in mind.
+  /// A fault that a run intends to inject.
   ///
   /// @param kind one of [FaultKind], in words
   /// @param due the run is long enough for it
@@ -72,7 +74,7 @@ public final class Nemesis implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final long createdAtNanos = System.nanoTime();
 
-  /// Not interrupted: a change of the cluster that was begun is brought to its end.
+  /// These threads are not interrupted, so a change of the cluster that has begun is finished.
   private final List<Thread> uninterruptedThreads = new ArrayList<>();
 
   private final List<Intended> intended = new ArrayList<>();
@@ -166,6 +168,15 @@ public final class Nemesis implements AutoCloseable {
           random -> random.nextInt(REOPEN_REST_MILLIS_MAX),
           seed + 6);
     }
+    var catchUps = new CatchUpFaults(changeClient, admin, victims, log, history);
+    add(
+        uninterruptedThreads,
+        Stream.concat(
+                Stream.ofNullable(network).map(catchUps::slowFollower),
+                Stream.ofNullable(disks).map(catchUps::copyWithoutRoom))
+            .toList(),
+        _ -> CATCH_UP_REST_MILLIS,
+        seed + 8);
   }
 
   private void addStormy(List<Fault> faults, int restMillisMax, long seed) {
@@ -262,8 +273,8 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  /// Faults that the cluster did not bring to an end, though all its nodes ran and were connected,
-  /// and disks that voted after they were set back.
+  /// Returns the changes that the cluster did not finish, though all its nodes ran and were
+  /// connected, and the disks that voted after they were set back.
   public List<Violation> violations() {
     return List.copyOf(violations);
   }
@@ -278,22 +289,21 @@ public final class Nemesis implements AutoCloseable {
     isOvertime = true;
   }
 
-  /// From any thread: [#stop] waits only a few seconds more for faults that do not end.
+  /// Makes [#stop] wait only a few seconds more for unfinished faults. Any thread may call it.
   public void hurry() {
     waiter.hurry();
   }
 
-  /// Faults that could not be inflicted or healed: the run does not show what it was meant to show.
+  /// Returns the faults that could not be injected or healed. Any of them makes the run void.
   public List<String> failures() {
     return List.copyOf(failures);
   }
 
-  /// All faults that this run has in mind.
   public List<Intended> intended() {
     return List.copyOf(intended);
   }
 
-  /// What the cluster said of itself all the time.
+  /// Returns the states of the cluster that were polled during the run.
   public List<PlacementRecorder.StateSample> samples() {
     return placements.samples();
   }
@@ -330,7 +340,7 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  /// But those that a fault has: it starts them itself.
+  /// Starts all stopped nodes, except those that a running fault has claimed and will start.
   private void startAll() {
     for (ServerProcess node : cluster.nodes()) {
       Optional<VictimPicker.Claim> free = victims.of(node);

@@ -134,6 +134,20 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     in(homeOf(node), "tc qdisc replace dev eth0 root tbf " + limit);
   }
 
+  /// Limits the rate at which a node receives, until [#healIncoming].
+  void slowIncoming(ServerProcess node, int kilobitsPerSecond) throws IOException {
+    String limit = "tbf rate " + kilobitsPerSecond + "kbit burst 256kb latency 50ms";
+    queueIncoming(node, limit);
+  }
+
+  void healIncoming(ServerProcess node) throws IOException {
+    queueIncoming(node, "pfifo");
+  }
+
+  private void queueIncoming(ServerProcess node, String discipline) throws IOException {
+    Shell.run(("tc qdisc replace dev " + veth(homeOf(node)) + " root " + discipline).split(" ", -1));
+  }
+
   private int homeOf(ServerProcess node) {
     return places.stream().map(Place::host).toList().indexOf(node.host());
   }

@@ -34,14 +34,17 @@ public final class PowerCutDisks implements NodeEnvironment {
   private static final List<String> LAUNCHER =
       List.of("unshare", "--mount", "sh", "-c", START, "start");
 
-  /// Stops the processes and, before a sync that is under way gets any further, their disks:
-  /// EXT4_IOC_SHUTDOWN without a last flush.
+  /// This script stops the processes. Before a running sync gets any further, it shuts their disks
+  /// down with EXT4_IOC_SHUTDOWN, which does not flush.
   private static final String CUT =
       """
       my @disks = map { open my $disk, '<', $_ or die "$_: $!"; $disk } @ARGV;
       kill STOP => map m{^/proc/(\\d+)/}, @ARGV;
       for (@disks) { ioctl $_, 0x8004587d, my $how = pack('L', 2) or die "shutdown: $!" }
       """;
+
+  /// The default of the setting `ringhold.disk-free-mib-min`.
+  private static final long RESERVE_BYTES = 256L << 20;
 
   private final NodeEnvironment base;
 
@@ -68,12 +71,11 @@ public final class PowerCutDisks implements NodeEnvironment {
     }
   }
 
-  /// What to do where it may not.
+  /// Returns what this process lacks if it cannot make such disks.
   public static String howToGetThem() {
     return "it needs root, perl, and ext4 on a loop device";
   }
 
-  /// @param base where the nodes live
   public static PowerCutDisks over(NodeEnvironment base) {
     return new PowerCutDisks(base);
   }
@@ -91,6 +93,26 @@ public final class PowerCutDisks implements NodeEnvironment {
     } finally {
       nodes.forEach(ServerProcess::killAtOnce);
     }
+  }
+
+  /// Fills the disk of a running node until only these bytes are free above the node's reserve.
+  void fill(ServerProcess node, long spareBytes) throws IOException {
+    Path filler = fillerOf(node);
+    String[] blocks =
+        Shell.run("stat", "-f", "-c", "%a %S", filler.resolveSibling(".").toString())
+            .strip()
+            .split(" ", -1);
+    long free = Long.parseLong(blocks[0]) * Long.parseLong(blocks[1]);
+    Shell.run("fallocate", "-l", Long.toString(free - RESERVE_BYTES - spareBytes), filler.toString());
+  }
+
+  void unfill(ServerProcess node) throws IOException {
+    Files.deleteIfExists(fillerOf(node));
+  }
+
+  /// The directory exists only on the node's own disk, so the disk of this machine is never filled.
+  private static Path fillerOf(ServerProcess node) {
+    return seenBy(node.pid(), node.dataDirectory()).resolve("lost+found/filler");
   }
 
   static Path seenBy(long pid, Path directory) {

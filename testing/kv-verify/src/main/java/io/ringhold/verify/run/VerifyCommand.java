@@ -108,7 +108,7 @@ final class VerifyCommand implements Callable<Integer> {
         "kill, power, pause, partition, loss, slow, wipe, setback, membership, reopen, disk,",
         "clock, sessions, overload;",
         "all: those of these that are possible here; none: no faults;",
-        "split, grow and replicas, which are not part of all.",
+        "split, grow, replicas, lag and full, which are not part of all.",
         "A kind that you name must take place, or the run is VOID.",
         "Default: kill and pause, and as root also partition, loss and slow."
       })

@@ -1,0 +1,160 @@
+package io.ringhold.verify.nemesis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.Condition;
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.verify.ServerProcess;
+import io.ringhold.verify.history.Action;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.workload.OperationRecorder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// Faults that make it hard for a follower to catch up: it receives more slowly than its shard is
+/// written, or its disk has no room for a copy. The workloads write too little for either, so these
+/// faults write large values into a keyspace of their own.
+record CatchUpFaults(
+    KvClient client,
+    RetryingAdmin admin,
+    VictimPicker victims,
+    FaultLog log,
+    Consumer<Operation> history) {
+  private static final String KEYSPACE = "catch-up";
+  private static final int VALUE_BYTES = 512 << 10;
+
+  /// This number lies between those of [SessionFaults] and those of [OverloadFaults].
+  private static final int PROCESS = -50;
+
+  /// The follower receives half as much as the fault tries to write.
+  private static final int SLOW_KILOBITS_PER_SECOND = 32_000;
+
+  private static final Duration BETWEEN_WRITES = Duration.ofMillis(60);
+  private static final Duration WRITING_MAX = Duration.ofSeconds(25);
+
+  /// The shard gets this many values, and the disk keeps room for half of them. So the copy fits
+  /// only in the place of the stale replica.
+  private static final int STORED_VALUES = 16;
+
+  /// These writes make the log longer than any node keeps it for a small shard.
+  private static final int MISSED_WRITES = 160;
+
+  /// A node checks every 10 s whether it should give up a stale replica.
+  private static final Duration FULL_FOR = Duration.ofSeconds(20);
+
+  Fault slowFollower(NetworkNamespaces network) {
+    return fault(
+        FaultKind.LAG,
+        "slow follower",
+        (node, tag, random) -> {
+          try {
+            network.slowIncoming(node, SLOW_KILOBITS_PER_SECOND);
+            write(tag, 1, Integer.MAX_VALUE, random);
+          } finally {
+            network.healIncoming(node);
+          }
+        });
+  }
+
+  Fault copyWithoutRoom(PowerCutDisks disks) {
+    return fault(
+        FaultKind.FULL,
+        "copy without room",
+        (node, tag, random) -> {
+          write(tag, STORED_VALUES, 3 * STORED_VALUES, random);
+          try {
+            node.freeze();
+            disks.fill(node, (long) STORED_VALUES * VALUE_BYTES / 2);
+            write(tag, 1, MISSED_WRITES, random);
+            node.thaw();
+            Thread.sleep(FULL_FOR);
+          } finally {
+            node.thaw();
+            disks.unfill(node);
+          }
+        });
+  }
+
+  private interface Injection {
+    /// @param tag puts keys into a shard of which the node is a follower
+    void run(ServerProcess node, String tag, Random random)
+        throws IOException, InterruptedException;
+  }
+
+  private Fault fault(FaultKind kind, String name, Injection injection) {
+    return new Fault(
+        kind,
+        name,
+        1,
+        (fault, random) -> {
+          createKeyspace();
+          try (var victim = admin.pick(() -> victims.any(random))) {
+            ServerProcess node = victim.node();
+            admin.untilAll(node.name() + " to be ready", List.of(node), ServerProcess::isReady);
+            if (tagFollowedBy(node).orElse(null) instanceof String tag) {
+              try (var _ = log.begin(fault, node.name(), Outage.of(node))) {
+                injection.run(node, tag, random);
+                admin.awaitWhole(node);
+                admin.untilAll(node.name() + " to catch up", List.of(node), ServerProcess::isReady);
+              }
+            }
+          }
+        });
+  }
+
+  private void createKeyspace() throws InterruptedException {
+    admin.change(
+        "the creation of keyspace " + KEYSPACE,
+        epoch ->
+            admin.state().keyspaces().stream().anyMatch(known -> known.name().equals(KEYSPACE))
+                ? epoch
+                : admin.forChanges().createKeyspace(KEYSPACE, Keyspace.Limits.UNCHANGED, epoch));
+  }
+
+  private Optional<String> tagFollowedBy(ServerProcess node) {
+    try {
+      ClusterMap map = client.clusterMap();
+      return IntStream.range(0, 100)
+          .mapToObj(number -> "{" + number + "}")
+          .filter(tag ->
+              map.shards().get(map.shardOf(tag.getBytes(UTF_8))) instanceof ClusterMap.Shard shard
+                  && shard.replicas().contains(node.name())
+                  && !node.name().equals(shard.leader()))
+          .findFirst();
+    } catch (KvException _) {
+      return Optional.empty(); // No node answers now, and the fault is drawn again.
+    }
+  }
+
+  /// Overwrites the keys in turn, until so many writes have succeeded or [#WRITING_MAX] is over.
+  private void write(String tag, int keys, int writes, Random random) throws InterruptedException {
+    var recorder = new OperationRecorder(PROCESS, history);
+    byte[] value = new byte[VALUE_BYTES];
+    long endNanos = System.nanoTime() + WRITING_MAX.toNanos();
+    for (int done = 0; done < writes && System.nanoTime() - endNanos < 0; ) {
+      long nextNanos = System.nanoTime() + BETWEEN_WRITES.toNanos();
+      byte[] key = (tag + done % keys).getBytes(UTF_8);
+      random.nextBytes(value);
+      if (recorder.record(null, new Action.Filler(1), () -> put(key, value))
+          instanceof Outcome.Ok) {
+        done++;
+      }
+      Thread.sleep(Duration.ofNanos(nextNanos - System.nanoTime()));
+    }
+  }
+
+  private Outcome put(byte[] key, byte[] value) {
+    var written = client.put(KEYSPACE, key, value, Condition.NONE);
+    List<Long> firstAndLast = List.of(written.version(), written.version());
+    return new Outcome.Ok(written.receipt(), firstAndLast, List.of());
+  }
+}
