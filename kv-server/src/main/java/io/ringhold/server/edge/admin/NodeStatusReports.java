@@ -150,8 +150,7 @@ final class NodeStatusReports {
             .setFlushedIndex(report.flushed().index())
             .setLastSequence(report.lastSequence())
             .setLogBytes(report.logBytes())
-            .setTableBytes(
-                report.store().tableBytes())
+            .setTableBytes(report.store().tableBytes())
             .setTables(report.store().levels().stream().mapToInt(ShardStats.Level::tables).sum())
             .setMemtableBytes(report.store().memtableBytes())
             .addAllVoters(report.voters())

@@ -1,13 +1,13 @@
 package io.ringhold.server.raft.replica;
 
-import io.ringhold.server.raft.log.LogRetention;
-import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.RateLimiter;
 import io.ringhold.server.raft.group.PeerBacklogs;
 import io.ringhold.server.raft.group.ReplicaBacklog;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.ApplyRateTracker;
 import io.ringhold.server.raft.log.LogBudget;
+import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.log.LogSizes;
 import io.ringhold.server.raft.log.WriteLimit;
 import io.ringhold.server.raft.log.WriteThrottle;

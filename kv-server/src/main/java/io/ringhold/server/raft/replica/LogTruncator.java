@@ -1,21 +1,17 @@
 package io.ringhold.server.raft.replica;
 
-import io.ringhold.server.raft.log.FollowerLogHold;
 import com.google.common.util.concurrent.RateLimiter;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.CatchUpTracker;
+import io.ringhold.server.raft.log.FollowerLogHold;
 import io.ringhold.server.raft.log.LogBudget;
 import io.ringhold.server.raft.log.LogLimits;
 import io.ringhold.server.raft.log.LogRetention;
 import io.ringhold.server.raft.log.LogSizes;
 import io.ringhold.server.transfer.LogHold;
-import io.ringhold.storage.ShardStats;
 import java.io.IOException;
 import java.lang.System.Logger;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +84,9 @@ public final class LogTruncator {
     replica
         .stateMachine()
         .truncateLog(division, Math.min(truncation.index(), sizes.lastIndexWithin(STEP_BYTES)));
-    if (truncation.limit() instanceof LogRetention.Limit limit && log.getStartIndex() > first && oneWarningAMinute.tryAcquire()) {
+    if (truncation.limit() instanceof LogRetention.Limit limit
+        && log.getStartIndex() > first
+        && oneWarningAMinute.tryAcquire()) {
       warn(limit);
     }
   }
@@ -104,8 +102,7 @@ public final class LogTruncator {
   }
 
   private long copyBytes() {
-    long tables =
-        replica.store().stats().tableBytes();
+    long tables = replica.store().stats().tableBytes();
     return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, tables));
   }
 

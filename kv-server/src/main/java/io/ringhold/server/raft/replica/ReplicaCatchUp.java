@@ -1,6 +1,5 @@
 package io.ringhold.server.raft.replica;
 
-import io.ringhold.server.transfer.CopySpace;
 import com.google.common.util.concurrent.RateLimiter;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.RaftVoters;
@@ -11,6 +10,7 @@ import io.ringhold.server.transfer.CheckpointDescriptor;
 import io.ringhold.server.transfer.CheckpointFetch;
 import io.ringhold.server.transfer.CheckpointStaging;
 import io.ringhold.server.transfer.CheckpointStaging.Log;
+import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.server.transfer.RestoreUploads;
 import io.ringhold.server.transfer.TransferProgress;
 import io.ringhold.storage.LogPosition;

@@ -12,7 +12,8 @@ public record FaultPrerequisite(Set<FaultKind> of, String otherwise, BooleanSupp
   /// Returns the prerequisites of a cluster that this user starts on this machine.
   public static List<FaultPrerequisite> here(int nodes) {
     Set<FaultKind> network =
-        Set.of(FaultKind.PARTITION, FaultKind.LOSS, FaultKind.SLOW, FaultKind.REOPEN, FaultKind.LAG);
+        Set.of(
+            FaultKind.PARTITION, FaultKind.LOSS, FaultKind.SLOW, FaultKind.REOPEN, FaultKind.LAG);
     return List.of(
         new FaultPrerequisite(network, "network faults need 2 nodes or more", () -> nodes >= 2),
         new FaultPrerequisite(
@@ -26,7 +27,9 @@ public record FaultPrerequisite(Set<FaultKind> of, String otherwise, BooleanSupp
             "5 replicas need 5 nodes or more",
             () -> nodes >= ReplicationFaults.NODES_MIN),
         new FaultPrerequisite(
-            Set.of(FaultKind.POWER, FaultKind.FULL), PowerCutDisks.howToGetThem(), PowerCutDisks::arePossible),
+            Set.of(FaultKind.POWER, FaultKind.FULL),
+            PowerCutDisks.howToGetThem(),
+            PowerCutDisks::arePossible),
         new FaultPrerequisite(
             Set.of(FaultKind.CLOCK), FaketimeClocks.howToGetThem(), FaketimeClocks::arePossible),
         new FaultPrerequisite(

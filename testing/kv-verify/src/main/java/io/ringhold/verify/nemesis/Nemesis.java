@@ -1,6 +1,5 @@
 package io.ringhold.verify.nemesis;
 
-import java.util.stream.Stream;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.ringhold.client.KvClient;
@@ -22,6 +21,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Injects random faults into a test cluster from parallel threads, and heals them when stopped.

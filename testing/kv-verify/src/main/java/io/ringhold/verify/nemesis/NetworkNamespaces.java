@@ -145,7 +145,8 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
   }
 
   private void queueIncoming(ServerProcess node, String discipline) throws IOException {
-    Shell.run(("tc qdisc replace dev " + veth(homeOf(node)) + " root " + discipline).split(" ", -1));
+    Shell.run(
+        ("tc qdisc replace dev " + veth(homeOf(node)) + " root " + discipline).split(" ", -1));
   }
 
   private int homeOf(ServerProcess node) {

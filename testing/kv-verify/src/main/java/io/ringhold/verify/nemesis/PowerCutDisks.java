@@ -103,7 +103,8 @@ public final class PowerCutDisks implements NodeEnvironment {
             .strip()
             .split(" ", -1);
     long free = Long.parseLong(blocks[0]) * Long.parseLong(blocks[1]);
-    Shell.run("fallocate", "-l", Long.toString(free - RESERVE_BYTES - spareBytes), filler.toString());
+    Shell.run(
+        "fallocate", "-l", Long.toString(free - RESERVE_BYTES - spareBytes), filler.toString());
   }
 
   void unfill(ServerProcess node) throws IOException {

@@ -37,7 +37,8 @@ record Testbed(
       NodeEnvironment wires =
           network == null ? SetsidLauncher.over(NodeEnvironment.loopback()) : network;
       PowerCutDisks disks =
-          (kinds.contains(FaultKind.POWER) || kinds.contains(FaultKind.FULL)) && PowerCutDisks.arePossible()
+          (kinds.contains(FaultKind.POWER) || kinds.contains(FaultKind.FULL))
+                  && PowerCutDisks.arePossible()
               ? PowerCutDisks.over(wires)
               : null;
       NodeEnvironment where = disks == null ? wires : disks;

@@ -71,7 +71,8 @@ class MainTest {
     assertThat(run("--nemesis", "kill,earthquake")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString(StandardCharsets.UTF_8))
         .contains(
-            "earthquake", "disk, clock, sessions, overload, split, grow, replicas, lag, full, all and none");
+            "earthquake",
+            "disk, clock, sessions, overload, split, grow, replicas, lag, full, all and none");
     assertThat(run("--nodes", "many")).isEqualTo(ExitCode.USAGE);
   }
 
