@@ -67,7 +67,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   private final AvailableReplicas replicas;
   private final QuorumCoordinators coordinators = new QuorumCoordinators(ShardPeers::new);
   private final Gossip gossip;
-  private final Map<String, ReplicaRequestBatcher> batchers = new HashMap<>();
+  private final Map<String, PeerRequests> peerRequests = new HashMap<>();
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
   private final BlockingQueue<Runnable> submitted = new LinkedBlockingQueue<>();
   private final Deque<Held> held = new ArrayDeque<>();
@@ -101,7 +101,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         new Gossip(
             self.storeId(),
             bound -> ThreadLocalRandom.current().nextInt(bound),
-            (store, message) -> batcher(store).tell(message));
+            (store, message) -> requestsTo(store).tell(message));
   }
 
   void start() {
@@ -129,9 +129,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   /// Like [#execute], but the tasks of one burst begin together, and so share syncs and calls.
   void submit(Runnable task) {
     submitted.add(task);
-    if (!BatchingScope.afterwards(this::beginSubmitted)) {
-      beginSubmitted();
-    }
+    BatchingScope.atEndOrNow(this::beginSubmitted);
   }
 
   private void beginSubmitted() {
@@ -183,17 +181,12 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   }
 
   private void runBatch(@Nullable Runnable first) {
+    // Requests to other nodes leave when a scope ends, so they do not wait for the sync.
     BatchingScope.of(() -> runTasks(first));
-    attempt(this::flush); // requests need not wait for the sync
     attempt(storage::sync);
     List<Held> synced = List.copyOf(held);
     held.clear();
     BatchingScope.of(() -> synced.forEach(one -> attempt(one.ifSynced())));
-    attempt(this::flush);
-  }
-
-  private void flush() {
-    batchers.values().forEach(ReplicaRequestBatcher::flush);
   }
 
   private void attempt(Runnable task) {
@@ -299,14 +292,12 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  private ReplicaRequestBatcher batcher(String storeId) {
-    return batchers.computeIfAbsent(
-        storeId, _ -> new ReplicaRequestBatcher(storeId, transport, this));
+  private PeerRequests requestsTo(String storeId) {
+    return peerRequests.computeIfAbsent(storeId, _ -> new PeerRequests(storeId, transport, this));
   }
 
   /// Delays the request for a page of anti-entropy, so that all pages keep to the speed of moves.
-  private void askForPage(
-      ReplicaRequestBatcher batcher, AvailableShardRequest call, Consumer<Reply> then) {
+  private void askForPage(PeerRequests peer, AvailableShardRequest call, Consumer<Reply> then) {
     Consumer<Reply> counted =
         reply -> {
           var _ = charge(reply.bytes());
@@ -314,7 +305,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
           then.accept(reply);
         };
     CompletableFuture.delayedExecutor(charge(PAGE_COST_BYTES), TimeUnit.NANOSECONDS, this)
-        .execute(() -> batcher.ask(call, 0, counted));
+        .execute(() -> peer.ask(call, 0, counted));
   }
 
   /// Returns the nanoseconds until the earlier charges are paid.
@@ -338,14 +329,14 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     public void ask(Actor replica, long epoch, Request request, Consumer<Reply> then) {
       var call = new AvailableShardRequest(shard, epoch, request);
       if (!replica.store().equals(self.storeId())) {
-        ReplicaRequestBatcher batcher = batcher(replica.store());
+        PeerRequests peer = requestsTo(replica.store());
         switch (request) {
-          case Request.GetPage _ -> askForPage(batcher, call, then);
-          case Request.GetRange _ -> batcher.ask(call, CoordinatorMemoryBudget.PAGE_BYTES, then);
-          case Request.Get(var key) -> batcher.ask(call, budget.sizesIn(shard).of(key), then);
-          case Request.GetDigest(var key) -> batcher.ask(call, budget.sizesIn(shard).of(key), then);
-          case Request.Reserve _ -> batcher.ask(call, budget.sizesIn(shard).largest(), then);
-          default -> batcher.ask(call, 0, then);
+          case Request.GetPage _ -> askForPage(peer, call, then);
+          case Request.GetRange _ -> peer.ask(call, CoordinatorMemoryBudget.PAGE_BYTES, then);
+          case Request.Get(var key) -> peer.ask(call, budget.sizesIn(shard).of(key), then);
+          case Request.GetDigest(var key) -> peer.ask(call, budget.sizesIn(shard).of(key), then);
+          case Request.Reserve _ -> peer.ask(call, budget.sizesIn(shard).largest(), then);
+          default -> peer.ask(call, 0, then);
         }
         return;
       }

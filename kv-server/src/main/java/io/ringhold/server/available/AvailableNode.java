@@ -1,5 +1,6 @@
 package io.ringhold.server.available;
 
+import static io.ringhold.server.failure.BlockingTask.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ringhold.available.Actor;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -100,15 +100,6 @@ public final class AvailableNode implements AutoCloseable {
             (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
             _ -> Optional.empty(),
             Optional.empty()));
-  }
-
-  /// Waits for an operation, which ends by its deadline, and throws its [Failure] as it is.
-  public static <T> T await(CompletableFuture<T> operation) throws InterruptedException {
-    try {
-      return operation.get();
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
-    }
   }
 
   private Outcome sized(Call call, Bytes key, Outcome outcome) {

@@ -2,13 +2,23 @@ package io.ringhold.server.failure;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 
 /// A task that may block, and either returns a result or throws a [Failure].
 public interface BlockingTask<T> {
   T make() throws InterruptedException;
 
-  /// Does the work on a new thread.
+  /// Runs the task on this thread, and returns a future that is already complete.
+  default CompletableFuture<T> runHere() {
+    return fork(this, Runnable::run);
+  }
+
+  /// Runs the task on a new virtual thread.
   static <T> CompletableFuture<T> fork(BlockingTask<T> work) {
+    return fork(work, Thread::startVirtualThread);
+  }
+
+  static <T> CompletableFuture<T> fork(BlockingTask<T> work, Executor executor) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
@@ -17,15 +27,15 @@ public interface BlockingTask<T> {
             throw Errors.of(e);
           }
         },
-        Thread::startVirtualThread);
+        executor);
   }
 
   /// Waits for work that has begun, and throws what it has thrown.
   static <T> T await(CompletableFuture<T> work) throws InterruptedException {
     try {
       return work.get();
-    } catch (ExecutionException _) {
-      throw Errors.of(work.exceptionNow());
+    } catch (ExecutionException e) {
+      throw work.exceptionNow() instanceof RuntimeException cause ? cause : Errors.of(e);
     }
   }
 }

@@ -1,17 +1,12 @@
 package io.ringhold.server.request;
 
-import static io.ringhold.server.available.AvailableNode.await;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.ringhold.available.Change;
 import io.ringhold.available.OperationContract;
 import io.ringhold.available.Quorums;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -21,33 +16,26 @@ import java.util.function.Supplier;
 record AvailablePath(Requests requests, Caller caller) {
   CompletableFuture<SiblingValues> get(String name, Bytes key, int r) {
     var verb = r == 0 ? OperationContract.CONTEXT : OperationContract.CHOSEN_QUORUM;
-    return keyspace(name, verb)
+    return requests
+        .keyspaces()
+        .resolve(caller, name, verb)
         .thenCompose(keyspace -> {
           AvailableBackend.In keys = requests.available().in(keyspace, caller);
           Quorums quorums = keys.quorums(r, 0);
           KeyAccess access = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
-          return pass(access, key.length(), () -> read(keys, key, quorums));
-        });
-  }
-
-  /// Without memory for the answer, the key is read again by a thread that can wait.
-  private CompletableFuture<SiblingValues> read(
-      AvailableBackend.In keys, Bytes key, Quorums quorums) {
-    return keys.get(key, quorums)
-        .thenCompose(values -> {
-          long bytes = key.length() + values.bytes();
-          ResponseMemory memory = caller.call().memory();
-          if (memory.tryReserve(bytes)) {
-            memory.sends(bytes);
-            return completedFuture(values);
-          }
-          BlockingTask<SiblingValues> again = () -> await(keys.get(key, quorums));
-          return onThread(Requests.withinMemory(caller, key, again, SiblingValues::bytes));
+          return pass(
+              access,
+              key.length(),
+              () ->
+                  caller.readWithinMemory(
+                      () -> keys.get(key, quorums), values -> key.length() + values.bytes()));
         });
   }
 
   CompletableFuture<SiblingValues> update(AvailableWrite update) {
-    return keyspace(update.keyspace(), update.verb())
+    return requests
+        .keyspaces()
+        .resolve(caller, update.keyspace(), update.verb())
         .thenCompose(keyspace -> update(keyspace, update));
   }
 
@@ -87,31 +75,8 @@ record AvailablePath(Requests requests, Caller caller) {
     return values;
   }
 
-  private CompletableFuture<Keyspace> keyspace(String name, OperationContract verb) {
-    KeyspaceResolver keyspaces = requests.keyspaces();
-    return keyspaces
-        .find(name)
-        .map(CompletableFuture::completedFuture)
-        .orElseGet(() -> onThread(() -> keyspaces.named(caller, name)))
-        .thenApply(keyspace -> KeyspaceResolver.offering(keyspace, verb));
-  }
-
-  /// Like [RequestAuthorizer#pass], which blocks when it logs a request or a denial.
   private CompletableFuture<SiblingValues> pass(
       KeyAccess access, long bytes, Supplier<CompletableFuture<SiblingValues>> work) {
-    RequestAuthorizer authorizer = requests.authorizer();
-    var who = caller.who();
-    if (authorizer.audits(who) || authorizer.denial(who, List.of(access)) != null) {
-      return onThread(
-          () -> authorizer.pass(who, access, bytes, () -> await(work.get()), SiblingValues::bytes));
-    }
-    authorizer.admit(who);
-    authorizer.charge(who, 1, () -> bytes);
-    return work.get()
-        .thenApply(values -> authorizer.finish(who, access, () -> values, SiblingValues::bytes));
-  }
-
-  private <T> CompletableFuture<T> onThread(BlockingTask<T> work) {
-    return caller.runAsync(work).thenApply(Result::orThrow);
+    return requests.authorizer().pass(caller.who(), access, bytes, work, SiblingValues::bytes);
   }
 }

@@ -1,24 +1,19 @@
 package io.ringhold.server.request;
 
-import io.ringhold.server.failure.BlockingTask;
+import io.ringhold.server.routing.DispatchContext;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.tracing.RequestSpan;
 import org.jspecify.annotations.Nullable;
 
 /// Per-call state that a protocol adapter gives the request layer: the deadline, cancellation, and
 /// the memory that the response may take.
-public interface CallContext {
-  /// Of the whole call if the caller has named one; otherwise of the next answer.
+public interface CallContext extends DispatchContext.Call {
+  /// Returns the caller's deadline for the whole call, or else a default for the next response.
   Deadline deadline();
-
-  boolean hasGone();
-
-  /// For work on another thread: what that passes on to other nodes ends when the caller has gone.
-  <T> T within(BlockingTask<T> work) throws InterruptedException;
 
   ResponseMemory memory();
 
-  /// Null unless the call is traced.
+  /// Returns the span of the call, or null if it is not traced.
   default @Nullable RequestSpan span() {
     return null;
   }

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The client behind a request: its identity, its call's context and its routing options.
@@ -29,30 +31,52 @@ public record Caller(
     return new DispatchContext(
         call.deadline(),
         endsHere,
-        call::hasGone,
+        call,
         readBatch == null ? new ReadBatch() : readBatch,
         call.span());
   }
 
-  /// For a request of several shards, whose sender cannot be sent on to one leader.
+  /// Allows forwarding, because the sender of a request for several shards has no one leader to ask
+  /// instead.
   public Caller anywhere() {
     return new Caller(who, false, call, readBatch);
   }
 
-  /// For a request whose reads are one [ReadBatch].
+  /// Makes all reads of the request one [ReadBatch].
   Caller together() {
     return new Caller(who, endsHere, call, new ReadBatch());
   }
 
-  /// For work that may block, when this thread must not. It is not begun for a caller that has
-  /// gone.
-  public <T> CompletableFuture<Result<T>> runAsync(BlockingTask<T> work) {
-    return CompletableFuture.supplyAsync(
-        () ->
-            call.hasGone()
-                ? new Result.Failed<>(Errors.refused(Refusal.ABANDONED))
-                : Result.of(() -> call.within(work)),
-        Thread::startVirtualThread);
+  /// Runs work that may block on a new thread. It is not begun if the caller has gone by then.
+  public <T> CompletableFuture<T> fork(BlockingTask<T> work) {
+    return BlockingTask.fork(() -> {
+      if (call.hasGone()) {
+        throw Errors.refused(Refusal.ABANDONED);
+      }
+      return call.within(work);
+    });
+  }
+
+  /// Reads an answer, and reserves memory for it. An answer that does not fit is dropped, and read
+  /// again on a thread that can wait for memory.
+  <T> CompletableFuture<T> readWithinMemory(
+      Supplier<CompletableFuture<T>> read, ToLongFunction<T> bytesOf) {
+    ResponseMemory memory = call.memory();
+    BlockingTask<T> again =
+        () -> {
+          T answer = BlockingTask.await(read.get());
+          memory.grows(bytesOf.applyAsLong(answer));
+          return answer;
+        };
+    return read.get()
+        .thenCompose(answer -> {
+          long bytes = bytesOf.applyAsLong(answer);
+          if (!memory.tryReserve(bytes)) {
+            return fork(() -> memory.answer(0, again));
+          }
+          memory.sends(bytes);
+          return CompletableFuture.completedFuture(answer);
+        });
   }
 
   /// Works on all parts at once, and waits for them.

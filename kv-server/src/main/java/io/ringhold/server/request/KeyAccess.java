@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadModifyWrite;
@@ -67,9 +66,9 @@ record KeyAccess(
         operation.condition() instanceof Condition.IfHeld fence ? fence.lease() : null);
   }
 
-  /// A view, since nobody looks at the accesses of a caller that is trusted.
-  static List<KeyAccess> of(Command.Write write) {
-    return Lists.transform(write.operations(), KeyAccess::of);
+  /// Returns a lazy view, because the accesses of a trusted caller are never read.
+  static List<KeyAccess> of(List<Operation> operations) {
+    return Lists.transform(operations, KeyAccess::of);
   }
 
   /// An end outside of the keyspace of the start is the end of that keyspace.

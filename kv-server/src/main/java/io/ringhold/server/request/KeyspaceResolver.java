@@ -7,11 +7,12 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.time.Deadline;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Finds keyspaces by name, and rejects what their mode or the feature level does not support.
 public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refresh refresh) {
-  /// The one that every cluster has.
+  /// The keyspace that every cluster has.
   public static final Keyspace DEFAULT =
       new Keyspace(
           Keyspace.DEFAULT, 1, RequestLimits.KEY_BYTES_MAX, RequestLimits.VALUE_BYTES_MAX, false);
@@ -19,6 +20,14 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
   public interface Refresh {
     /// @return whether the state is now the newest
     boolean until(Deadline deadline) throws InterruptedException;
+  }
+
+  /// Calls [#named] without blocking: only the question for an unknown keyspace takes a thread.
+  CompletableFuture<Keyspace> resolve(Caller caller, String name, OperationContract verb) {
+    return find(name)
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> caller.fork(() -> named(caller, name)))
+        .thenApply(keyspace -> offering(keyspace, verb));
   }
 
   /// Fails if the mode of the keyspace refuses the verb.

@@ -1,5 +1,7 @@
 package io.ringhold.server.request;
 
+import static io.ringhold.server.failure.BlockingTask.await;
+
 import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,16 +43,16 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
 
   private List<UserEntry.Found> readFirst(
       Keyspace keyspace, List<Bytes> keys, @Nullable ReadLevel level) throws InterruptedException {
-    Function<Bytes, Result<UserEntry.Found>> get =
-        key -> Result.of(() -> requests.strong().get(caller, keyspace, key, level));
+    Function<Bytes, CompletableFuture<UserEntry.Found>> get =
+        key -> requests.strong().get(caller, keyspace, key, level);
     List<UserEntry.Found> answers = new ArrayList<>();
     long bytes = 0;
     while (answers.size() < keys.size()) {
       // More at once as the values prove small, so that little is read in vain.
       int next = answers.size();
       int end = Math.min(keys.size(), next + Math.clamp(next, GETS_AT_FIRST, GETS_AT_ONCE_MAX));
-      for (var result : caller.inParallel(keys.subList(next, end), get)) {
-        UserEntry.Found found = result.orThrow();
+      for (var begun : keys.subList(next, end).stream().map(get).toList()) {
+        UserEntry.Found found = await(begun);
         long foundBytes = keys.get(answers.size()).length() + found.bytes();
         // On this thread: without room, the whole answer is given up.
         caller.call().memory().grows(foundBytes);
@@ -70,7 +73,7 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
     var write =
         new StrongWrite(name, deletes(keys, condition), identity, StrongWrite.Scope.PER_SHARD);
     Command.Write command = RequestLimits.command(keyspace, write);
-    return new WritePath(requests, caller).write(keyspace, command, write.scope());
+    return await(new WritePath(requests, caller).write(keyspace, command, write.scope()));
   }
 
   RangeProgress count(
@@ -113,10 +116,7 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
         page.entries().stream().map(entry -> keyspace.storageKey(entry.key())).toList();
     var command = new Command.Write(null, deletes(keys, new Condition.None()));
     StrongWrite.Done done =
-        new PerShardWriter(
-                requests.strong().shards(),
-                (part, by) -> new WritePath(requests, by).send(keyspace, part).withoutLockedKey())
-            .write(command, caller);
+        new WritePath(requests, caller).writePerShard(keyspace, command, Result::withoutLockedKey);
     return new RangeProgress(Collections.frequency(done.eachExisted(), true), page.resume());
   }
 

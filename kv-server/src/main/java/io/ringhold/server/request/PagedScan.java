@@ -1,5 +1,6 @@
 package io.ringhold.server.request;
 
+import static io.ringhold.server.failure.BlockingTask.await;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.available.Mode;
@@ -10,6 +11,7 @@ import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.AvailableLayout;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.ScatterScan;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a client's range scan page by page, within its permissions, quota and memory budget.
@@ -110,7 +113,7 @@ public final class PagedScan {
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
   }
 
-  private SnapshotToken token(String snapshot, KeyRange pinned) {
+  private SnapshotToken token(String snapshot, KeyRange pinned) throws InterruptedException {
     if (options.level() != null && !(options.level() instanceof ReadLevel.Linearizable)) {
       throw Errors.invalid(
           "INVALID_RANGE",
@@ -123,8 +126,8 @@ public final class PagedScan {
     return found;
   }
 
-  /// It can hold up all writes for a moment, so its first page is permitted and charged in advance.
-  private SnapshotToken takeSnapshot(KeyRange pinned) {
+  /// A snapshot can pause all writes, so the scan's first page is permitted and charged in advance.
+  private SnapshotToken takeSnapshot(KeyRange pinned) throws InterruptedException {
     RequestAuthorizer authorizer = requests.authorizer();
     authorizer.permit(caller.who(), List.of(access));
     requests.keyspaces().requireTransactions();
@@ -135,13 +138,13 @@ public final class PagedScan {
         requests.keyspaces().allows(Feature.SINGLE_SHARD_READS)
             ? StorageKeys.commonHash(pinned)
             : OptionalLong.empty();
-    Result<SnapshotToken> taken =
-        Result.of(
-            () -> requests.strong().snapshots().take(nextKeyspace, hash, caller.dispatchContext()));
-    if (taken instanceof Result.Failed<SnapshotToken>) {
+    BlockingTask<SnapshotToken> take =
+        () -> requests.strong().snapshots().take(nextKeyspace, hash, caller.dispatchContext());
+    CompletableFuture<SnapshotToken> taken = take.runHere();
+    if (taken.isCompletedExceptionally()) {
       authorizer.log(caller.who(), List.of(access), taken);
     }
-    return taken.orThrow();
+    return await(taken);
   }
 
   private Sharding sharding() {
@@ -159,13 +162,12 @@ public final class PagedScan {
   /// failure the page can be asked for again.
   public Result<Page> next() {
     RequestAuthorizer authorizer = requests.authorizer();
-    Result<Page> page =
-        Result.of(() ->
-            page(
-                opensSnapshot
-                    ? authorizer.finish(caller.who(), access, this::withinMemory, PagedScan::bytes)
-                    : authorizer.pass(
-                        caller.who(), access, 0, this::withinMemory, PagedScan::bytes)));
+    BlockingTask<ScatterScan.Page> read = this::withinMemory;
+    var rows =
+        opensSnapshot
+            ? authorizer.finish(caller.who(), access, read::runHere, PagedScan::bytes)
+            : authorizer.pass(caller.who(), access, 0, read::runHere, PagedScan::bytes);
+    Result<Page> page = Result.of(() -> page(await(rows)));
     if (page instanceof Result.Done<Page>) {
       opensSnapshot = false;
     } else if (opensSnapshot || isEndOfSnapshot(page)) {

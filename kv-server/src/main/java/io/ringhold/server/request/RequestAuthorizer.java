@@ -1,5 +1,7 @@
 package io.ringhold.server.request;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.AuditLog;
@@ -11,9 +13,11 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Time;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -31,46 +35,56 @@ public final class RequestAuthorizer {
     this.rateLimiter = new UserRateLimiter(() -> state.get().access(), time::nanos);
   }
 
-  /// All checks of a request that uses one key or range.
+  /// Checks the permission and the rate limit of a request for one key or range, runs it, and
+  /// audits it. The work begins on this thread.
   ///
-  /// @param bytes of the request
-  /// @param answerBytes are charged afterwards
-  <T> T pass(
+  /// @param bytes the size of the request, which is charged before the work
+  /// @param answerBytes gives the size of the answer, which is charged afterwards
+  <T> CompletableFuture<T> pass(
       Identity who,
       KeyAccess access,
       long bytes,
-      BlockingTask<T> work,
+      Supplier<CompletableFuture<T>> work,
       ToLongFunction<T> answerBytes) {
-    enter(who, access);
-    charge(who, 1, () -> bytes);
-    return finish(who, access, work, answerBytes);
+    return permitted(who, List.of(access))
+        .thenCompose(_ -> {
+          admit(who);
+          charge(who, 1, () -> bytes);
+          return finish(who, access, work, answerBytes);
+        });
   }
 
-  /// The rest of [#pass], for a request that was permitted, admitted and charged.
-  <T> T finish(
-      Identity who, KeyAccess access, BlockingTask<T> work, ToLongFunction<T> answerBytes) {
-    T answer = logged(who, List.of(access), work).orThrow();
-    charge(who, 0, () -> answerBytes.applyAsLong(answer));
-    return answer;
+  /// Does the rest of [#pass] for a request that was permitted, admitted and charged.
+  <T> CompletableFuture<T> finish(
+      Identity who,
+      KeyAccess access,
+      Supplier<CompletableFuture<T>> work,
+      ToLongFunction<T> answerBytes) {
+    return audited(who, List.of(access), work)
+        .thenApply(answer -> {
+          charge(who, 0, () -> answerBytes.applyAsLong(answer));
+          return answer;
+        });
   }
 
-  /// For reads of which only the first ones are answered. The caller asks again for the others, and
-  /// pays for them then. A failure costs one operation, and is logged for every key.
+  /// Runs reads of which only the first ones are answered. The caller asks again for the others,
+  /// and pays for them then. A failure costs one operation, and is logged for every key.
   <T> List<T> passFirst(
       Identity who,
       List<KeyAccess> accesses,
       BlockingTask<List<T>> work,
-      ToLongFunction<T> answerBytes) {
+      ToLongFunction<T> answerBytes)
+      throws InterruptedException {
     permit(who, accesses);
     admit(who);
     charge(who, 1, () -> 0);
-    Result<List<T>> result = Result.of(work);
+    CompletableFuture<List<T>> result = work.runHere();
     List<KeyAccess> ended =
-        result instanceof Result.Done<List<T>>(var answers)
-            ? accesses.subList(0, answers.size())
-            : accesses;
+        result.isCompletedExceptionally()
+            ? accesses
+            : accesses.subList(0, result.resultNow().size());
     log(who, ended, result);
-    List<T> answers = result.orThrow();
+    List<T> answers = BlockingTask.await(result);
     charge(
         who,
         Math.max(0, answers.size() - 1),
@@ -93,8 +107,19 @@ public final class RequestAuthorizer {
     }
   }
 
-  /// Why the caller may not do all of it, or null. It logs nothing, so it does not block.
-  @Nullable String denial(Identity who, List<KeyAccess> accesses) {
+  /// Calls [#permit] without blocking: a denial is written to the audit log by another thread.
+  CompletableFuture<Boolean> permitted(Identity who, List<KeyAccess> accesses) {
+    if (denial(who, accesses) == null) {
+      return completedFuture(true);
+    }
+    return BlockingTask.fork(() -> {
+      permit(who, accesses);
+      return true;
+    });
+  }
+
+  /// Returns why the caller may not make all these accesses, or null if it may.
+  private @Nullable String denial(Identity who, List<KeyAccess> accesses) {
     if (who.isTrusted()) {
       return null;
     }
@@ -126,8 +151,8 @@ public final class RequestAuthorizer {
         : policy.permits(who, wanted, keyspace(access), access.userKeys());
   }
 
-  /// Once for all parts of a request: else the first part could use up the quota for the others, at
-  /// each retry.
+  /// Checks the caller's rate limit. Call it once for all parts of a request, or the first part
+  /// could use up the quota of the others at each retry.
   ///
   /// @throws Failure when the caller has to wait
   void admit(Identity who) {
@@ -138,47 +163,50 @@ public final class RequestAuthorizer {
     return rateLimiter.quotaOf(who);
   }
 
-  /// For what was permitted and admitted. Pass 0 operations to charge bytes that are known only
-  /// afterwards.
+  /// Counts an admitted request against the caller's rate limit. Pass 0 operations to charge bytes
+  /// that are known only afterwards.
   void charge(Identity who, int operations, LongSupplier bytes) {
     rateLimiter.charge(who, operations, bytes);
   }
 
-  /// Does the work, and logs how it ended.
-  <T> Result<T> logged(Identity who, List<KeyAccess> accesses, BlockingTask<T> work) {
-    Result<T> result = null;
-    try {
-      result = Result.of(work);
-      return result;
-    } finally {
-      log(who, accesses, result);
-    }
+  /// Begins the work, and writes its outcome to the audit log before the result completes. Logging
+  /// can block, so it takes a thread for a caller that is audited.
+  <T> CompletableFuture<T> audited(
+      Identity who, List<KeyAccess> accesses, Supplier<CompletableFuture<T>> work) {
+    CompletableFuture<T> ended = completedFuture(work).thenCompose(Supplier::get);
+    return ended.whenCompleteAsync(
+        (_, _) -> log(who, accesses, ended),
+        logging -> {
+          if (audits(who)) {
+            Thread.startVirtualThread(logging);
+          } else {
+            logging.run();
+          }
+        });
   }
 
-  /// @param result null when something else was thrown
-  private static String words(@Nullable Result<?> result) {
-    return switch (result) {
-      case Result.Done<?> _ -> "OK";
-      case Result.Failed<?>(var why) when why.failedCondition() != null -> Errors.CONDITION_FAILED;
-      case Result.Failed<?>(var why)
-          when !why.isIndeterminate() && !why.is(Errors.SESSION_EXPIRED) ->
+  private static String outcomeName(CompletableFuture<?> ended) {
+    return switch (ended.isCompletedExceptionally() ? ended.exceptionNow() : null) {
+      case null -> "OK";
+      case Failure why when why.failedCondition() != null -> Errors.CONDITION_FAILED;
+      case Failure why when !why.isIndeterminate() && !why.is(Errors.SESSION_EXPIRED) ->
           why.facts().reason();
-      case null, default -> "UNKNOWN";
+      default -> "UNKNOWN";
     };
   }
 
-  boolean audits(Identity who) {
+  private boolean audits(Identity who) {
     return state.get().access().audits(who);
   }
 
-  void log(Identity who, List<KeyAccess> accesses, @Nullable Result<?> result) {
+  void log(Identity who, List<KeyAccess> accesses, CompletableFuture<?> ended) {
     if (!audits(who)) {
       return;
     }
     for (KeyAccess access : accesses) {
       String keyspace = keyspace(access);
       if (state.get().access().audits(who, keyspace, access.userKeys())) {
-        audit.done(who, access.verb(), access.words() + " in " + keyspace, words(result));
+        audit.done(who, access.verb(), access.words() + " in " + keyspace, outcomeName(ended));
       }
     }
   }

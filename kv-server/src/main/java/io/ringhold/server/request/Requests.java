@@ -1,11 +1,10 @@
 package io.ringhold.server.request;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.ringhold.server.failure.BlockingTask.await;
 
 import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.BlockingTask;
@@ -15,7 +14,6 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.Operation;
-import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Time;
@@ -26,11 +24,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The entry point of the request layer: all key operations, shared by gRPC, HTTP and SQL. Each
 /// resolves the keyspace, checks the limits, authorizes the caller and calls a back end.
+///
+/// A method that returns a future never blocks, and reports a [Failure] through that future. The
+/// future may complete on any thread, so whatever depends on it must not block either.
 ///
 /// @param nowMs the time that most nodes agree on
 public record Requests(
@@ -44,71 +44,37 @@ public record Requests(
   private static final int RIVALS_PAUSE_MS_MAX = 20;
   private static final int TICKET_RANDOM_BITS = 20;
 
-  /// @param level null when the caller names none
-  public Result<UserEntry.Found> get(
+  /// @param level is null if the caller names none
+  public CompletableFuture<UserEntry.Found> get(
       Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
-    return Result.of(() -> {
-      Keyspace keyspace = keyspaces.named(caller, name, verbOfGet(level));
-      BlockingTask<UserEntry.Found> get = () -> strong.get(caller, keyspace, key, level);
-      KeyAccess access = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
-      return authorizer.pass(
-          caller.who(),
-          access,
-          key.length(),
-          withinMemory(caller, key, get, UserEntry.Found::bytes),
-          UserEntry.Found::bytes);
-    });
+    var verb = level == null ? OperationContract.VERSION_AND_RECEIPT : OperationContract.READ_LEVEL;
+    return keyspaces
+        .resolve(caller, name, verb)
+        .thenCompose(keyspace ->
+            authorizer.pass(
+                caller.who(),
+                KeyAccess.read(RequestLimits.storageKey(keyspace, key)),
+                key.length(),
+                () ->
+                    caller.readWithinMemory(
+                        () -> strong.get(caller, keyspace, key, level),
+                        found -> key.length() + found.bytes()),
+                UserEntry.Found::bytes));
   }
 
-  static OperationContract verbOfGet(@Nullable ReadLevel level) {
-    return level == null ? OperationContract.VERSION_AND_RECEIPT : OperationContract.READ_LEVEL;
-  }
-
-  /// Like [#get], but does not block, as [#write] does not. A read of this node's own replica takes
-  /// a thread, because it may wait for the disk. The reads of a batch share that thread.
-  public CompletableFuture<Result<UserEntry.Found>> beginGet(
-      Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
-    return new NonBlockingGet(this, caller, key, level)
-        .begin(name)
-        .orElseGet(() -> caller.runAsync(() -> get(caller, name, key, level).orThrow()));
-  }
-
-  /// @param r 0 for that of the keyspace
-  public Result<SiblingValues> getValues(Caller caller, String name, Bytes key, int r) {
-    return Result.of(() -> AvailableNode.await(beginGetValues(caller, name, key, r)));
-  }
-
-  /// Like [#getValues], but does not block, as [#write] does not. It fails with a [Failure].
-  public CompletableFuture<SiblingValues> beginGetValues(
-      Caller caller, String name, Bytes key, int r) {
+  /// Reads a key of an AVAILABLE keyspace.
+  ///
+  /// @param r the read quorum, or 0 for that of the keyspace
+  public CompletableFuture<SiblingValues> getValues(Caller caller, String name, Bytes key, int r) {
     return new AvailablePath(this, caller).get(name, key, r);
   }
 
-  static <T> BlockingTask<T> withinMemory(
-      Caller caller, Bytes key, BlockingTask<T> read, ToLongFunction<T> bytes) {
-    ResponseMemory memory = caller.call().memory();
-    BlockingTask<T> counted =
-        () -> {
-          T found = read.make();
-          memory.grows(key.length() + bytes.applyAsLong(found));
-          return found;
-        };
-    return () -> memory.answer(0, counted);
-  }
-
-  /// Does not block. Its result may come on any thread, also before this returns, and what depends
-  /// on it must not block either.
-  public CompletableFuture<Result<StrongWrite.Done>> write(Caller caller, StrongWrite write) {
+  public CompletableFuture<StrongWrite.Done> write(Caller caller, StrongWrite write) {
     return new WritePath(this, caller).start(write);
   }
 
-  /// Does not block, as [#write] does not.
-  public CompletableFuture<Result<Transaction.Done>> transact(
-      Caller caller, Transaction transaction) {
-    return Result.ofChain(
-        completedFuture(transaction)
-            .thenCompose(new TransactionHandler(this, caller)::start)
-            .thenApply(Result.Done::new));
+  public CompletableFuture<Transaction.Done> transact(Caller caller, Transaction transaction) {
+    return new TransactionHandler(this, caller).start(transaction);
   }
 
   /// The tickets of [ContentionRequest]s follow the cluster's time, so that the oldest transaction
@@ -127,8 +93,9 @@ public record Requests(
               RequestLimits.storageKey(keyspace, asked.key()), asked.ticket(), asked.step());
       BlockingTask<Boolean> work =
           () -> strong.leaders().take(keyspace, turn, caller.dispatchContext());
-      return authorizer.pass(
-          caller.who(), KeyAccess.read(turn.key()), asked.key().length(), work, _ -> 0);
+      KeyAccess access = KeyAccess.read(turn.key());
+      return await(
+          authorizer.pass(caller.who(), access, asked.key().length(), work::runHere, _ -> 0));
     });
   }
 
@@ -152,10 +119,12 @@ public record Requests(
       Keyspace keyspace = keyspaces.named(caller, write.keyspace(), OperationContract.LEASE);
       Command.Write command = RequestLimits.command(keyspace, write);
       var path = new WritePath(this, caller);
-      path.admit(keyspace, List.of(command), /* mayBlock= */ true);
-      BlockingTask<Outcome.Written> acquire =
-          () -> strong.leaders().acquire(keyspace, command, waitMs, caller.dispatchContext());
-      return path.execute(command, () -> StrongWrite.Done.of(acquire.make())).orThrow();
+      await(path.admit(keyspace, command.operations()));
+      BlockingTask<StrongWrite.Done> acquire =
+          () ->
+              StrongWrite.Done.of(
+                  strong.leaders().acquire(keyspace, command, waitMs, caller.dispatchContext()));
+      return await(path.execute(command, acquire::runHere));
     });
   }
 
@@ -170,17 +139,13 @@ public record Requests(
           () ->
               StrongWrite.Done.of(
                   strong.leaders().renew(keyspace, renew, caller.dispatchContext()));
-      return authorizer.pass(caller.who(), access, key.length(), work, _ -> 0);
+      return await(authorizer.pass(caller.who(), access, key.length(), work::runHere, _ -> 0));
     });
   }
 
-  /// The answer has the key's values only if the caller may read them.
-  public Result<SiblingValues> update(Caller caller, AvailableWrite update) {
-    return Result.of(() -> AvailableNode.await(beginUpdate(caller, update)));
-  }
-
-  /// Like [#update], but does not block, as [#write] does not. It fails with a [Failure].
-  public CompletableFuture<SiblingValues> beginUpdate(Caller caller, AvailableWrite update) {
+  /// Writes a key of an AVAILABLE keyspace. The answer has the key's values only if the caller may
+  /// read them.
+  public CompletableFuture<SiblingValues> update(Caller caller, AvailableWrite update) {
     return new AvailablePath(this, caller).update(update);
   }
 

@@ -21,16 +21,13 @@ public sealed interface Result<T> {
     }
   }
 
-  /// Like [#of], for a chain of futures of which a step may throw a [Failure].
-  static <T> CompletableFuture<Result<T>> ofChain(CompletableFuture<Result<T>> chain) {
-    return chain.exceptionallyCompose(thrown ->
-        thrown.getCause() instanceof Failure why
-            ? CompletableFuture.completedFuture(new Failed<>(why))
-            : chain);
+  /// Waits for a request that has begun.
+  static <T> Result<T> await(CompletableFuture<T> request) {
+    return of(() -> BlockingTask.await(request));
   }
 
-  /// For a request whose keys the node has found itself. Its caller is not told which one is
-  /// locked.
+  /// Removes the key from a `LOCKED` error. Use it where the node has found the keys itself,
+  /// because the caller may not be allowed to see them.
   default Result<T> withoutLockedKey() {
     return this instanceof Failed<T>(var why)
             && why.facts().outcome() instanceof Outcome.Refused(var refusal)
@@ -39,7 +36,6 @@ public sealed interface Result<T> {
         : this;
   }
 
-  /// For whoever has nothing to add to a failure.
   default T orThrow() {
     return switch (this) {
       case Done<T>(var value) -> value;

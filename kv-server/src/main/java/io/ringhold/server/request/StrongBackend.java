@@ -7,12 +7,12 @@ import io.ringhold.server.routing.LeaderDispatcher;
 import io.ringhold.server.routing.PinDispatcher;
 import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.transaction.ClusterSnapshots;
 import io.ringhold.server.transaction.TxnCoordinators;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The request layer's back end for STRONG keyspaces, whose shards are replicated by Raft.
@@ -29,11 +29,13 @@ public record StrongBackend(
         new ClusterSnapshots(new PinDispatcher(shards, pins)));
   }
 
-  /// @param level null is linearizable; the same below
-  UserEntry.Found get(Caller caller, Keyspace keyspace, Bytes key, @Nullable ReadLevel level)
-      throws InterruptedException {
-    QueryResult answer = shards.get(keyspace, key, orLinearizable(level), caller.dispatchContext());
-    return UserEntry.Found.of(key, Errors.answered(answer, QueryResult.Value.class));
+  /// @param level is linearizable if it is null, here and in [#scan]
+  CompletableFuture<UserEntry.Found> get(
+      Caller caller, Keyspace keyspace, Bytes key, @Nullable ReadLevel level) {
+    return shards
+        .get(keyspace, key, orLinearizable(level), caller.dispatchContext())
+        .thenApply(
+            answer -> UserEntry.Found.of(key, Errors.answered(answer, QueryResult.Value.class)));
   }
 
   QueryResult.Page scan(Caller caller, int shard, Query.Scan query, @Nullable ReadLevel level)
@@ -43,12 +45,13 @@ public record StrongBackend(
         QueryResult.Page.class);
   }
 
-  Outcome.Written write(Caller caller, Keyspace keyspace, Command.Write write)
-      throws InterruptedException {
-    return Errors.written(shards.write(keyspace, write, caller.dispatchContext()));
+  CompletableFuture<StrongWrite.Done> write(Caller caller, Keyspace keyspace, Command.Write write) {
+    return shards
+        .write(keyspace, write, caller.dispatchContext())
+        .thenApply(outcome -> StrongWrite.Done.of(Errors.written(outcome)));
   }
 
-  static ReadLevel orLinearizable(@Nullable ReadLevel level) {
+  private static ReadLevel orLinearizable(@Nullable ReadLevel level) {
     return level == null ? new ReadLevel.Linearizable() : level;
   }
 }

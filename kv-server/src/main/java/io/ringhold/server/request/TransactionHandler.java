@@ -36,7 +36,21 @@ final class TransactionHandler {
     this.caller = caller;
   }
 
+  /// Does not block. It takes a thread for many keys, or to ask the meta group for a keyspace.
   CompletableFuture<Transaction.Done> start(Transaction asked) {
+    BlockingTask<CompletableFuture<Transaction.Done>> begin =
+        () -> {
+          Txn txn = stored(asked);
+          List<KeyAccess> accesses = accesses(txn);
+          return requests
+              .authorizer()
+              .permitted(caller.who(), accesses)
+              .thenCompose(_ -> commit(asked, txn, accesses));
+        };
+    return (mayBlock(asked) ? caller.fork(begin) : begin.runHere()).thenCompose(begun -> begun);
+  }
+
+  private boolean mayBlock(Transaction asked) {
     List<Transaction.In<?>> items = new ArrayList<>(asked.checks());
     items.addAll(asked.reads());
     items.addAll(asked.writes());
@@ -44,26 +58,10 @@ final class TransactionHandler {
       keyspaces.computeIfAbsent(
           item.keyspace(), name -> requests.keyspaces().find(name).orElse(null));
       if (items.size() > KEYS_WITHOUT_THREAD_MAX || !keyspaces.containsKey(item.keyspace())) {
-        return startAsync(asked);
+        return true;
       }
     }
-    Txn txn = Result.of(() -> stored(asked)).orThrow();
-    List<KeyAccess> accesses = accesses(txn);
-    return requests.authorizer().denial(caller.who(), accesses) == null
-        ? commit(asked, txn, accesses)
-        : startAsync(asked);
-  }
-
-  /// A thread can ask the meta group for a keyspace, and write a denial to the audit log.
-  private CompletableFuture<Transaction.Done> startAsync(Transaction asked) {
-    return caller
-        .runAsync(() -> {
-          Txn txn = stored(asked);
-          List<KeyAccess> accesses = accesses(txn);
-          requests.authorizer().permit(caller.who(), accesses);
-          return commit(asked, txn, accesses);
-        })
-        .thenCompose(Result::orThrow);
+    return false;
   }
 
   private CompletableFuture<Transaction.Done> commit(
@@ -78,11 +76,9 @@ final class TransactionHandler {
     authorizer.admit(caller.who());
     authorizer.charge(caller.who(), accesses.size(), () -> bytes(txn));
     var commit = new TxnCommit(requests, caller, txn, asked.identity(), at -> at, at -> at);
-    var ended = CompletableFuture.completedFuture(commit).thenCompose(TxnCommit::start);
-    BlockingTask<Transaction.Done> outcome = () -> BlockingTask.await(ended);
-    return ended.handleAsync(
-        (_, _) -> charge(txn, authorizer.logged(caller.who(), accesses, outcome).orThrow()),
-        authorizer.audits(caller.who()) ? Thread::startVirtualThread : Runnable::run);
+    return authorizer
+        .audited(caller.who(), accesses, commit::start)
+        .thenApply(done -> charge(txn, done));
   }
 
   private Transaction.Done charge(Txn txn, Transaction.Done done) {

@@ -3,7 +3,6 @@ package io.ringhold.server.request;
 import static java.util.Objects.requireNonNull;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -29,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 
 /// Runs a write as a transaction if its keys or leases can lie in different shards, even while they
 /// share one, so that a retry after a split finds its result. It also runs a put that keeps an
@@ -57,10 +57,6 @@ final class TransactionalWrite {
                 .formatted(earlier, place));
       }
     }
-  }
-
-  Command.Write command() {
-    return command;
   }
 
   static boolean isNeeded(Command.Write command, StrongWrite.Scope scope) {
@@ -102,13 +98,16 @@ final class TransactionalWrite {
     operationOfCheck.add(place);
   }
 
-  StrongWrite.Done commit(Requests requests, Caller caller) throws InterruptedException {
+  CompletableFuture<StrongWrite.Done> commit(Requests requests, Caller caller) {
     List<Integer> places = List.copyOf(operationOfKey.values());
     var txn = new Txn(checks, List.of(), places.stream().map(this::write).toList());
     var commit =
         new TxnCommit(
             requests, caller, txn, command.identity(), operationOfCheck::get, places::get);
-    StrongWrite.Done done = BlockingTask.await(commit.start()).writes();
+    return commit.start().thenApply(done -> inOrderOfOperations(requests, txn, done.writes()));
+  }
+
+  private StrongWrite.Done inOrderOfOperations(Requests requests, Txn txn, StrongWrite.Done done) {
     Map<Bytes, Integer> writeOfKey = new HashMap<>();
     txn.writes().forEach(write -> writeOfKey.put(write.key(), writeOfKey.size()));
     List<Integer> writes =

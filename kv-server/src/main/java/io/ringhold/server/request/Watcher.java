@@ -94,8 +94,10 @@ public final class Watcher {
     end = time.after(LIFETIME);
   }
 
-  Watcher begin() {
-    return requests.authorizer().pass(caller.who(), access, 0, this::findPosition, _ -> 0);
+  Watcher begin() throws InterruptedException {
+    BlockingTask<Watcher> find = this::findPosition;
+    return BlockingTask.await(
+        requests.authorizer().pass(caller.who(), access, 0, find::runHere, _ -> 0));
   }
 
   private Watcher findPosition() throws InterruptedException {
@@ -121,7 +123,8 @@ public final class Watcher {
     Sharding sharding = startNow();
     // Then the watch needs no history, which may be gone or may never have been recorded.
     if (isOneKey
-        && requests.strong().get(caller, keyspace, key, null).entry() instanceof UserEntry now
+        && BlockingTask.await(requests.strong().get(caller, keyspace, key, null)).entry()
+            instanceof UserEntry now
         && now.version() == version) {
       return;
     }
@@ -216,9 +219,10 @@ public final class Watcher {
     return List.of();
   }
 
-  private <T> T count(long bytes, BlockingTask<T> work) {
+  private <T> T count(long bytes, BlockingTask<T> work) throws InterruptedException {
     requests.authorizer().charge(caller.who(), 1, () -> bytes);
-    return requests.authorizer().logged(caller.who(), List.of(access), work).orThrow();
+    return BlockingTask.await(
+        requests.authorizer().audited(caller.who(), List.of(access), work::runHere));
   }
 
   /// The shards take turns, so a busy one does not starve the others.

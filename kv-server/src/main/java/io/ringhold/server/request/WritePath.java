@@ -1,6 +1,6 @@
 package io.ringhold.server.request;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.ringhold.server.failure.BlockingTask.await;
 
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.BlockingTask;
@@ -12,116 +12,110 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadModifyWrite;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Checks and executes one caller's writes to a STRONG keyspace. The order is always: keyspace,
 /// limits, permission, feature level and keyspace quota, rate limit, execution, audit log.
 record WritePath(Requests requests, Caller caller) {
-  /// Does not block. A write gets a thread only if it may have to wait: for the meta group, several
-  /// shards, the audit log, an election or a lock.
-  CompletableFuture<Result<StrongWrite.Done>> start(StrongWrite write) {
-    Keyspace known = requests.keyspaces().find(write.keyspace()).orElse(null);
-    if (known != null
-        && write.scope() == StrongWrite.Scope.SINGLE
-        && !requests.authorizer().audits(caller.who())) {
-      try {
-        Command.Write command =
-            RequestLimits.command(KeyspaceResolver.offering(known, write.verb()), write);
-        if (!TransactionalWrite.isNeeded(command, write.scope())
-            && admit(known, List.of(command), /* mayBlock= */ false)) {
-          return Result.ofChain(offer(known, command));
-        }
-      } catch (Failure why) {
-        return completedFuture(new Result.Failed<>(why));
-      }
-    }
-    return caller.runAsync(() -> {
-      Keyspace keyspace = requests.keyspaces().named(caller, write.keyspace(), write.verb());
-      return write(keyspace, RequestLimits.command(keyspace, write), write.scope());
-    });
+  /// Does not block. A batch can have a thousand operations, so another thread checks it.
+  CompletableFuture<StrongWrite.Done> start(StrongWrite write) {
+    return requests
+        .keyspaces()
+        .resolve(caller, write.keyspace(), write.verb())
+        .thenCompose(keyspace -> {
+          BlockingTask<CompletableFuture<StrongWrite.Done>> begin =
+              () -> write(keyspace, RequestLimits.command(keyspace, write), write.scope());
+          boolean isSingle = write.scope() == StrongWrite.Scope.SINGLE;
+          return (isSingle ? begin.runHere() : caller.fork(begin)).thenCompose(begun -> begun);
+        });
   }
 
-  StrongWrite.Done write(Keyspace keyspace, Command.Write command, StrongWrite.Scope scope)
-      throws InterruptedException {
-    TransactionalWrite txn =
-        TransactionalWrite.isNeeded(command, scope) ? new TransactionalWrite(command) : null;
-    boolean divided =
-        txn == null
-            && PerShardWriter.mayBeDivided(requests.strong().shards(), command, scope, caller);
-    admit(keyspace, List.of(command), /* mayBlock= */ true);
-    if (txn != null) {
-      requests.keyspaces().requireTransactions();
-      return commit(txn).orThrow();
-    }
-    return divided
-        ? new PerShardWriter(
-                requests.strong().shards(),
-                (part, by) -> new WritePath(requests, by).send(keyspace, part))
-            .write(command, caller)
-        : send(keyspace, command).orThrow();
+  CompletableFuture<StrongWrite.Done> write(
+      Keyspace keyspace, Command.Write command, StrongWrite.Scope scope) {
+    Supplier<CompletableFuture<StrongWrite.Done>> work = workFor(keyspace, command, scope);
+    return admit(keyspace, command.operations()).thenCompose(_ -> work.get());
   }
 
+  /// Checks all commands together, runs each by itself, and waits for them.
   List<Result<StrongWrite.Done>> writeEach(Keyspace keyspace, List<Command.Write> commands)
       throws InterruptedException {
-    admit(keyspace, commands, /* mayBlock= */ true);
+    await(admit(keyspace, commands.stream().flatMap(one -> one.operations().stream()).toList()));
     return caller.inParallel(
         commands,
         command ->
-            TransactionalWrite.isNeeded(command, StrongWrite.Scope.SINGLE)
-                ? commit(new TransactionalWrite(command))
-                : send(keyspace, command));
+            Result.of(() -> await(workFor(keyspace, command, StrongWrite.Scope.SINGLE).get())));
   }
 
-  /// Throws if a check fails. Logging a denial can block, so without `mayBlock` a missing
-  /// permission only returns false.
-  boolean admit(Keyspace keyspace, List<Command.Write> commands, boolean mayBlock) {
-    for (Command.Write command : commands) {
-      if (mayBlock) {
-        requests.authorizer().permit(caller.who(), KeyAccess.of(command));
-      } else if (requests.authorizer().denial(caller.who(), KeyAccess.of(command)) != null) {
-        return false;
-      }
-      requirePossible(keyspace, command);
+  /// Decides whether a command runs as a transaction, shard by shard, or as one log entry.
+  ///
+  /// @throws Failure if the command cannot run in its scope
+  private Supplier<CompletableFuture<StrongWrite.Done>> workFor(
+      Keyspace keyspace, Command.Write command, StrongWrite.Scope scope) {
+    if (TransactionalWrite.isNeeded(command, scope)) {
+      var txn = new TransactionalWrite(command);
+      return () -> {
+        requests.keyspaces().requireTransactions();
+        return execute(command, () -> txn.commit(requests, caller));
+      };
     }
-    requests.authorizer().admit(caller.who());
-    return true;
+    return PerShardWriter.mayBeDivided(requests.strong().shards(), command, scope, caller)
+        ? () -> caller.fork(() -> writePerShard(keyspace, command, result -> result))
+        : () -> send(keyspace, command);
   }
 
-  /// Like [#send], but does not block.
-  private CompletableFuture<Result<StrongWrite.Done>> offer(
-      Keyspace keyspace, Command.Write command) {
-    charge(command);
-    BlockingTask<StrongWrite.Done> blocking =
-        () -> StrongWrite.Done.of(requests.strong().write(caller, keyspace, command));
+  /// Divides an admitted command by shard, and waits for all parts.
+  ///
+  /// @param shown changes the result of each part before the caller sees it
+  StrongWrite.Done writePerShard(
+      Keyspace keyspace, Command.Write command, UnaryOperator<Result<StrongWrite.Done>> shown)
+      throws InterruptedException {
+    return new PerShardWriter(
+            requests.strong().shards(),
+            (part, by) ->
+                shown.apply(Result.await(new WritePath(requests, by).send(keyspace, part))))
+        .write(command, caller);
+  }
+
+  /// Checks the permission, the feature level, the keyspace's quota and the caller's rate limit.
+  CompletableFuture<Void> admit(Keyspace keyspace, List<Operation> operations) {
     return requests
-        .strong()
-        .shards()
-        .offer(keyspace, command, caller.dispatchContext())
-        .thenCompose(outcome ->
-            outcome.isPresent()
-                ? completedFuture(
-                    finish(command, () -> StrongWrite.Done.of(Errors.written(outcome.get()))))
-                : caller.runAsync(() -> finish(command, blocking).orThrow()));
+        .authorizer()
+        .permitted(caller.who(), KeyAccess.of(operations))
+        .thenRun(() -> {
+          requirePossible(keyspace, operations);
+          requests.authorizer().admit(caller.who());
+        });
   }
 
-  /// Sends an admitted command to its shard.
-  Result<StrongWrite.Done> send(Keyspace keyspace, Command.Write command) {
-    return execute(
-        command, () -> StrongWrite.Done.of(requests.strong().write(caller, keyspace, command)));
-  }
-
-  private Result<StrongWrite.Done> commit(TransactionalWrite txn) {
-    return execute(txn.command(), () -> txn.commit(requests, caller));
+  private CompletableFuture<StrongWrite.Done> send(Keyspace keyspace, Command.Write command) {
+    return execute(command, () -> requests.strong().write(caller, keyspace, command));
   }
 
   /// Charges an admitted command, does its work, and audits the result.
-  Result<StrongWrite.Done> execute(Command.Write command, BlockingTask<StrongWrite.Done> work) {
-    charge(command);
-    return finish(command, work);
+  CompletableFuture<StrongWrite.Done> execute(
+      Command.Write command, Supplier<CompletableFuture<StrongWrite.Done>> work) {
+    RequestAuthorizer authorizer = requests.authorizer();
+    List<Operation> operations = command.operations();
+    authorizer.charge(
+        caller.who(),
+        operations.size(),
+        () -> operations.stream().mapToLong(RequestLimits::bytes).sum());
+    return authorizer
+        .audited(caller.who(), KeyAccess.of(operations), work)
+        .thenApply(done -> {
+          // Only the shard knows how long the values are that it has written again.
+          if (operations.size() > 1
+              || operations.getFirst()
+                  instanceof Operation.Edit(var _, ReadModifyWrite.Ttl _, var _)) {
+            authorizer.charge(caller.who(), 0, done::number);
+          }
+          return done;
+        });
   }
 
-  private void requirePossible(Keyspace keyspace, Command.Write command) {
-    for (Operation operation : command.operations()) {
+  private void requirePossible(Keyspace keyspace, List<Operation> operations) {
+    for (Operation operation : operations) {
       if (operation.condition() instanceof Condition.IfHeld
           || operation.condition() instanceof Condition.Acquire) {
         requests.keyspaces().requireLeasesAndHistories();
@@ -149,24 +143,5 @@ record WritePath(Requests requests, Caller caller) {
       case Operation.Edit edit -> !(edit.rewrite() instanceof ReadModifyWrite.Ttl);
       case Operation.Delete _ -> false;
     };
-  }
-
-  private void charge(Command.Write command) {
-    LongSupplier bytes = () -> command.operations().stream().mapToLong(RequestLimits::bytes).sum();
-    requests.authorizer().charge(caller.who(), command.operations().size(), bytes);
-  }
-
-  private Result<StrongWrite.Done> finish(
-      Command.Write command, BlockingTask<StrongWrite.Done> work) {
-    Result<StrongWrite.Done> result =
-        requests.authorizer().logged(caller.who(), KeyAccess.of(command), work);
-    // Only the shard knows how long the values are that it has written again.
-    if (result instanceof Result.Done<StrongWrite.Done>(var done)
-        && (command.operations().size() > 1
-            || command.operations().getFirst()
-                instanceof Operation.Edit(var _, ReadModifyWrite.Ttl _, var _))) {
-      requests.authorizer().charge(caller.who(), 0, done::number);
-    }
-    return result;
   }
 }

@@ -31,7 +31,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
       PeerGrpc.PeerBlockingStub peer,
       AskShardsRequest.One request,
       CompletableFuture<Optional<AskShardsResponse>> response)
-      implements ForwardQueue.Request {
+      implements ForwardLinger.Request {
     boolean isSmall() {
       return request.getSerializedSize() <= REQUEST_BYTES_MAX;
     }

@@ -16,14 +16,7 @@ record CommitSpan(@Nullable RequestSpan span) {
         : UNTRACED;
   }
 
-  Outcome endWith(Outcome outcome) {
-    if (span != null) {
-      span.end(outcome);
-    }
-    return outcome;
-  }
-
   CompletableFuture<Outcome> endAfter(CompletableFuture<Outcome> outcome) {
-    return span == null ? outcome : outcome.thenApply(this::endWith);
+    return span == null ? outcome : outcome.thenAccept(span::end).thenCompose(_ -> outcome);
   }
 }

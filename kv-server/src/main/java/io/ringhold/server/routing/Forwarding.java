@@ -17,25 +17,19 @@ import java.util.concurrent.CompletableFuture;
 
 /// Forwards requests to another node, which must not forward them again. An error that is not a
 /// shard's outcome or answer is thrown as a [io.ringhold.server.failure.Failure].
+///
+/// A method that returns a future does not block, and reports a [NoAnswer] through that future.
 public interface Forwarding {
   /// Returns a view for one request, whose trace continues on the other nodes.
   default Forwarding tracedBy(RequestSpan span) {
     return this;
   }
 
-  Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
-      throws NoAnswer;
-
-  /// Like [#write], but does not block. What depends on the result must not block either.
-  CompletableFuture<Outcome> offerWrite(
+  CompletableFuture<Outcome> write(
       String node, Keyspace keyspace, Command.Write write, Deadline deadline);
 
-  /// Like [#offerWrite], for [#get].
-  CompletableFuture<QueryResult> offerGet(
+  CompletableFuture<QueryResult> get(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline);
-
-  QueryResult get(String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
-      throws NoAnswer;
 
   QueryResult scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
       throws NoAnswer;
@@ -50,7 +44,6 @@ public interface Forwarding {
   ChangeHistory.Page history(String node, ChangeHistory.Query query, Deadline deadline)
       throws NoAnswer;
 
-  /// Does not block, like [#offerWrite].
   CompletableFuture<Outcome.Replied> transact(
       String node, int shard, Command.Transact step, DiskUse use, Deadline deadline);
 
@@ -62,19 +55,7 @@ public interface Forwarding {
   QueryResult.Page pinnedPage(
       String node, String pin, int shard, Query.Scan page, Deadline deadline) throws NoAnswer;
 
-  /// Returns or throws what an offer has ended with, as the blocking method would.
-  static <T> T resultOf(CompletableFuture<T> ended) throws NoAnswer {
-    if (!ended.isCompletedExceptionally()) {
-      return ended.resultNow();
-    }
-    switch (ended.exceptionNow()) {
-      case NoAnswer silence -> throw silence;
-      case RuntimeException failure -> throw failure;
-      case Throwable other -> throw new IllegalStateException(other);
-    }
-  }
-
-  /// The other node itself said nothing.
+  /// The call has failed without a response from the other node.
   final class NoAnswer extends Exception {
     private static final long serialVersionUID = 1L;
 

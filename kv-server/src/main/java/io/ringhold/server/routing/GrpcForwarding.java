@@ -2,7 +2,6 @@ package io.ringhold.server.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.AskShardsRequest;
 import io.ringhold.api.peer.v1.AskShardsResponse;
@@ -25,6 +24,8 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.PeerBatcher;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.tracing.RequestSpan;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
@@ -39,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -51,7 +51,7 @@ public final class GrpcForwarding implements Forwarding {
   private static final Duration SHARED_STEP_TIME_MIN = Duration.ofMillis(500);
 
   private final PeerClients peers;
-  private final Map<String, ForwardQueue<AskShardsCall.Part>> steps = new ConcurrentHashMap<>();
+  private final Map<String, PeerBatcher<AskShardsCall.Part>> steps = new ConcurrentHashMap<>();
   private final Map<String, PeerPipeline> pipelines = new ConcurrentHashMap<>();
 
   public GrpcForwarding(PeerClients peers) {
@@ -69,13 +69,7 @@ public final class GrpcForwarding implements Forwarding {
   }
 
   @Override
-  public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
-      throws NoAnswer {
-    return await(offerWrite(node, keyspace, write, deadline));
-  }
-
-  @Override
-  public CompletableFuture<Outcome> offerWrite(
+  public CompletableFuture<Outcome> write(
       String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
     return interpreted(send(pipeline(node), keyspace, write, deadline), ErrorReader::outcome);
   }
@@ -102,20 +96,13 @@ public final class GrpcForwarding implements Forwarding {
   }
 
   @Override
-  public CompletableFuture<QueryResult> offerGet(
+  public CompletableFuture<QueryResult> get(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
     var get =
         PipelineRequest.One.newBuilder().setGet(ForwardedRequests.get(keyspace, userKey, level));
     CompletableFuture<QueryResult> answer =
         pipeline(node).submit(get, deadline).thenApply(one -> Responses.answer(one.getGet()));
     return interpreted(answer, GrpcForwarding::refusedRead);
-  }
-
-  @Override
-  public QueryResult get(
-      String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
-      throws NoAnswer {
-    return await(offerGet(node, keyspace, userKey, level, deadline));
   }
 
   @Override
@@ -187,7 +174,8 @@ public final class GrpcForwarding implements Forwarding {
       return completedFuture(Optional.empty());
     }
     steps
-        .computeIfAbsent(node, _ -> ForwardQueue.of(AskShardsCall::sendByEarliestDeadline))
+        .computeIfAbsent(
+            node, _ -> ForwardLinger.batcher(Time.SYSTEM, AskShardsCall::sendByEarliestDeadline))
         .add(part);
     return part.response();
   }
@@ -293,17 +281,5 @@ public final class GrpcForwarding implements Forwarding {
         return CompletableFuture.failedFuture(e);
       }
     });
-  }
-
-  private static <T> T await(CompletableFuture<T> call) throws NoAnswer {
-    try {
-      var _ = call.get();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new NoAnswer(Status.Code.CANCELLED.name(), false);
-    } catch (ExecutionException _) {
-      // The cause is thrown below.
-    }
-    return Forwarding.resultOf(call);
   }
 }

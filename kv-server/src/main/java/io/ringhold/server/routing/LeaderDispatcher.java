@@ -48,7 +48,7 @@ public final class LeaderDispatcher {
             throw Errors.refused(noRoom);
           }
           return Errors.written(
-              replica.acquire(write, wait, context.deadline(), context.isAbandoned()));
+              replica.acquire(write, wait, context.deadline(), context.call()::hasGone));
         },
         (others, node) -> others.acquire(node, keyspace, write, waitMs, context.deadline()));
   }
@@ -59,7 +59,7 @@ public final class LeaderDispatcher {
     return shards.onLeader(
         shards.shardOfStored(renew.lease()),
         context.endsHere(),
-        replica -> Errors.written(replica.write(renew, context.deadline())),
+        replica -> Errors.written(BlockingTask.await(replica.propose(renew, context.deadline()))),
         (others, node) -> others.renew(node, keyspace, renew, context.deadline()));
   }
 
@@ -71,23 +71,16 @@ public final class LeaderDispatcher {
       int shard, Command.Transact step, DiskUse use, DispatchContext context) {
     return switch (shards.routes().forWrite(shard, context.endsHere())) {
       case Route.Refused(var refusal) -> CompletableFuture.failedFuture(Errors.refused(refusal));
-      case Route.Local(var replica) when step.work() == null || shards.hadRoom(replica) ->
-          CommitSpan.begin(context, shard)
-              .endAfter(replica.transact(step, context.deadline()))
-              .thenApply(Errors::replied);
       case Route.Local(var replica) ->
-          BlockingTask.fork(() ->
-              Errors.replied(
-                  shards.noRoom(replica, use) instanceof Refusal noRoom
-                      ? new Outcome.Refused(noRoom)
-                      : CommitSpan.begin(context, shard)
-                          .endWith(replica.write(step, context.deadline()))));
-      case Route.Remote(var node) -> {
-        var sent = shards.othersFor(context).transact(node, shard, step, use, context.deadline());
-        yield sent.handle((_, _) ->
-            shards.onOtherLeader(
-                node, shard, context.endsHere(), (_, _) -> Forwarding.resultOf(sent)));
-      }
+          shards
+              .propose(replica, shard, step, step.work() == null ? null : use, context)
+              .thenApply(Errors::replied);
+      case Route.Remote(var node) ->
+          shards.forwardToLeader(
+              node,
+              shard,
+              context.endsHere(),
+              () -> shards.othersFor(context).transact(node, shard, step, use, context.deadline()));
     };
   }
 

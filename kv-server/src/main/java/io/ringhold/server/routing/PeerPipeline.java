@@ -15,6 +15,8 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.PeerBatcher;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.GrpcErrors;
 import java.util.ArrayList;
@@ -31,8 +33,8 @@ final class PeerPipeline {
   private final String node;
 
   // Reads are answered much sooner than writes, so each kind is sent at its own pace.
-  private final ForwardQueue<PointRequest> reads = ForwardQueue.of(this::send);
-  private final ForwardQueue<PointRequest> writes = ForwardQueue.of(this::send);
+  private final PeerBatcher<PointRequest> reads = ForwardLinger.batcher(Time.SYSTEM, this::send);
+  private final PeerBatcher<PointRequest> writes = ForwardLinger.batcher(Time.SYSTEM, this::send);
 
   PeerPipeline(PeerClients peers, String node) {
     this.peers = peers;

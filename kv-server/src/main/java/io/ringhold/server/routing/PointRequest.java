@@ -17,7 +17,7 @@ record PointRequest(
     Deadline deadline,
     Context caller,
     CompletableFuture<PipelineResponse.One> response)
-    implements ForwardQueue.Request {
+    implements ForwardLinger.Request {
   static final int CALL_REQUESTS_MAX = 256;
 
   /// A node that is short of memory keeps room for small calls. A shared call stays that small, so

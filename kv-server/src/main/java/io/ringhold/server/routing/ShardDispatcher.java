@@ -1,11 +1,13 @@
 package io.ringhold.server.routing;
 
+import static io.ringhold.server.failure.BlockingTask.await;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.disk.DiskUse;
-import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.ShardReplica;
@@ -15,12 +17,14 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.tracing.RequestSpan;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends reads and writes to a shard's local replica, or forwards them by one hop to another node.
@@ -49,59 +53,61 @@ public record ShardDispatcher(
     return shardOf(Keyspace.userKey(storageKey));
   }
 
-  /// @param write of keys of one shard. When that is split meanwhile, and the keys belong to two,
-  ///   nothing is written and the answer is `SHARD_SPLIT`
-  public Outcome write(Keyspace keyspace, Command.Write write, DispatchContext context)
-      throws InterruptedException {
-    Bytes userKey = Keyspace.userKey(write.operations().getFirst().key());
+  /// Does not block. All keys must be in one shard. If that is split meanwhile, and the keys then
+  /// belong to two, nothing is written and the outcome is `SHARD_SPLIT`.
+  public CompletableFuture<Outcome> write(
+      Keyspace keyspace, Command.Write write, DispatchContext context) {
     return withRetries(
         context,
-        () -> {
-          int shard = shardOf(userKey);
-          return switch (routes.forWrite(shard, context.endsHere())) {
-            case Route.Local(var replica) ->
-                noRoom(replica, DiskUse.of(write)) instanceof Refusal full
-                    ? new Outcome.Refused(full)
-                    : CommitSpan.begin(context, shard)
-                        .endWith(replica.write(write, context.deadline()));
-            case Route.Remote(var node) ->
-                writeThere(
-                    node,
-                    shard,
-                    context,
-                    (_, _) -> othersFor(context).write(node, keyspace, write, context.deadline()));
-            case Route.Refused(var refusal) -> new Outcome.Refused(refusal);
-          };
-        },
-        outcome -> isTransient(outcome) && isOfOneShard(write));
+        attempt -> writeOnce(keyspace, write, attempt),
+        outcome ->
+            outcome instanceof Outcome.Refused(var refusal)
+                && isTransient(refusal)
+                && isOfOneShard(write));
   }
 
-  /// One attempt that does not block. Empty means that nothing was written, and that [#write] has
-  /// to wait for something. What [#write] would throw ends the future.
-  public CompletableFuture<Optional<Outcome>> offer(
+  private CompletableFuture<Outcome> writeOnce(
       Keyspace keyspace, Command.Write write, DispatchContext context) {
     int shard = shardOfStored(write.operations().getFirst().key());
-    Route route = routes.forWrite(shard, context.endsHere());
-    if (route instanceof Route.Remote(var node) && !context.endsHere()) {
-      var sent = othersFor(context).offerWrite(node, keyspace, write, context.deadline());
-      return sent.handle((_, _) -> {
-        Outcome outcome = writeThere(node, shard, context, (_, _) -> Forwarding.resultOf(sent));
-        // An attempt in the last moment could turn a sure refusal into an unknown outcome.
-        boolean hasTime = time.until(context.deadline()) > PAUSE.toNanos();
-        return isTransient(outcome) && hasTime ? Optional.empty() : Optional.of(outcome);
-      });
+    return switch (routes.forWrite(shard, context.endsHere())) {
+      case Route.Local(var replica) -> propose(replica, shard, write, DiskUse.of(write), context);
+      case Route.Remote(var node) ->
+          forward(
+              node,
+              shard,
+              context.endsHere(),
+              () -> othersFor(context).write(node, keyspace, write, context.deadline()),
+              silence -> unanswered(shard, node, silence));
+      case Route.Refused(var refusal) -> completedFuture(new Outcome.Refused(refusal));
+    };
+  }
+
+  private Outcome unanswered(int shard, String node, Forwarding.NoAnswer silence) {
+    return silence.neverSent()
+        ? new Outcome.Refused(unreachable(shard, node))
+        : new Outcome.Indeterminate(
+            "node %s passed the write on to node %s, which leads shard %d, and heard no answer (%s); it may be applied"
+                .formatted(self, node, shard, silence.getMessage()));
+  }
+
+  /// Gives a command to the local replica, if the disks have room. Asking a disk can block, so that
+  /// is done only if the last poll found one of them nearly full, and on another thread.
+  ///
+  /// @param use is null for a command that no full disk refuses
+  CompletableFuture<Outcome> propose(
+      ShardReplica replica,
+      int shard,
+      Command command,
+      @Nullable DiskUse use,
+      DispatchContext context) {
+    if (use == null || (disk.hadRoom() && replica.noRoomOnFollowers(DiskUse.GROWS) == null)) {
+      return CommitSpan.begin(context, shard)
+          .endAfter(replica.propose(command, context.deadline()));
     }
-    // If the replica does not take the write, the span never ends, and is not exported.
-    var commit = CommitSpan.begin(context, shard);
-    Optional<CompletableFuture<Outcome>> begun =
-        route instanceof Route.Local(var replica) && hadRoom(replica)
-            ? replica.offer(write, context.deadline())
-            : Optional.empty();
-    return begun.isEmpty()
-        ? CompletableFuture.completedFuture(Optional.empty())
-        : commit
-            .endAfter(begun.get())
-            .thenApply(outcome -> mustWait(outcome) ? Optional.empty() : Optional.of(outcome));
+    return context.continueOnThread(() ->
+        noRoom(replica, use) instanceof Refusal full
+            ? completedFuture(new Outcome.Refused(full))
+            : propose(replica, shard, command, null, context));
   }
 
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
@@ -111,85 +117,56 @@ public record ShardDispatcher(
         == 1;
   }
 
-  /// Whether a read of this key would be forwarded.
-  public boolean isElsewhere(Bytes userKey) {
-    return routes.forRead(shardOf(userKey), false) instanceof Route.Remote;
-  }
-
-  /// Like [#offer], for a read. Empty means that [#get] has to answer.
-  public CompletableFuture<Optional<QueryResult>> offerGet(
+  /// Does not block.
+  public CompletableFuture<QueryResult> get(
       Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext context) {
-    int shard = shardOf(userKey);
-    Route route = routes.forRead(shard, context.endsHere());
-    if (route instanceof Route.Local(var replica)) {
-      var get = new Query.Get(keyspace.storageKey(userKey));
-      return replica
-          .offerGet(get, levelFor(shard, level), context.cohort(), context.deadline())
-          .thenApply(answer -> answer.filter(given -> isFinal(given, context)));
-    }
-    if (!(route instanceof Route.Remote(var node))) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    var sent =
-        othersFor(context)
-            .offerGet(node, keyspace, userKey, levelFor(shard, level), context.deadline());
-    return sent.handle((_, _) -> {
-      QueryResult answer =
-          readThere(node, shard, level, context, (_, _) -> Forwarding.resultOf(sent));
-      return isFinal(answer, context) ? Optional.of(answer) : Optional.empty();
-    });
-  }
-
-  private boolean isFinal(QueryResult answer, DispatchContext context) {
-    boolean mayChange =
-        mayLeaderKnow(answer)
-            || (answer instanceof QueryResult.Refused(var refusal) && isTransient(refusal));
-    return !mayChange || context.endsHere() || time.until(context.deadline()) <= 0;
-  }
-
-  public QueryResult get(Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext context)
-      throws InterruptedException {
     var query = new Query.Get(keyspace.storageKey(userKey));
     RemoteRead remote =
         (node, asked) -> othersFor(context).get(node, keyspace, userKey, asked, context.deadline());
     return withRetries(
         context,
-        () -> read(shardOf(userKey), query, level, context, remote),
+        attempt -> readOnce(shardOf(userKey), query, level, attempt, remote),
         answer -> answer instanceof QueryResult.Refused(var refusal) && isTransient(refusal));
   }
 
-  /// A page that is refused because the shard was split is not tried again: the scan has to go on
-  /// in both halves.
-  ///
-  /// @param page its range is one of storage keys
+  /// Reads one page of storage keys, and waits for it. A page that is refused because the shard was
+  /// split is not tried again: the scan has to go on in both halves.
   public QueryResult scan(int shard, Query.Scan page, ReadLevel level, DispatchContext context)
       throws InterruptedException {
     RemoteRead remote =
-        (node, asked) -> othersFor(context).scan(node, shard, page, asked, context.deadline());
-    return withRetries(
-        context,
-        () -> read(shard, page, level, context, remote),
-        answer ->
-            answer instanceof QueryResult.Refused(var refusal)
-                && isTransient(refusal)
-                && refusal.reason() != Refusal.Reason.SHARD_SPLIT);
+        (node, asked) -> {
+          There<QueryResult> scan =
+              (to, _) -> to.scan(node, shard, page, asked, context.deadline());
+          return scan.runHere(othersFor(context), node);
+        };
+    return await(
+        withRetries(
+            context,
+            attempt -> readOnce(shard, page, level, attempt, remote),
+            answer ->
+                answer instanceof QueryResult.Refused(var refusal)
+                    && isTransient(refusal)
+                    && refusal.reason() != Refusal.Reason.SHARD_SPLIT));
   }
 
   private interface RemoteRead {
-    QueryResult from(String node, ReadLevel level) throws Forwarding.NoAnswer;
+    CompletableFuture<QueryResult> from(String node, ReadLevel level);
   }
 
-  private QueryResult read(
-      int shard, Query query, ReadLevel level, DispatchContext context, RemoteRead remote)
-      throws InterruptedException {
+  /// Asks any replica, and then the leader if that replica cannot answer.
+  private CompletableFuture<QueryResult> readOnce(
+      int shard, Query query, ReadLevel level, DispatchContext context, RemoteRead remote) {
     ReadLevel asked = levelFor(shard, level);
     Route route = routes.forRead(shard, context.endsHere());
-    QueryResult answer = read(route, shard, query, asked, context, remote);
-    if (context.endsHere() || !mayLeaderKnow(answer)) {
-      return answer;
-    }
-    Route toLeader = routes.forWrite(shard, false);
-    return toLeader.equals(route) ? answer : read(toLeader, shard, query, asked, context, remote);
+    return readFrom(route, shard, query, asked, context, remote)
+        .thenCompose(answer -> {
+          Route toLeader =
+              !context.endsHere() && mayLeaderKnow(answer) ? routes.forWrite(shard, false) : route;
+          return toLeader.equals(route)
+              ? completedFuture(answer)
+              : context.continueOnThread(
+                  () -> readFrom(toLeader, shard, query, asked, context, remote));
+        });
   }
 
   /// A receipt says something about its own shard only: any other one must be fresh.
@@ -206,51 +183,62 @@ public record ShardDispatcher(
             || refusal.reason() == Refusal.Reason.SHARD_UNAVAILABLE);
   }
 
-  private QueryResult read(
+  private CompletableFuture<QueryResult> readFrom(
       Route route,
       int shard,
       Query query,
       ReadLevel level,
       DispatchContext context,
-      RemoteRead remote)
-      throws InterruptedException {
+      RemoteRead remote) {
     NodeBatch.leaveUnlessRemote(route);
     return switch (route) {
       case Route.Local(var replica) ->
-          replica.read(query, level, context.cohort(), context.deadline());
-      case Route.Remote(var node) -> readThere(node, shard, level, context, remote);
-      case Route.Refused(var refusal) -> new QueryResult.Refused(refusal);
+          replica.read(query, level, context.readBatch(), context.deadline());
+      case Route.Remote(var node) ->
+          forward(
+              node,
+              shard,
+              context.endsHere(),
+              () -> remote.from(node, level),
+              _ -> new QueryResult.Refused(unreachable(shard, node)));
+      case Route.Refused(var refusal) -> completedFuture(new QueryResult.Refused(refusal));
     };
   }
 
-  /// Waits out an election, or the end of a split, on the caller's behalf.
-  private <T> T withRetries(
-      DispatchContext context, BlockingTask<T> attempt, Predicate<T> isTransient)
-      throws InterruptedException {
-    long began = time.nanos();
-    long callers = context.deadline().atNanos() - began - PAUSE.toNanos();
+  /// Waits out an election, or the end of a split, on the caller's behalf. The first retry follows
+  /// at once, because a refusal often names the new leader.
+  private <T> CompletableFuture<T> withRetries(
+      DispatchContext context,
+      Function<DispatchContext, CompletableFuture<T>> attempt,
+      Predicate<T> isTransient) {
+    // An attempt in the last moment could turn a sure refusal into an unknown outcome.
+    long callers = time.until(context.deadline()) - PAUSE.toNanos();
     long timeout = context.endsHere() ? 0 : Math.min(ELECTION_MAX.toNanos(), callers);
-    for (long pause = PAUSE.toNanos(); ; pause = Math.min(2 * pause, PAUSE_MAX.toNanos())) {
-      T answer = attempt.make();
-      long left = isTransient.test(answer) ? timeout - (time.nanos() - began) : 0;
-      if (left <= 0 || context.isAbandoned().getAsBoolean()) {
-        return answer;
-      }
-      time.pass(Duration.ofNanos(Math.min(pause, left)));
-    }
+    return retry(context, attempt, isTransient, new Deadline(time.nanos() + timeout), 0);
   }
 
-  /// Only [ShardReplica#write] waits for a lock.
-  private static boolean mustWait(Outcome offered) {
-    return offered instanceof Outcome.Refused(var refusal)
-        && (isTransient(refusal) || refusal.reason() == Refusal.Reason.LOCKED);
+  private <T> CompletableFuture<T> retry(
+      DispatchContext context,
+      Function<DispatchContext, CompletableFuture<T>> attempt,
+      Predicate<T> isTransient,
+      Deadline lastAttempt,
+      long pauseNanos) {
+    return attempt
+        .apply(context)
+        .thenCompose(answer -> {
+          long left = isTransient.test(answer) ? time.until(lastAttempt) : 0;
+          if (left == 0 || context.call().hasGone()) {
+            return completedFuture(answer);
+          }
+          return context.continueOnThread(() -> {
+            time.pass(Duration.ofNanos(Math.min(pauseNanos, left)));
+            long next = Math.clamp(2 * pauseNanos, PAUSE.toNanos(), PAUSE_MAX.toNanos());
+            return retry(context.forRetry(), attempt, isTransient, lastAttempt, next);
+          });
+        });
   }
 
-  private static boolean isTransient(Outcome outcome) {
-    return outcome instanceof Outcome.Refused(var refusal) && isTransient(refusal);
-  }
-
-  /// Whether it will soon be otherwise.
+  /// Whether the same request may succeed in a moment.
   private static boolean isTransient(Refusal refusal) {
     return switch (refusal.reason()) {
       case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER -> true;
@@ -263,57 +251,51 @@ public record ShardDispatcher(
     return context.span() instanceof RequestSpan span ? others.tracedBy(span) : others;
   }
 
-  /// Passes a request on, and learns from its end whom to ask next.
-  private <T> T ask(String node, int shard, boolean endsHere, There<T> there)
-      throws Forwarding.NoAnswer {
+  /// Sends a request to another node, and learns from its end which node to ask next.
+  ///
+  /// @param withoutAnswer gives the result if that node does not respond
+  <T> CompletableFuture<T> forward(
+      String node,
+      int shard,
+      boolean endsHere,
+      Supplier<CompletableFuture<T>> request,
+      Function<Forwarding.NoAnswer, T> withoutAnswer) {
     // Two nodes that take each other for the leader would pass a request to and fro for ever.
     if (endsHere) {
       throw new IllegalStateException("forwarded twice, to " + node);
     }
-    try {
-      T answer = there.on(others, node);
-      learnFrom(answer, shard, node);
-      return answer;
-    } catch (Failure failure) {
-      learnFrom(failure.facts().outcome(), shard, node);
-      throw failure;
-    } catch (Forwarding.NoAnswer e) {
-      routes.couldNotAnswer(shard, node);
-      throw e;
-    }
-  }
-
-  private Outcome writeThere(
-      String node, int shard, DispatchContext context, There<Outcome> write) {
-    try {
-      return ask(node, shard, context.endsHere(), write);
-    } catch (Forwarding.NoAnswer e) {
-      return e.neverSent()
-          ? new Outcome.Refused(unreachable(shard, node))
-          : new Outcome.Indeterminate(
-              "node %s passed the write on to node %s, which leads shard %d, and heard no answer (%s); it may be applied"
-                  .formatted(self, node, shard, e.getMessage()));
-    }
-  }
-
-  private QueryResult readThere(
-      String node, int shard, ReadLevel level, DispatchContext context, RemoteRead remote) {
-    try {
-      return ask(node, shard, context.endsHere(), (_, _) -> remote.from(node, level));
-    } catch (Forwarding.NoAnswer _) {
-      return new QueryResult.Refused(unreachable(shard, node));
-    }
+    CompletableFuture<T> sent = request.get();
+    return sent.handle((answer, thrown) -> {
+      switch (thrown == null ? null : sent.exceptionNow()) {
+        case Forwarding.NoAnswer silence -> {
+          routes.couldNotAnswer(shard, node);
+          return withoutAnswer.apply(silence);
+        }
+        case Failure failure -> learnFrom(failure.facts().outcome(), shard, node);
+        case null, default -> learnFrom(answer, shard, node);
+      }
+      return sent.join();
+    });
   }
 
   public interface Here<T> {
     T on(ShardReplica replica) throws InterruptedException;
   }
 
+  /// A blocking call to another node.
   interface There<T> {
     T on(Forwarding others, String node) throws Forwarding.NoAnswer;
+
+    default CompletableFuture<T> runHere(Forwarding others, String node) {
+      try {
+        return completedFuture(on(others, node));
+      } catch (Forwarding.NoAnswer | Failure e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
   }
 
-  /// One attempt of a call that the leader of a shard carries out as a whole. Its client retries.
+  /// Makes one attempt of a call that a shard's leader carries out as a whole. Its client retries.
   <T> T onLeader(int shard, boolean endsHere, Here<T> here, There<T> there)
       throws InterruptedException {
     Route route = routes.forWrite(shard, endsHere);
@@ -321,19 +303,25 @@ public record ShardDispatcher(
     return switch (route) {
       case Route.Local(var replica) -> here.on(replica);
       case Route.Refused(var refusal) -> throw Errors.refused(refusal);
-      case Route.Remote(var node) -> onOtherLeader(node, shard, endsHere, there);
+      case Route.Remote(var node) ->
+          await(forwardToLeader(node, shard, endsHere, () -> there.runHere(others, node)));
     };
   }
 
-  <T> T onOtherLeader(String node, int shard, boolean endsHere, There<T> there) {
-    try {
-      return ask(node, shard, endsHere, there);
-    } catch (Forwarding.NoAnswer e) {
-      throw e.neverSent()
-          ? Errors.refused(unreachable(shard, node))
-          : Errors.indeterminate(
-              "node %s, which leads shard %d, did not answer".formatted(node, shard));
-    }
+  /// Calls [#forward], and fails if the other node does not respond.
+  <T> CompletableFuture<T> forwardToLeader(
+      String node, int shard, boolean endsHere, Supplier<CompletableFuture<T>> request) {
+    return forward(
+        node,
+        shard,
+        endsHere,
+        request,
+        silence -> {
+          throw silence.neverSent()
+              ? Errors.refused(unreachable(shard, node))
+              : Errors.indeterminate(
+                  "node %s, which leads shard %d, did not answer".formatted(node, shard));
+        });
   }
 
   /// Null while this node has room for such a request.
@@ -344,11 +332,6 @@ public record ShardDispatcher(
   /// Null while this node and the shard's followers have room for such a request.
   @Nullable Refusal noRoom(ShardReplica leader, DiskUse use) {
     return noRoom(use) instanceof Refusal here ? here : leader.noRoomOnFollowers(use);
-  }
-
-  /// Whether they had room for any request at the last poll. Does not block.
-  boolean hadRoom(ShardReplica leader) {
-    return disk.hadRoom() && leader.noRoomOnFollowers(DiskUse.GROWS) == null;
   }
 
   private void learnFrom(@Nullable Object answer, int shard, String asked) {

@@ -106,11 +106,13 @@ final class StatementStore implements SqlStore {
       return scan(new KeyRange(key, key.next()), false).next();
     }
     if (requests.keyspaces().named(caller, keyspace).mode() == Mode.AVAILABLE) {
-      return withinQuota(() -> requests.getValues(caller, keyspace, key, 0)).all().stream()
+      return withinQuota(() -> Result.await(requests.getValues(caller, keyspace, key, 0)))
+          .all()
+          .stream()
           .map(value -> new Entry(key, value, 0, 0))
           .toList();
     }
-    var found = withinQuota(() -> requests.get(caller, keyspace, key, null)).entry();
+    var found = withinQuota(() -> Result.await(requests.get(caller, keyspace, key, null))).entry();
     return found == null ? List.of() : rows(found).toList();
   }
 
@@ -179,12 +181,11 @@ final class StatementStore implements SqlStore {
     }
   }
 
-  private Result<StrongWrite.Done> writeAll(List<Change> changes) throws InterruptedException {
+  private Result<StrongWrite.Done> writeAll(List<Change> changes) {
     List<Operation> operations = changes.stream().map(this::operation).toList();
     StrongWrite.Scope scope =
         changes.size() == 1 ? StrongWrite.Scope.SINGLE : StrongWrite.Scope.ATOMIC;
-    return BlockingTask.await(
-        requests.write(caller, new StrongWrite(keyspace, operations, null, scope)));
+    return Result.await(requests.write(caller, new StrongWrite(keyspace, operations, null, scope)));
   }
 
   /// Gives up well before the deadline, at which the outcome of a write would be unknown.

@@ -56,6 +56,13 @@ public final class BatchingScope {
     };
   }
 
+  /// Runs the task on this thread: when its burst is over, or at once if it is in none.
+  public static void atEndOrNow(Runnable task) {
+    if (!afterwards(task)) {
+      task.run();
+    }
+  }
+
   /// Runs the task on this thread when its burst is over.
   ///
   /// @return false if it is in none; the task is not run then

@@ -47,7 +47,7 @@ public record ClusterSnapshots(PinDispatcher calls) {
             ? takeOneShard(nextKeyspace, hash.getAsLong(), context.deadline())
             : takeAllShards(nextKeyspace, context.deadline());
       } catch (Failure why) {
-        if (time.until(lastTry) == 0 || context.isAbandoned().getAsBoolean()) {
+        if (time.until(lastTry) == 0 || context.call().hasGone()) {
           throw why.facts().retryAfter() == null ? notTaken(why) : why;
         }
         time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(PAUSE_MS_MAX)));

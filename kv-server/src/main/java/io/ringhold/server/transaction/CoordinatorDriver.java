@@ -112,7 +112,7 @@ final class CoordinatorDriver {
   }
 
   private void sendFirstSteps() {
-    if (context.isAbandoned().getAsBoolean()) {
+    if (context.call().hasGone()) {
       throw Errors.refused(Refusal.ABANDONED);
     }
     act(coordinator.start());

@@ -34,6 +34,7 @@ import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.transaction.SnapshotPins;
@@ -53,11 +54,13 @@ import io.ringhold.txn.TxnReply;
 import io.ringhold.txn.TxnWrite.Put;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -98,10 +101,6 @@ class LocksAndPinsTest {
     return Errors.replied(leader.write(new Command.Transact(step), soon())).reply();
   }
 
-  private static Optional<QueryResult> offerGet(Replica replica, ReadLevel level) {
-    return replica.offerGet(new Query.Get(KEY), level, new ReadBatch(), soon()).join();
-  }
-
   private static Command.Write put(String value) {
     return new Command.Write(
         null, List.of(new Operation.Put(KEY, Bytes.utf8(value), new Condition.None())));
@@ -120,22 +119,36 @@ class LocksAndPinsTest {
             cluster.replica(other).read(get, LINEARIZABLE, Deadline.in(Duration.ofMillis(300)));
         assertThat(answer).as("on %s", other).isInstanceOf(QueryResult.Refused.class);
       }
-      assertThat(offerGet(leader, LINEARIZABLE)).isEmpty();
-      assertThat(offerGet(leader, new ReadLevel.Leader())).isEmpty();
-      var read = threads.submit(() -> leader.read(get, LINEARIZABLE, soon()));
+      var batch = new ReadBatch();
+      List<CompletableFuture<QueryResult>> reads = new ArrayList<>();
+      BatchingScope.of(() -> {
+        for (ReadLevel level : List.of(LINEARIZABLE, new ReadLevel.Leader())) {
+          reads.add(leader.read(get, level, batch, soon()));
+          reads.add(leader.read(new Query.Get(Bytes.utf8("free")), level, batch, soon()));
+        }
+      });
+      assertThat(List.of(reads.get(1).get(), reads.get(3).get()))
+          .as("the other reads of the batch do not wait for the lock")
+          .allMatch(QueryResult.Value.class::isInstance);
+      assertThat(List.of(reads.get(0), reads.get(2))).noneMatch(CompletableFuture::isDone);
       commit(leader, attempt);
       await()
           .atMost(TestCluster.TIMEOUT)
           .untilAsserted(() ->
               assertThat(
                       TestCluster.NAMES.stream()
-                          .flatMap(one ->
-                              offerGet(cluster.replica(one), new ReadLevel.Leader()).stream())
+                          .map(one ->
+                              cluster
+                                  .replica(one)
+                                  .read(get, new ReadLevel.Leader(), new ReadBatch(), soon())
+                                  .join())
                           .filter(QueryResult.Value.class::isInstance))
                   .as("only the leader answers")
                   .map(TestCluster::text)
                   .containsExactly("staged"));
-      assertThat(TestCluster.text(read.get())).isEqualTo("staged");
+      assertThat(List.of(reads.get(0).get(), reads.get(2).get()))
+          .map(TestCluster::text)
+          .containsOnly("staged");
 
       attempt = prepare(leader, "second");
       var write = threads.submit(() -> leader.write(put("plain"), soon()));

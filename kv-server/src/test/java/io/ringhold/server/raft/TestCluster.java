@@ -13,7 +13,6 @@ import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.GroupCommitQueue;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.log.LogLimits;
-import io.ringhold.server.raft.reads.ReadBatch;
 import io.ringhold.server.raft.reads.ReadIndexResult;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
@@ -412,18 +411,9 @@ public final class TestCluster implements AutoCloseable {
             Deadline.in(deadline));
   }
 
-  /// Reads as a node does: first on a shared thread, and then on one that can wait.
   public QueryResult get(String node, String key, ReadLevel level, Duration deadline)
       throws InterruptedException {
-    Replica replica = replica(node);
-    var get = new Query.Get(Bytes.utf8(key));
-    var batch = new ReadBatch();
-    Deadline until = Deadline.in(deadline);
-    return level instanceof ReadLevel.Linearizable
-            && replica.offerGet(get, level, batch, until).join().orElse(null)
-                instanceof QueryResult answer
-        ? answer
-        : replica.read(get, level, batch, until);
+    return replica(node).read(new Query.Get(Bytes.utf8(key)), level, Deadline.in(deadline));
   }
 
   /// What an answer holds, as text; null when it holds nothing or was refused.

@@ -126,7 +126,7 @@ class AvailablePathTest {
     var restore =
         new AvailableWrite("carts", KEY, new Change.Restore(Bytes.utf8(third)), "", false, 0);
     var line = new PatientLine(WithCallMemory.oneCall(100_000).memory());
-    requests.update(new Caller(Identity.NODE, true, line), restore).orThrow();
+    requests.update(new Caller(Identity.NODE, true, line), restore).join();
     assertThat(get(Identity.NODE).orThrow().all()).hasSize(3);
   }
 
@@ -187,11 +187,13 @@ class AvailablePathTest {
   private Result<SiblingValues> put(
       PatientLine line, Identity who, String value, boolean replaces) {
     var put = new Change.Put(Bytes.utf8(value), VersionVector.EMPTY);
-    return requests.update(
-        new Caller(who, true, line), new AvailableWrite("carts", KEY, put, "", replaces, 0));
+    return Result.await(
+        requests.update(
+            new Caller(who, true, line), new AvailableWrite("carts", KEY, put, "", replaces, 0)));
   }
 
   private Result<SiblingValues> get(Identity who) {
-    return requests.getValues(new Caller(who, true, new PatientLine()), "carts", KEY, 0);
+    return Result.await(
+        requests.getValues(new Caller(who, true, new PatientLine()), "carts", KEY, 0));
   }
 }

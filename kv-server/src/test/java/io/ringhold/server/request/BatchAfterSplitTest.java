@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,9 +108,7 @@ class BatchAfterSplitTest {
             new LeaderDispatcher(shards, halves),
             new SnapshotPins("a", _ -> null, halves, 0));
     return new PerShardWriter(
-            shards,
-            (part, caller) ->
-                Result.of(() -> StrongWrite.Done.of(strong.write(caller, KEYSPACE, part))))
+            shards, (part, caller) -> Result.await(strong.write(caller, KEYSPACE, part)))
         .write(new Command.Write(null, puts), new Caller(Identity.NODE, true, new PatientLine()));
   }
 
@@ -146,8 +145,9 @@ class BatchAfterSplitTest {
     }
 
     @Override
-    public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
-      return upper;
+    public CompletableFuture<Outcome> write(
+        String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
+      return CompletableFuture.completedFuture(upper);
     }
 
     @Override
@@ -172,19 +172,7 @@ class BatchAfterSplitTest {
     public void couldNotAnswer(int shard, String node) {}
 
     @Override
-    public QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueryResult get(
-        String node, Keyspace keyspace, Bytes key, ReadLevel level, Deadline until) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueryResult scan(
-        String node, int shard, Query.Scan page, ReadLevel level, Deadline until) {
+    public QueryResult answer(Query query, ReadLevel level, ReadBatch batch) {
       throw new UnsupportedOperationException();
     }
   }

@@ -95,7 +95,7 @@ public record LockedShards(boolean showsLocks) implements Routes, KeysOnly.Repli
   }
 
   @Override
-  public QueryResult read(Query query, ReadLevel level, ReadBatch cohort, Deadline deadline) {
+  public QueryResult answer(Query query, ReadLevel level, ReadBatch batch) {
     Bytes key = query.range().from().slice(0, Integer.BYTES).concat(HELD);
     return new QueryResult.Page(
         RECEIPT, List.of(new QueryResult.Row(key, Bytes.EMPTY, 1, 0, false)), false);

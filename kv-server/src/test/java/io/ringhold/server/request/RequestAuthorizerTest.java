@@ -16,7 +16,6 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.time.Time;
@@ -58,7 +57,7 @@ class RequestAuthorizerTest {
   }
 
   private static void write(ClusterState state, Operation... operations) {
-    permit(state, KeyAccess.of(new Command.Write(null, List.of(operations))));
+    permit(state, KeyAccess.of(List.of(operations)));
   }
 
   private static boolean passes(Runnable check) {

@@ -59,7 +59,7 @@ class WriteWithoutBlockingTest {
       var put = new Operation.Put(Bytes.utf8("k"), Bytes.EMPTY, new Condition.None());
       var result =
           requests.write(new Caller(who, true, new PatientLine()), new StrongWrite("", put, null));
-      return ((Result.Failed<StrongWrite.Done>) result.get()).why().facts().reason();
+      return ((Result.Failed<StrongWrite.Done>) Result.await(result)).why().facts().reason();
     }
   }
 }

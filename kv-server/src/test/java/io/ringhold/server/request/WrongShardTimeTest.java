@@ -15,7 +15,6 @@ import io.ringhold.server.access.Permission;
 import io.ringhold.server.access.Quota;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Feature;
-import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.disk.DiskUse;
@@ -34,7 +33,6 @@ import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
-import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.ShardMachine;
@@ -261,22 +259,5 @@ class WrongShardTimeTest {
 
     @Override
     public void couldNotAnswer(int shard, String node) {}
-
-    @Override
-    public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueryResult get(
-        String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueryResult scan(
-        String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) {
-      throw new UnsupportedOperationException();
-    }
   }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
 /// Other nodes that answer what they are told to, in this order.
 final class FakeNodes implements KeysOnly.Nodes {
@@ -41,18 +42,25 @@ final class FakeNodes implements KeysOnly.Nodes {
     return answer;
   }
 
-  @Override
-  public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
-      throws NoAnswer {
-    return (Outcome) ask(node);
+  private <T> CompletableFuture<T> begin(String node, Class<T> kind) {
+    try {
+      return CompletableFuture.completedFuture(kind.cast(ask(node)));
+    } catch (NoAnswer silence) {
+      return CompletableFuture.failedFuture(silence);
+    }
   }
 
   @Override
-  public QueryResult get(
-      String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
-      throws NoAnswer {
+  public CompletableFuture<Outcome> write(
+      String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
+    return begin(node, Outcome.class);
+  }
+
+  @Override
+  public CompletableFuture<QueryResult> get(
+      String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
     levels.add(level);
-    return (QueryResult) ask(node);
+    return begin(node, QueryResult.class);
   }
 
   @Override

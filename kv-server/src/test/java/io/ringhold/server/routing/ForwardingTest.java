@@ -1,5 +1,6 @@
 package io.ringhold.server.routing;
 
+import static io.ringhold.server.failure.BlockingTask.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
@@ -117,7 +118,7 @@ class ForwardingTest {
   @Test
   void aReadThatGotNoAnswerIsRefused() throws Exception {
     others.isSilent(false);
-    assertThat(calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), inAHurry()))
+    assertThat(calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), inAHurry()).join())
         .isInstanceOfSatisfying(
             QueryResult.Refused.class,
             refused -> assertThat(refused.refusal().reason()).isEqualTo(Refusal.Reason.NO_LEADER));
@@ -131,7 +132,7 @@ class ForwardingTest {
 
   private Outcome write() throws InterruptedException {
     Operation delete = new Operation.Delete(KEYSPACE.storageKey(KEY), new Condition.None());
-    return calls.write(KEYSPACE, new Command.Write(null, List.of(delete)), inAHurry());
+    return await(calls.write(KEYSPACE, new Command.Write(null, List.of(delete)), inAHurry()));
   }
 
   private static DispatchContext inAHurry() {

@@ -61,6 +61,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -204,13 +206,21 @@ class GrpcForwardingTest {
     }
   }
 
-  private Outcome write(Operation... operations) throws Forwarding.NoAnswer {
-    return forwarding.write(
-        "b", KEYSPACE, new Command.Write(IDENTITY, List.of(operations)), soon());
+  private Outcome write(Operation... operations) throws Exception {
+    return await(
+        forwarding.write("b", KEYSPACE, new Command.Write(IDENTITY, List.of(operations)), soon()));
   }
 
-  private QueryResult get(ReadLevel level) throws Forwarding.NoAnswer {
-    return forwarding.get("b", KEYSPACE, Bytes.utf8("k"), level, soon());
+  private QueryResult get(ReadLevel level) throws Exception {
+    return await(forwarding.get("b", KEYSPACE, Bytes.utf8("k"), level, soon()));
+  }
+
+  private static <T> T await(CompletableFuture<T> call) throws Exception {
+    try {
+      return call.get();
+    } catch (ExecutionException e) {
+      throw (Exception) e.getCause();
+    }
   }
 
   private static Deadline soon() {
@@ -327,7 +337,7 @@ class GrpcForwardingTest {
       GrpcForwarding lost = new GrpcForwarding(nobody);
       assertThatExceptionOfType(Forwarding.NoAnswer.class)
           .isThrownBy(
-              () -> lost.get("b", KEYSPACE, Bytes.utf8("k"), new ReadLevel.Linearizable(), soon()))
+              () -> await(lost.get("b", KEYSPACE, Bytes.utf8("k"), new ReadLevel.Linearizable(), soon())))
           .satisfies(e -> assertThat(e.neverSent()).isTrue());
     }
   }

@@ -15,7 +15,6 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -44,23 +43,19 @@ public interface KeysOnly {
       throw new UnsupportedOperationException();
     }
 
-    @Override
     Outcome write(Command command, Deadline deadline);
 
+    QueryResult answer(Query query, ReadLevel level, ReadBatch batch);
+
     @Override
-    default Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
-      return Optional.of(CompletableFuture.completedFuture(write(command, deadline)));
+    default CompletableFuture<Outcome> propose(Command command, Deadline deadline) {
+      return CompletableFuture.completedFuture(write(command, deadline));
     }
 
     @Override
-    default CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline) {
-      return CompletableFuture.completedFuture(write(step, deadline));
-    }
-
-    @Override
-    default CompletableFuture<Optional<QueryResult>> offerGet(
-        Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
-      return CompletableFuture.completedFuture(Optional.empty());
+    default CompletableFuture<QueryResult> read(
+        Query query, ReadLevel level, ReadBatch batch, Deadline deadline) {
+      return CompletableFuture.completedFuture(answer(query, level, batch));
     }
 
     @Override
@@ -88,23 +83,22 @@ public interface KeysOnly {
     }
 
     @Override
-    default CompletableFuture<Outcome> offerWrite(
+    default CompletableFuture<Outcome> write(
         String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
-      try {
-        return CompletableFuture.completedFuture(write(node, keyspace, write, deadline));
-      } catch (NoAnswer | RuntimeException e) {
-        return CompletableFuture.failedFuture(e);
-      }
+      throw new UnsupportedOperationException();
     }
 
     @Override
-    default CompletableFuture<QueryResult> offerGet(
+    default CompletableFuture<QueryResult> get(
         String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
-      try {
-        return CompletableFuture.completedFuture(get(node, keyspace, userKey, level, deadline));
-      } catch (NoAnswer | RuntimeException e) {
-        return CompletableFuture.failedFuture(e);
-      }
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default QueryResult scan(
+        String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
+        throws NoAnswer {
+      throw new UnsupportedOperationException();
     }
 
     @Override

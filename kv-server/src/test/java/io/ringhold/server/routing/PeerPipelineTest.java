@@ -91,8 +91,7 @@ class PeerPipelineTest {
   private void put() {
     var put =
         new Operation.Put(KEYSPACE.storageKey(Bytes.utf8("k")), Bytes.EMPTY, new Condition.None());
-    writes.add(
-        forwarding.offerWrite("b", KEYSPACE, new Command.Write(null, List.of(put)), deadline));
+    writes.add(forwarding.write("b", KEYSPACE, new Command.Write(null, List.of(put)), deadline));
   }
 
   private void putThree() {

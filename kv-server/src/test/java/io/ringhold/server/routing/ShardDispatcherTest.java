@@ -1,5 +1,6 @@
 package io.ringhold.server.routing;
 
+import static io.ringhold.server.failure.BlockingTask.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,7 +37,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +120,7 @@ class ShardDispatcherTest {
     int asked;
     @Nullable ReadLevel level;
     boolean areFollowersFull;
+    final List<ReadBatch> batches = new ArrayList<>();
 
     @Override
     public @Nullable Refusal noRoomOnFollowers(DiskUse use) {
@@ -133,9 +134,10 @@ class ShardDispatcherTest {
     }
 
     @Override
-    public QueryResult read(Query query, ReadLevel asFresh, ReadBatch cohort, Deadline deadline) {
+    public QueryResult answer(Query query, ReadLevel asFresh, ReadBatch batch) {
       asked++;
       level = asFresh;
+      batches.add(batch);
       return answer;
     }
   }
@@ -176,11 +178,11 @@ class ShardDispatcherTest {
   }
 
   private Outcome write(DispatchContext caller) throws InterruptedException {
-    return calls.write(KEYSPACE, command(null), caller);
+    return await(calls.write(KEYSPACE, command(null), caller));
   }
 
   private QueryResult get(DispatchContext caller) throws InterruptedException {
-    return calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), caller);
+    return await(calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), caller));
   }
 
   private QueryResult scan(ReadLevel level) throws InterruptedException {
@@ -189,40 +191,49 @@ class ShardDispatcherTest {
   }
 
   @Test
-  void anOfferIsLeftToTheWaitingWriteOnlyIfNothingWasWritten() throws IOException {
-    var put = new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None());
-    var write = new Command.Write(null, List.of(put));
-    var trip = new DispatchContext(Deadline.in(LONG), false, () -> false, new ReadBatch(), null);
+  void aWriteTakesAThreadOnlyForAFullDiskOrARetry() throws IOException {
+    List<Thread> threads = new ArrayList<>();
     routes.next = new Route.Local(here);
-    assertThat(calls(Long.MAX_VALUE).offer(KEYSPACE, write, trip).resultNow()).isEmpty();
-    assertThat(here.asked).isZero();
+    here.outcome =
+        () -> {
+          threads.add(Thread.currentThread());
+          return here.asked == 2 ? refused(Refusal.Reason.NOT_LEADER) : WRITTEN;
+        };
 
-    assertThat(calls.offer(KEYSPACE, write, trip).resultNow()).contains(WRITTEN);
-    here.outcome = () -> new Outcome.Refused(refusal(Refusal.Reason.NOT_LEADER));
-    assertThat(calls.offer(KEYSPACE, write, trip).resultNow()).isEmpty();
-    here.outcome = () -> new Outcome.Indeterminate("deposed");
-    assertThat(calls.offer(KEYSPACE, write, trip).resultNow()).contains(here.outcome.get());
+    assertThat(calls.write(KEYSPACE, command(null), client(LONG))).isCompletedWithValue(WRITTEN);
+    assertThat(calls.write(KEYSPACE, command(null), client(LONG)).join()).isEqualTo(WRITTEN);
+    assertThat(calls(Long.MAX_VALUE / 2).write(KEYSPACE, command(null), client(LONG)).join())
+        .isEqualTo(WRITTEN);
+
+    assertThat(threads)
+        .map(Thread.currentThread()::equals)
+        .containsExactly(true, true, false, false);
   }
 
   @Test
-  void aForwardedOfferIsTriedAgainOnlyIfNothingWasWrittenAndThereIsTime() {
+  void aForwardedWriteIsTriedAgainOnlyIfNothingWasWrittenAndThereIsTime() throws Exception {
+    routes.next = new Route.Remote("b");
     others.says(WRITTEN);
-    assertThat(forwardedOffer(LONG)).contains(WRITTEN);
+    assertThat(write(client(LONG))).isEqualTo(WRITTEN);
     others.isSilent(false);
-    assertThat(forwardedOffer(LONG)).containsInstanceOf(Outcome.Indeterminate.class);
-    others.says(new Outcome.Refused(refusal(Refusal.Reason.LOCKED)));
-    assertThat(forwardedOffer(LONG)).containsInstanceOf(Outcome.Refused.class);
-    others.isSilent(true).isSilent(true);
-    assertThat(forwardedOffer(LONG)).isEmpty();
-    assertThat(forwardedOffer(Duration.ofMillis(1))).containsInstanceOf(Outcome.Refused.class);
+    assertThat(write(client(LONG))).isInstanceOf(Outcome.Indeterminate.class);
+    others.says(refused(Refusal.Reason.LOCKED));
+    assertThat(write(client(LONG))).isEqualTo(refused(Refusal.Reason.LOCKED));
+    others.isSilent(true).says(WRITTEN).isSilent(true);
+    assertThat(write(client(LONG))).isEqualTo(WRITTEN);
+    assertThat(write(client(Duration.ofMillis(1)))).isInstanceOf(Outcome.Refused.class);
+    assertThat(others.names).hasSize(6);
   }
 
-  private Optional<Outcome> forwardedOffer(Duration timeout) {
-    routes.next = new Route.Remote("b");
-    var put = new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None());
-    return calls
-        .offer(KEYSPACE, new Command.Write(null, List.of(put)), client(timeout))
-        .resultNow();
+  /// Its batch would give it the same refusal for ever.
+  @Test
+  void aReadThatIsTriedAgainLeavesItsBatch() throws Exception {
+    routes.next = new Route.Local(here);
+    here.answer = new QueryResult.Refused(refusal(Refusal.Reason.NO_LEADER));
+    DispatchContext caller = client(Duration.ofMillis(200));
+
+    assertThat(get(caller)).isEqualTo(here.answer);
+    assertThat(here.batches).startsWith(caller.readBatch()).hasSize(4).doesNotHaveDuplicates();
   }
 
   @Test
@@ -296,12 +307,12 @@ class ShardDispatcherTest {
         () ->
             switch (here.asked) {
               case 1 -> refused(Refusal.Reason.NOT_LEADER);
-              case 2 -> refused(Refusal.Reason.SHARD_SPLIT);
+              case 2, 3 -> refused(Refusal.Reason.SHARD_SPLIT);
               default -> WRITTEN;
             };
     assertThat(write(client(LONG))).isEqualTo(WRITTEN);
-    assertThat(here.asked).isEqualTo(3);
-    assertThat(time.passed()).isEqualTo(Duration.ofMillis(50 + 100));
+    assertThat(here.asked).isEqualTo(4);
+    assertThat(time.passed()).isEqualTo(Duration.ofMillis(0 + 50 + 100));
   }
 
   @Test
@@ -367,7 +378,7 @@ class ShardDispatcherTest {
         new Operation.Delete(KEYSPACE.storageKey(Bytes.utf8("other")), new Condition.None());
     assertThat(SHARDING.shardOf(Bytes.utf8("other").array())).isNotEqualTo(SHARD);
     Command.Write write = new Command.Write(null, List.of(one, other));
-    assertThat(calls.write(KEYSPACE, write, client(LONG))).isEqualTo(here.outcome.get());
+    assertThat(calls.write(KEYSPACE, write, client(LONG)).join()).isEqualTo(here.outcome.get());
     assertThat(here.asked).isEqualTo(1);
   }
 
@@ -378,8 +389,9 @@ class ShardDispatcherTest {
     routes.next = new Route.Local(here);
     here.outcome = () -> new Outcome.Indeterminate("lost");
     RequestIdentity identity = new RequestIdentity(Bytes.wrap(new byte[16]), 1, 0, 0);
-    assertThat(calls.write(KEYSPACE, command(null), client(LONG))).isEqualTo(here.outcome.get());
-    assertThat(calls.write(KEYSPACE, command(identity), client(LONG)))
+    assertThat(calls.write(KEYSPACE, command(null), client(LONG)).join())
+        .isEqualTo(here.outcome.get());
+    assertThat(calls.write(KEYSPACE, command(identity), client(LONG)).join())
         .isEqualTo(here.outcome.get());
     assertThat(here.asked).isEqualTo(2);
 
@@ -428,7 +440,7 @@ class ShardDispatcherTest {
             null, List.of(new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None())));
     calls = calls(Long.MAX_VALUE / 2);
     routes.next = new Route.Local(here);
-    assertThat(calls.write(KEYSPACE, put, client(LONG)))
+    assertThat(calls.write(KEYSPACE, put, client(LONG)).join())
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> assertThat(refused.refusal().reason()).isEqualTo(Refusal.Reason.DISK_FULL));
@@ -438,7 +450,7 @@ class ShardDispatcherTest {
 
     routes.next = new Route.Remote("b");
     others.says(WRITTEN);
-    assertThat(calls.write(KEYSPACE, put, client(LONG))).isEqualTo(WRITTEN);
+    assertThat(calls.write(KEYSPACE, put, client(LONG)).join()).isEqualTo(WRITTEN);
   }
 
   @Test
@@ -449,8 +461,7 @@ class ShardDispatcherTest {
     routes.next = new Route.Local(here);
     here.areFollowersFull = true;
 
-    assertThat(calls.offer(KEYSPACE, put, client(LONG)).resultNow()).isEmpty();
-    assertThat(calls.write(KEYSPACE, put, client(LONG)))
+    assertThat(calls.write(KEYSPACE, put, client(LONG)).join())
         .isEqualTo(refused(Refusal.Reason.DISK_FULL));
     assertThatThrownBy(
             () -> new LeaderDispatcher(calls, time).acquire(KEYSPACE, put, 0, client(LONG)))

@@ -2,9 +2,7 @@ package io.ringhold.server.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.routing.DispatchContext;
@@ -14,11 +12,8 @@ import io.ringhold.server.routing.PinStep;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.Routes;
 import io.ringhold.server.routing.ShardDispatcher;
-import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
-import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
@@ -171,23 +166,6 @@ class ClusterSnapshotsTest {
 
     @Override
     public QueryResult.Page page(String pin, int shard, Query.Scan query) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueryResult get(
-        String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueryResult scan(
-        String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
   }

@@ -23,6 +23,7 @@ import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.raft.replica.RestoreTarget;
 import io.ringhold.server.request.AvailableWrite;
+import io.ringhold.server.request.Result;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
@@ -123,7 +124,7 @@ final class RestoreCalls {
     var change = new Change.Restore(bytes(request.getValue()));
     var write =
         new AvailableWrite(request.getKeyspace(), bytes(request.getKey()), change, "", false, 0);
-    var _ = node.requests().update(CallRunner.caller(), write).orThrow();
+    var _ = Result.await(node.requests().update(CallRunner.caller(), write)).orThrow();
     return RestoreValueResponse.getDefaultInstance();
   }
 

@@ -40,7 +40,7 @@ public final class CallRunner {
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
   private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
-  private static final Context.Key<ReadBatch> READ_BATCH = Context.key("ringhold-cohort");
+  private static final Context.Key<ReadBatch> READ_BATCH = Context.key("ringhold-read-batch");
   static final CompletableFuture<?> ENDED = CompletableFuture.completedFuture(true);
   private static final ExecutorService VIRTUAL_THREADS =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("call-", 0).factory());

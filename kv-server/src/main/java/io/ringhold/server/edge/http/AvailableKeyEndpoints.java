@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.http;
 
+import static io.ringhold.server.failure.BlockingTask.await;
+
 import io.ringhold.available.Change;
 import io.ringhold.available.ConflictPolicy;
 import io.ringhold.available.Mode;
@@ -10,6 +12,7 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.AvailableWrite;
+import io.ringhold.server.request.Result;
 import io.ringhold.server.request.SiblingValues;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,10 +54,11 @@ record AvailableKeyEndpoints(NodeHolder nodes) {
 
   ApiResponse get(ApiRequest request) throws InterruptedException {
     SiblingValues found =
-        nodes
-            .requests()
-            .getValues(request.caller(), request.keyspace(), request.key(), quorum(request, "r"))
-            .orThrow();
+        await(
+            nodes
+                .requests()
+                .getValues(
+                    request.caller(), request.keyspace(), request.key(), quorum(request, "r")));
     if (found.all().isEmpty()) {
       throw KeyEndpoints.notFound(request.key());
     }
@@ -104,7 +108,7 @@ record AvailableKeyEndpoints(NodeHolder nodes) {
             request.header(CONTEXT),
             request.flag("replace"),
             quorum(request, "w"));
-    return all(200, nodes.requests().update(request.caller(), update).orThrow());
+    return all(200, Result.await(nodes.requests().update(request.caller(), update)).orThrow());
   }
 
   private static int quorum(ApiRequest request, String name) {

@@ -3,6 +3,7 @@ package io.ringhold.server.edge.http;
 import io.ringhold.json.JsonText;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.Result;
 import io.ringhold.server.request.StrongWrite;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
@@ -21,7 +22,7 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     request.refuse("Put if_version or if_absent into the operations", "If-Match", "If-None-Match");
     Requests requests = nodes.requests();
     StrongWrite batch = batch(request, requests.nowMs().getAsLong());
-    StrongWrite.Done done = requests.write(request.caller(), batch).join().orThrow();
+    StrongWrite.Done done = Result.await(requests.write(request.caller(), batch)).orThrow();
     List<String> receipts = done.receipts().stream().map(ApiResponse::text).toList();
     return ApiResponse.json(Map.of("versions", done.versions(), "receipts", receipts));
   }

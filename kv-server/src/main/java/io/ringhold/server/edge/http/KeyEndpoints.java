@@ -52,21 +52,18 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     }
     BlockingTask<CompletableFuture<ApiResponse>> either =
         () -> siblings.takes(request) ? completedFuture(available.make()) : strong.get();
-    return request.caller().runAsync(either).thenCompose(Result::orThrow);
+    return request.caller().fork(either).thenCompose(begun -> begun);
   }
 
   private CompletableFuture<ApiResponse> getStrong(ApiRequest request) {
     return nodes
         .requests()
-        .beginGet(request.caller(), request.keyspace(), request.key(), request.level())
-        .thenApply(result -> existing(request, result))
+        .get(request.caller(), request.keyspace(), request.key(), request.level())
+        .thenApply(found -> existing(request, found))
         .thenCompose(found ->
             requireNonNull(found.entry()).value().length() <= SMALL_VALUE_BYTES
                 ? completedFuture(shown(request, found))
-                : request
-                    .caller()
-                    .runAsync(() -> shown(request, found))
-                    .thenApply(Result::orThrow));
+                : request.caller().fork(() -> shown(request, found)));
   }
 
   private ApiResponse shown(ApiRequest request, UserEntry.Found found) {
@@ -87,13 +84,12 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
   /// Fails when the key does not exist.
   private UserEntry.Found read(ApiRequest request) {
     request.caller().call().memory().shrinksTo(0);
-    Result<UserEntry.Found> result =
+    var found =
         nodes.requests().get(request.caller(), request.keyspace(), request.key(), request.level());
-    return existing(request, result);
+    return existing(request, Result.await(found).orThrow());
   }
 
-  private static UserEntry.Found existing(ApiRequest request, Result<UserEntry.Found> result) {
-    UserEntry.Found found = result.orThrow();
+  private static UserEntry.Found existing(ApiRequest request, UserEntry.Found found) {
     if (found.entry() == null) {
       throw notFound(request.key());
     }
@@ -137,8 +133,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
         request.text("ttl").equals("keep")
             ? edit(request, new ReadModifyWrite.Value(value))
             : new Operation.Put(request.key(), value, request.condition(), ttlMs(request));
-    return beginWrite(request, put)
-        .thenApplyAsync(result -> written(result.orThrow()), request.eventLoop());
+    return beginWrite(request, put).thenApplyAsync(KeyEndpoints::written, request.eventLoop());
   }
 
   ApiResponse increment(ApiRequest request) {
@@ -214,12 +209,11 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
   }
 
   private Result<StrongWrite.Done> write(ApiRequest request, Operation operation) {
-    return beginWrite(request, operation).join();
+    return Result.await(beginWrite(request, operation));
   }
 
   /// The result may come on the shard's thread, which has no time to make replies.
-  private CompletableFuture<Result<StrongWrite.Done>> beginWrite(
-      ApiRequest request, Operation operation) {
+  private CompletableFuture<StrongWrite.Done> beginWrite(ApiRequest request, Operation operation) {
     Requests requests = nodes.requests();
     var write =
         new StrongWrite(
@@ -241,7 +235,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
 
   private CompletableFuture<ApiResponse> deleteStrong(ApiRequest request) {
     return beginWrite(request, new Operation.Delete(request.key(), request.condition()))
-        .thenApplyAsync(result -> deleted(result.orThrow()), request.eventLoop());
+        .thenApplyAsync(KeyEndpoints::deleted, request.eventLoop());
   }
 
   private static ApiResponse deleted(StrongWrite.Done done) {

@@ -45,7 +45,7 @@ record LeaseEndpoints(NodeHolder nodes) {
     long token = token(request);
     var held = new Condition.IfHeld(request.key(), token, false, new Condition.None());
     StrongWrite write = write(request, new Operation.Delete(request.key(), held));
-    return reply(token, nodes.requests().write(request.caller(), write).join().orThrow());
+    return reply(token, Result.await(nodes.requests().write(request.caller(), write)).orThrow());
   }
 
   private StrongWrite write(ApiRequest request, Operation operation) {

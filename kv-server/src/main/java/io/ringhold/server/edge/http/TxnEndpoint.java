@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.Result;
 import io.ringhold.server.request.Transaction;
 import io.ringhold.server.request.Transaction.In;
 import io.ringhold.txn.TxnCondition;
@@ -22,7 +23,7 @@ record TxnEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     request.refuse("Put if_version or if_absent into the checks", "If-Match", "If-None-Match");
     Requests requests = nodes.requests();
     Transaction asked = transaction(request, requests.nowMs().getAsLong());
-    Transaction.Done done = requests.transact(request.caller(), asked).join().orThrow();
+    Transaction.Done done = Result.await(requests.transact(request.caller(), asked)).orThrow();
     return ApiResponse.json(
         Map.of(
             "transaction", done.id(),

@@ -137,11 +137,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
       Supplier<StrongWrite> write,
       Function<StrongWrite.Done, T> response) {
     CallRunner.later(
-        answer,
-        () -> {
-          var written = nodes.requests().write(CallRunner.caller(), write.get());
-          return written.thenApply(result -> response.apply(result.orThrow()));
-        });
+        answer, () -> nodes.requests().write(CallRunner.caller(), write.get()).thenApply(response));
   }
 
   @Override
@@ -152,7 +148,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
           Requests requests = nodes.requests();
           return requests
               .transact(CallRunner.caller(), TxnMapper.of(request))
-              .thenApply(done -> TxnMapper.response(done.orThrow(), requests::ttlMsUntil));
+              .thenApply(done -> TxnMapper.response(done, requests::ttlMsUntil));
         });
   }
 
@@ -164,10 +160,10 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   private static CompletableFuture<GetResponse> read(Requests requests, GetRequest get) {
     var level = RequestReader.askedLevel(get.getLevel());
     return requests
-        .beginGet(CallRunner.caller(), get.getKeyspace(), bytes(get.getKey()), level)
+        .get(CallRunner.caller(), get.getKeyspace(), bytes(get.getKey()), level)
         .thenApply(found -> {
-          GetResponse response = ResponseMapper.get(found.orThrow(), requests::ttlMsUntil);
-          return found.orThrow().isContested()
+          GetResponse response = ResponseMapper.get(found, requests::ttlMsUntil);
+          return found.isContested()
               ? response.toBuilder().setTicket(requests.newTicket()).build()
               : response;
         });
@@ -179,7 +175,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   }
 
   private static CompletableFuture<SiblingValues> read(Requests requests, GetSiblingsRequest get) {
-    return requests.beginGetValues(
+    return requests.getValues(
         CallRunner.caller(), get.getKeyspace(), bytes(get.getKey()), get.getR());
   }
 
@@ -190,7 +186,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
         () ->
             nodes
                 .requests()
-                .beginUpdate(CallRunner.caller(), RequestMapper.update(request))
+                .update(CallRunner.caller(), RequestMapper.update(request))
                 .thenApply(ResponseMapper::siblings));
   }
 

@@ -24,7 +24,7 @@ public final class ReadBarrier {
   private final AppliedIndex applied;
   private final TermConfirmation confirmation;
   private final RaftPeerClient peers;
-  private final ReadIndexBatcher<Long> leaderIndex = new ReadIndexBatcher<>(this::askLeader);
+  private final ReadIndexRequests leaderIndex = new ReadIndexRequests(this::askLeader);
   private volatile ReadPoint newestReadPoint = new ReadPoint(-1, Long.MIN_VALUE);
 
   /// A read index and when the round that confirmed it began, on the monotonic clock.
@@ -64,7 +64,7 @@ public final class ReadBarrier {
     }
     long beganAtNanos = System.nanoTime();
     try {
-      long index = CoarseTimeouts.SYSTEM.within(deadline, leaderIndex.ask().copy()).get();
+      long index = CoarseTimeouts.SYSTEM.within(deadline, leaderIndex.ask()).get();
       newestReadPoint = new ReadPoint(index, beganAtNanos);
       // A follower that is behind refuses, and says who leads.
       return isSoonApplied(index, deadline) ? null : awaitOwnConfirmation(deadline);

@@ -35,30 +35,28 @@ public final class ReadBatch {
   private record Shared(Deadline deadline, CompletableFuture<@Nullable Refusal> result) {}
 
   private final Map<Object, Shared> byReplica = new ConcurrentHashMap<>();
-  private final Map<Object, Refusal> refusals = new ConcurrentHashMap<>();
   private final AtomicInteger reads = new AtomicInteger();
 
   /// Returns the executor for one more read. Reads share a thread if they wait for the same check,
-  /// and have about as much time left.
+  /// and have about as much time left. Reads of the weak levels share no check.
   public Executor executor(int shard, ReadLevel level, Deadline deadline) {
+    if (!(level instanceof ReadLevel.Linearizable || level instanceof ReadLevel.Leader)) {
+      return Thread::startVirtualThread;
+    }
     long timeLeft = deadline.remainingNanos() / OVERRUN_NANOS_MAX;
     return BatchingScope.executor(
         new ThreadKey(shard, level, timeLeft, reads.getAndIncrement() / READS_PER_THREAD_MAX));
   }
 
-  /// Lets reads that share a thread avoid repeating a failed check one after another.
-  public @Nullable Refusal lastRefusalOf(Object replica) {
-    return refusals.get(replica);
-  }
-
-  /// The first read of a replica makes the check, and the others wait for it. After a refusal, a
-  /// retry checks again.
+  /// The first read of a replica makes the check, and the others get its result. That includes a
+  /// refusal, or the reads of one thread would repeat a failing check one after another.
   @Nullable Refusal once(Object replica, Deadline deadline, Check check)
       throws InterruptedException {
     CompletableFuture<@Nullable Refusal> own = new CompletableFuture<>();
     Shared first = byReplica.putIfAbsent(replica, new Shared(deadline, own));
     if (first != null) {
-      if (first.deadline().atNanos() - deadline.atNanos() > OVERRUN_NANOS_MAX) {
+      if (!first.result().isDone()
+          && first.deadline().atNanos() - deadline.atNanos() > OVERRUN_NANOS_MAX) {
         return check.make();
       }
       try {
@@ -71,11 +69,8 @@ public final class ReadBatch {
     }
     try {
       Refusal refusal = check.make();
-      if (refusal != null) {
-        if (!deadline.isOver()) { // Else a read with more time may still succeed.
-          refusals.put(replica, refusal);
-        }
-        byReplica.remove(replica);
+      if (refusal != null && deadline.isOver()) {
+        byReplica.remove(replica); // A read with more time may still succeed.
       }
       own.complete(refusal);
       return refusal;

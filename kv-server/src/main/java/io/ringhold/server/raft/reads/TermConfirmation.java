@@ -50,7 +50,7 @@ public final class TermConfirmation {
   private final List<Asked> waiting = new ArrayList<>();
   private final Duration lateAfter;
   private final Map<Integer, Set<String>> lastMajorities = new ConcurrentHashMap<>();
-  private final Map<String, TermRequestBatcher> callsByVoter = new HashMap<>();
+  private final Map<String, TermRequests> callsByVoter = new HashMap<>();
   private boolean isUnderWay;
   private long rounds;
 
@@ -176,7 +176,7 @@ public final class TermConfirmation {
   private CompletableFuture<?> call(String voter, List<Ballot> ballots) {
     int[] shards = ballots.stream().mapToInt(ballot -> ballot.leader.shard()).toArray();
     return callsByVoter
-        .computeIfAbsent(voter, _ -> new TermRequestBatcher(peers, voter))
+        .computeIfAbsent(voter, _ -> new TermRequests(peers, voter))
         .terms(shards)
         .thenAccept(terms -> {
           for (int i = 0; i < shards.length; i++) {

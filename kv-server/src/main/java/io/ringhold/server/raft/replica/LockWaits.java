@@ -3,6 +3,7 @@ package io.ringhold.server.raft.replica;
 import static io.ringhold.server.failure.BlockingTask.fork;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
@@ -19,7 +20,6 @@ import io.ringhold.txn.TxnLogCommand.Abort;
 import io.ringhold.txn.TxnLogCommand.Prepare;
 import io.ringhold.txn.TxnReply;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
@@ -37,9 +37,8 @@ final class LockWaits {
 
   /// What a waiter needs of its replica.
   interface Leader {
-    Outcome writeOnce(Command command, Deadline deadline) throws InterruptedException;
-
-    Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline);
+    /// Proposes a command without waiting for the locks that it meets.
+    CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline);
 
     /// Null while it leads.
     @Nullable Refusal notLeading();
@@ -63,16 +62,10 @@ final class LockWaits {
     return conflicts.sum();
   }
 
-  Outcome write(Leader leader, Command command, Deadline deadline) throws InterruptedException {
-    Outcome outcome = leader.writeOnce(command, deadline);
-    return isBlocked(outcome) ? retry(leader, command, outcome, deadline) : outcome;
-  }
-
-  /// Like [#write], but takes a thread only when there is something to wait for.
-  CompletableFuture<Outcome> start(Leader leader, Command command, Deadline deadline) {
+  /// Does not block. It takes a thread only to wait for a lock.
+  CompletableFuture<Outcome> propose(Leader leader, Command command, Deadline deadline) {
     return leader
-        .offer(command, deadline)
-        .orElseGet(() -> fork(() -> leader.writeOnce(command, deadline)))
+        .proposeOnce(command, deadline)
         .thenCompose(outcome ->
             isBlocked(outcome)
                 ? fork(() -> retry(leader, command, outcome, deadline))
@@ -118,12 +111,12 @@ final class LockWaits {
       throws InterruptedException {
     var id = new TxnId(machine.writtenAtMs(), Bytes.EMPTY, ThreadLocalRandom.current().nextLong());
     var queued = new Command.Queued(id, write);
-    Outcome first = leader.writeOnce(queued, deadline);
+    Outcome first = BlockingTask.await(leader.proposeOnce(queued, deadline));
     Outcome last = inTurn(leader, queued, queued.place(), first, deadline);
     if (last instanceof Outcome.Refused) {
       // Else its retry would wait behind the claims of this try.
       var leave = new Command.Transact(new Abort(queued.place()));
-      var _ = leader.offer(leave, time.after(AGAIN));
+      var _ = leader.proposeOnce(leave, time.after(AGAIN));
     }
     return last;
   }
@@ -141,7 +134,7 @@ final class LockWaits {
             leader,
             () -> machine.ask(shard -> shard.isTurnOf(attempt, prepares), true),
             deadline)) {
-      outcome = leader.writeOnce(command, deadline);
+      outcome = BlockingTask.await(leader.proposeOnce(command, deadline));
     }
     return outcome;
   }

@@ -1,8 +1,11 @@
 package io.ringhold.server.raft.replica;
 
+import static io.ringhold.server.failure.BlockingTask.await;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.clock.EntryStopwatch;
 import io.ringhold.server.raft.clock.LeaderClock;
@@ -41,11 +44,9 @@ import io.ringhold.txn.LockHolder;
 import io.ringhold.txn.Participant;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -156,38 +157,50 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return machine.bytes();
   }
 
+  /// Proposes a command, and waits for its outcome.
   @Override
   public Outcome write(Command command, Deadline deadline) throws InterruptedException {
-    return waits.write(this, command, deadline);
+    return await(propose(command, deadline));
   }
 
   @Override
-  public Outcome writeOnce(Command command, Deadline deadline) throws InterruptedException {
+  public CompletableFuture<Outcome> propose(Command command, Deadline deadline) {
+    return waits.propose(this, command, deadline);
+  }
+
+  /// Takes a thread only if this leader has to ask for the time first, or to read many keys.
+  @Override
+  public CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline) {
+    return switch (view.leadership()) {
+      case LeadershipStatus.NotLeading(var refusal) -> refuse(refusal);
+      case LeadershipStatus.Claim claim
+          when clock.isKnown(claim) && !KeyLookups.areManyFor(command) ->
+          submit(command, deadline);
+      case LeadershipStatus.Claim _ ->
+          BlockingTask.fork(() -> prepareAndSubmit(command, deadline)).thenCompose(begun -> begun);
+    };
+  }
+
+  private CompletableFuture<Outcome> prepareAndSubmit(Command command, Deadline deadline)
+      throws InterruptedException {
     if (awaitTime(deadline) instanceof Refusal refusal) {
-      return new Outcome.Refused(refusal);
-    }
-    if (pressure() >= 1.0) {
-      return new Outcome.Refused(
-          Refusal.of(
-              Refusal.Reason.OVERLOADED,
-              "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
-                  .formatted(shard(), view.node())));
+      return refuse(refusal);
     }
     try {
       prefetch(command, deadline);
     } catch (StorageException e) {
-      return new Outcome.Refused(reader.unreadable(e));
+      return refuse(reader.unreadable(e));
     }
-    try {
-      return submit(command, deadline).get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a lane failed instead of answering", e.getCause());
-    }
+    return submit(command, deadline);
+  }
+
+  private static CompletableFuture<Outcome> refuse(Refusal refusal) {
+    return CompletableFuture.completedFuture(new Outcome.Refused(refusal));
   }
 
   /// If the deadline passes meanwhile, the queue refuses the command, and its retry reads on.
   private void prefetch(Command command, Deadline deadline) {
-    if (KeyLookups.areManyFor(command)) {
+    if (KeyLookups.areManyFor(command) && pressure() < 1.0) {
       MedianTime now = clock.now();
       machine.lookups().prefetch(command, now.earliestMs(), now.latestMs(), yielding(deadline));
     }
@@ -208,26 +221,18 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   @Override
-  public Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
-    return view.leadership() instanceof LeadershipStatus.Claim claim
-            && clock.isKnown(claim)
-            && pressure() < 1
-            && !KeyLookups.areManyFor(command)
-        ? Optional.of(submit(command, deadline))
-        : Optional.empty();
-  }
-
-  @Override
-  public CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline) {
-    return waits.start(this, step, deadline);
-  }
-
-  @Override
   public @Nullable Refusal noRoomOnFollowers(DiskUse use) {
     return disks.refusal(shard(), use);
   }
 
   private CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
+    if (pressure() >= 1.0) {
+      return refuse(
+          Refusal.of(
+              Refusal.Reason.OVERLOADED,
+              "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
+                  .formatted(shard(), view.node())));
+    }
     sampler.count(command);
     CompletableFuture<Outcome> outcome = commitQueue.submit(command, deadline);
     writeLatency.submitted(outcome);
@@ -247,21 +252,16 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     };
   }
 
+  /// Begins a read, and waits for its answer.
   public QueryResult read(Query query, ReadLevel level, Deadline deadline)
       throws InterruptedException {
-    return read(query, level, new ReadBatch(), deadline);
+    return await(read(query, level, new ReadBatch(), deadline));
   }
 
   @Override
-  public QueryResult read(Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
-      throws InterruptedException {
+  public CompletableFuture<QueryResult> read(
+      Query query, ReadLevel level, ReadBatch batch, Deadline deadline) {
     return reader.read(query, level, batch, deadline);
-  }
-
-  @Override
-  public CompletableFuture<Optional<QueryResult>> offerGet(
-      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
-    return reader.offerGet(get, level, batch, deadline);
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.ringhold.server.raft.replica;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.raft.clock.LeaderClock;
 import io.ringhold.server.raft.clock.MedianTime;
 import io.ringhold.server.raft.group.GroupReport;
@@ -50,50 +53,30 @@ public final class ReplicaReader {
     this.sampler = sampler;
   }
 
-  QueryResult read(Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
+  /// The reads of a batch run one after another on a shared thread, so only the first one waits for
+  /// the confirmation.
+  CompletableFuture<QueryResult> read(
+      Query query, ReadLevel level, ReadBatch batch, Deadline deadline) {
+    return BlockingTask.fork(
+            () -> readWhenFresh(query, level, batch, deadline),
+            batch.executor(replica.shard(), level, deadline))
+        .thenCompose(begun -> begun);
+  }
+
+  private CompletableFuture<QueryResult> readWhenFresh(
+      Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
       throws InterruptedException {
-    Refusal refusal = barrier.await(level, batch, deadline);
-    if (refusal != null) {
-      return new QueryResult.Refused(refusal);
+    if (barrier.await(level, batch, deadline) instanceof Refusal refusal) {
+      return completedFuture(new QueryResult.Refused(refusal));
     }
     sampler.count(query);
     return switch (level) {
       case ReadLevel.Linearizable _ -> answerAsOfNow(query, deadline);
-      case ReadLevel.Leader _ -> markIfContested(query, answerAsOfNow(query, deadline));
-      case ReadLevel.Session _, ReadLevel.Bounded _, ReadLevel.Stale _ -> answer(query);
+      case ReadLevel.Leader _ ->
+          answerAsOfNow(query, deadline).thenApply(answer -> markIfContested(query, answer));
+      case ReadLevel.Session _, ReadLevel.Bounded _, ReadLevel.Stale _ ->
+          completedFuture(answer(query));
     };
-  }
-
-  /// The gets of a batch run one after another on a shared thread, so only the first waits for the
-  /// confirmation. None of them may wait there for a lock or a log entry.
-  CompletableFuture<Optional<QueryResult>> offerGet(
-      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
-    return CompletableFuture.supplyAsync(
-        () -> tryGet(get, level, batch, deadline),
-        batch.executor(replica.shard(), level, deadline));
-  }
-
-  private Optional<QueryResult> tryGet(
-      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline) {
-    try {
-      Refusal refusal = batch.lastRefusalOf(barrier);
-      if (refusal == null || !(level instanceof ReadLevel.Linearizable)) {
-        refusal = barrier.await(level, batch, deadline);
-      }
-      if (refusal != null) {
-        return Optional.of(new QueryResult.Refused(refusal));
-      }
-      if (replica.machine().answerUnlessLocked(get, null) instanceof QueryResult.Value found
-          && isSurelyUnexpired(found)) {
-        sampler.count(get);
-        return Optional.of(level instanceof ReadLevel.Leader ? markIfContested(get, found) : found);
-      }
-    } catch (StorageException e) {
-      replica.stateMachine().unreadable(e);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-    return Optional.empty();
   }
 
   private boolean isSurelyUnexpired(QueryResult found) {
@@ -142,9 +125,22 @@ public final class ReplicaReader {
         : answer;
   }
 
-  private QueryResult answerAsOfNow(Query query, Deadline deadline) throws InterruptedException {
-    QueryResult answer = answerInTurn(query, deadline);
-    return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);
+  /// A read that has to wait for a lock, for the time or for a log entry leaves the shared thread.
+  private CompletableFuture<QueryResult> answerAsOfNow(Query query, Deadline deadline) {
+    QueryResult first;
+    try {
+      first = replica.machine().answerUnlessLocked(query, null);
+    } catch (StorageException e) {
+      return completedFuture(new QueryResult.Refused(unreadable(e)));
+    }
+    if (!(first instanceof QueryResult.Locked) && isSurelyUnexpired(first)) {
+      return completedFuture(first);
+    }
+    return BlockingTask.fork(() -> {
+      QueryResult answer =
+          first instanceof QueryResult.Locked ? answerInTurn(query, deadline) : first;
+      return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);
+    });
   }
 
   private QueryResult answerInTurn(Query query, Deadline deadline) throws InterruptedException {

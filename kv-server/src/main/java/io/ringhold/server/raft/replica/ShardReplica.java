@@ -12,7 +12,6 @@ import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -21,29 +20,19 @@ import org.jspecify.annotations.Nullable;
 /// The operations that client requests need from a shard's replica. A follower refuses those that
 /// only the leader may perform.
 public interface ShardReplica {
-  /// Blocks until the command is applied or surely will not be, or the deadline passes.
-  Outcome write(Command command, Deadline deadline) throws InterruptedException;
-
-  /// Begins a write without blocking; empty if only [#write] can tell what becomes of it. What
-  /// depends on the outcome must not block.
-  Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline);
-
-  /// Like [#write], but takes a thread only to wait for the time or for a lock.
-  CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline);
+  /// Does not block. The result completes when the command is applied or surely will not be, or
+  /// when the deadline passes. Whatever depends on it must not block.
+  CompletableFuture<Outcome> propose(Command command, Deadline deadline);
 
   /// Returns why the disks of the other voters have no room for such a write, or null. Does not
   /// block.
   @Nullable Refusal noRoomOnFollowers(DiskUse use);
 
-  /// Begins a get without blocking. Empty means that [#read] has to answer.
-  CompletableFuture<Optional<QueryResult>> offerGet(
-      Query.Get get, ReadLevel level, ReadBatch batch, Deadline deadline);
+  /// Does not block. It answers on another thread, when the state is as fresh as the level asks.
+  CompletableFuture<QueryResult> read(
+      Query query, ReadLevel level, ReadBatch batch, Deadline deadline);
 
-  /// Blocks until the state is as fresh as the level asks, then answers from it.
-  QueryResult read(Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
-      throws InterruptedException;
-
-  /// Like [#write], for the put that acquires a lease. It first waits in line for the key.
+  /// Waits in line for the key of a lease, writes the put that acquires it, and waits for that.
   ///
   /// @param wait when it stops waiting, and writes whether the key is free or not
   /// @throws io.ringhold.server.failure.Failure when the caller has gone, and nothing was written

@@ -18,30 +18,29 @@ import org.junit.jupiter.api.Test;
 class ReadBatchTest {
   private static final Refusal DEPOSED = Refusal.of(Refusal.Reason.NO_LEADER, "deposed");
 
-  private final ReadBatch cohort = new ReadBatch();
+  private final ReadBatch batch = new ReadBatch();
   private final Deadline ample = Deadline.in(Duration.ofHours(1));
 
   @Test
-  void aCheckHoldsForItsOwnCohortAndReplicaOnly() throws Exception {
-    assertThat(cohort.once("a", ample, () -> null)).isNull();
+  void aCheckHoldsForItsOwnBatchAndReplicaOnly() throws Exception {
+    assertThat(batch.once("a", ample, () -> null)).isNull();
 
-    assertThat(cohort.once("a", ample, () -> DEPOSED)).isNull();
-    assertThat(cohort.once("b", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
+    assertThat(batch.once("a", ample, () -> DEPOSED)).isNull();
+    assertThat(batch.once("b", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
     assertThat(new ReadBatch().once("a", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
   }
 
   @Test
-  void readsThatWaitShareARefusalAndARetryChecksAgain() throws Exception {
+  void readsThatWaitOrFollowShareARefusal() throws Exception {
     assertThat(ofAReadThatWaitsFor(ample)).isEqualTo(DEPOSED);
-    assertThat(cohort.lastRefusalOf("a")).isEqualTo(DEPOSED);
-    assertThat(cohort.lastRefusalOf("b")).isNull();
-    assertThat(cohort.once("a", ample, () -> null)).isNull();
+    assertThat(batch.once("a", ample, () -> null)).isEqualTo(DEPOSED);
+    assertThat(batch.once("b", ample, () -> null)).isNull();
   }
 
   @Test
   void aReadDoesNotFailByTheDeadlineOfAnother() throws Exception {
     assertThat(ofAReadThatWaitsFor(Deadline.in(Duration.ZERO))).isNull();
-    assertThat(cohort.lastRefusalOf("a")).isNull();
+    assertThat(batch.once("a", ample, () -> null)).isNull();
   }
 
   @Test
@@ -52,7 +51,7 @@ class ReadBatchTest {
         threads.add(
             CompletableFuture.supplyAsync(
                 Thread::currentThread,
-                cohort.executor(
+                batch.executor(
                     i % 3,
                     new ReadLevel.Linearizable(),
                     Deadline.in(Duration.ofMillis(i == 0 ? 900 : 9_999)))));
@@ -69,7 +68,7 @@ class ReadBatchTest {
   }
 
   private @Nullable Refusal ofAReadThatWaitsFor(Deadline ofFirst) throws Exception {
-    var second = new FutureTask<>(() -> cohort.once("a", ample, () -> null));
+    var second = new FutureTask<>(() -> batch.once("a", ample, () -> null));
     ReadBatch.Check refusing =
         () -> {
           Thread thread = Thread.startVirtualThread(second);
@@ -78,7 +77,7 @@ class ReadBatchTest {
           }
           return DEPOSED;
         };
-    assertThat(cohort.once("a", ofFirst, refusing)).isEqualTo(DEPOSED);
+    assertThat(batch.once("a", ofFirst, refusing)).isEqualTo(DEPOSED);
     return second.get();
   }
 
@@ -88,9 +87,9 @@ class ReadBatchTest {
         () -> {
           throw new InterruptedException();
         };
-    assertThatThrownBy(() -> cohort.once("a", ample, interrupted))
+    assertThatThrownBy(() -> batch.once("a", ample, interrupted))
         .isInstanceOf(InterruptedException.class);
 
-    assertThat(cohort.once("a", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
+    assertThat(batch.once("a", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
   }
 }

@@ -272,12 +272,12 @@ class TermConfirmationTest {
 
   @Test
   void aSlowPeerGetsFewCallsAndLaterQuestionsShareTheNextOne() throws Exception {
-    TermRequestBatcher calls = new TermRequestBatcher(peers, "b");
+    TermRequests calls = new TermRequests(peers, "b");
     var answers = Stream.generate(() -> calls.terms(new int[] {0})).limit(100).toList();
-    var waiting = answers.subList(TermRequestBatcher.CALLS_MAX, 100);
-    assertThat(peers.callsTo("b")).hasSize(TermRequestBatcher.CALLS_MAX);
+    var waiting = answers.subList(TermRequests.CALLS_MAX, 100);
+    assertThat(peers.callsTo("b")).hasSize(TermRequests.CALLS_MAX);
 
-    for (int i = 0; i < TermRequestBatcher.CALLS_MAX; i++) {
+    for (int i = 0; i < TermRequests.CALLS_MAX; i++) {
       peers.next("b").terms(TERM);
     }
     assertThat(waiting).noneMatch(CompletableFuture::isDone);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
@@ -30,7 +31,6 @@ import io.ringhold.txn.TxnWrite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -119,7 +119,8 @@ class LockWaitsTest implements LockWaits.Leader, Time {
             .<Operation>map(name -> new Operation.Delete(key(name), condition))
             .toList();
     Outcome outcome =
-        waits.write(this, new Command.Write(null, deletes), after(Duration.ofSeconds(1)));
+        BlockingTask.await(
+            waits.propose(this, new Command.Write(null, deletes), after(Duration.ofSeconds(1))));
     return ((Outcome.Refused) outcome).refusal().message();
   }
 
@@ -129,13 +130,8 @@ class LockWaitsTest implements LockWaits.Leader, Time {
   }
 
   @Override
-  public Outcome writeOnce(Command command, Deadline deadline) {
-    return apply(command);
-  }
-
-  @Override
-  public Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
-    return Optional.of(CompletableFuture.completedFuture(apply(command)));
+  public CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline) {
+    return CompletableFuture.completedFuture(apply(command));
   }
 
   @Override

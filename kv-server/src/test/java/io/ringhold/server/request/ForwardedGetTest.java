@@ -15,11 +15,9 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.edge.load.WithCallMemory;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.KeysOnly;
 import io.ringhold.server.routing.ShardDispatcher;
-import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.Outcome;
-import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
@@ -37,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A get that is forwarded without a thread passes the same checks as any other.
-class NonBlockingGetTest {
+class ForwardedGetTest {
   private static final int VALUE_BYTES = 100_000;
   private static final QueryResult FOUND =
       new QueryResult.Value(
@@ -52,28 +50,10 @@ class NonBlockingGetTest {
 
   private final class Others implements KeysOnly.Nodes {
     @Override
-    public CompletableFuture<QueryResult> offerGet(
+    public CompletableFuture<QueryResult> get(
         String node, Keyspace keyspace, Bytes key, ReadLevel level, Deadline deadline) {
       asked.add(node);
-      return firstAnswer;
-    }
-
-    @Override
-    public QueryResult get(
-        String node, Keyspace keyspace, Bytes key, ReadLevel level, Deadline deadline) {
-      asked.add(node);
-      return FOUND;
-    }
-
-    @Override
-    public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public QueryResult scan(
-        String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) {
-      throw new UnsupportedOperationException();
+      return asked.size() == 1 ? firstAnswer : CompletableFuture.completedFuture(FOUND);
     }
   }
 
@@ -108,9 +88,9 @@ class NonBlockingGetTest {
   private CompletableFuture<String> get(String user) {
     var caller = new Caller(Identity.user(user), false, new PatientLine(call.memory()));
     return requests
-        .beginGet(caller, "", Bytes.utf8("k"), null)
-        .thenApply(
-            result -> result instanceof Result.Failed<?>(var why) ? why.facts().reason() : "OK");
+        .get(caller, "", Bytes.utf8("k"), null)
+        .handle(
+            (_, thrown) -> thrown == null ? "OK" : ((Failure) thrown.getCause()).facts().reason());
   }
 
   @Test

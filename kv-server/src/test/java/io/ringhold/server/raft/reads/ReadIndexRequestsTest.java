@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /// Reads of a follower that ask the leader for its newest index.
-class ReadIndexBatcherTest {
+class ReadIndexRequestsTest {
   private final BlockingQueue<Asked> questions = new LinkedBlockingQueue<>();
   private volatile long committed = 1;
 
@@ -54,7 +54,7 @@ class ReadIndexBatcherTest {
 
   @Test
   void oneQuestionServesAllReadsThatWait() throws Exception {
-    var batcher = new ReadIndexBatcher<>(this::askLeader);
+    var batcher = new ReadIndexRequests(this::askLeader);
     CompletableFuture<Long> first = batcher.ask();
     Asked underWay = next();
     List<CompletableFuture<Long>> waiting = List.of(batcher.ask(), batcher.ask(), batcher.ask());
@@ -70,7 +70,7 @@ class ReadIndexBatcherTest {
 
   @Test
   void aQuestionThatFailsFailsItsReadsAndNoOthers() throws Exception {
-    var batcher = new ReadIndexBatcher<>(this::askLeader);
+    var batcher = new ReadIndexRequests(this::askLeader);
     CompletableFuture<Long> first = batcher.ask();
     Asked lost = next();
     CompletableFuture<Long> second = batcher.ask();
@@ -84,7 +84,7 @@ class ReadIndexBatcherTest {
   void aQuestionThatCannotBeAskedEndsNoOthers() throws Exception {
     var able = new AtomicBoolean();
     var batcher =
-        new ReadIndexBatcher<>(() -> {
+        new ReadIndexRequests(() -> {
           if (!able.getAndSet(true)) {
             throw new IllegalStateException("no such node");
           }
@@ -113,7 +113,7 @@ class ReadIndexBatcherTest {
   /// The leader answers a first read, and its answer is slow to arrive. Meanwhile a write is
   /// answered, and then a second read begins.
   private long readAfterAWrite(Supplier<CompletableFuture<Long>> asking) throws Exception {
-    var batcher = new ReadIndexBatcher<>(asking);
+    var batcher = new ReadIndexRequests(asking);
     CompletableFuture<Long> first = batcher.ask();
     Asked slow = next();
     committed = 2;

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-class ReplicaRequestBatcherTest {
+class PeerRequestsTest {
   private static final AvailableShardRequest ASK =
       new AvailableShardRequest(new ShardId(1, 0), 1, new Request.Get(Bytes.EMPTY));
 
@@ -22,8 +22,8 @@ class ReplicaRequestBatcherTest {
 
   private final List<Call> calls = new ArrayList<>();
   private final List<Reply> replies = new ArrayList<>();
-  private final ReplicaRequestBatcher link =
-      new ReplicaRequestBatcher(
+  private final PeerRequests link =
+      new PeerRequests(
           "peer",
           new AvailableTransport() {
             @Override
@@ -41,7 +41,6 @@ class ReplicaRequestBatcherTest {
   private void ask(int times, long callbackBytes) {
     for (int i = 0; i < times; i++) {
       link.ask(ASK, callbackBytes, replies::add);
-      link.flush();
     }
   }
 
@@ -49,9 +48,7 @@ class ReplicaRequestBatcherTest {
   void asksThatWaitShareACallAndThoseLeftOutAreSentAgain() {
     ask(10, 0);
     calls.getFirst().replies().complete(List.of(new Reply.Merged()));
-    link.flush();
     calls.getLast().replies().complete(Collections.nCopies(3, new Reply.Merged()));
-    link.flush();
 
     assertThat(calls).extracting(Call::asks).containsExactly(1, 1, 8, 5);
     assertThat(replies).hasSize(4);

@@ -5,25 +5,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.PeerBatcher;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-class ForwardQueueTest {
+class ForwardLingerTest implements Time {
   private static final long MS = 1_000_000;
 
   private final List<List<PointRequest>> sent = new ArrayList<>();
   private final List<Long> delays = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
   private long now;
-  private final ForwardQueue<PointRequest> queue =
-      new ForwardQueue<>(
-          () -> now,
-          (nanos, task) -> {
-            delays.add(nanos);
-            timers.add(task);
-          },
-          sent::add);
+  private final PeerBatcher<PointRequest> queue = ForwardLinger.batcher(this, sent::add);
+
+  @Override
+  public long nanos() {
+    return now;
+  }
+
+  @Override
+  public void pass(Duration time) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<?> schedule(long delayNanos, Runnable task) {
+    delays.add(delayNanos);
+    timers.add(task);
+    return new CompletableFuture<>();
+  }
+
+  private void passLongestLinger(long nanos) {
+    now += nanos;
+    List.copyOf(timers).forEach(Runnable::run);
+  }
 
   private PointRequest add() {
     var request = new PointRequest(PipelineRequest.One.getDefaultInstance(), new Deadline(0));
@@ -37,10 +57,10 @@ class ForwardQueueTest {
 
   /// Returns the last request that was sent at once.
   private PointRequest makeBusy() {
-    for (int i = 0; i < ForwardQueue.UNDER_WAY_WITHOUT_LINGER; i++) {
+    for (int i = 0; i < ForwardLinger.UNDER_WAY_WITHOUT_LINGER; i++) {
       add();
     }
-    assertThat(timers).isEmpty();
+    assertThat(sent).hasSize(ForwardLinger.UNDER_WAY_WITHOUT_LINGER);
     PointRequest last = sent.getLast().getFirst();
     sent.clear();
     return last;
@@ -66,7 +86,7 @@ class ForwardQueueTest {
   @Test
   void aLoneCallerDoesNotWaitBehindWritesThatAreBlocked() {
     makeBusy();
-    now += ForwardQueue.LINGER_MAX.toNanos();
+    passLongestLinger(ForwardLinger.LINGER_MAX.toNanos());
     for (int i = 1; i <= 10; i++) {
       PointRequest request = add();
       assertThat(sent).hasSize(i);
@@ -78,11 +98,22 @@ class ForwardQueueTest {
   @Test
   void nobodyWaitsForABatchThatIsAnswered() {
     makeBusy();
-    now += 1_000 * MS;
+    passLongestLinger(1_000 * MS);
     PointRequest blocked = add();
-    now += 1_000 * MS;
+    passLongestLinger(1_000 * MS);
     answer(add());
     answer(blocked);
+    PointRequest next = add();
+    assertThat(sent.getLast()).containsExactly(next);
+  }
+
+  @Test
+  void nobodyWaitsOnceFewRequestsAreUnderWay() {
+    PointRequest first = add();
+    for (int i = 1; i < ForwardLinger.UNDER_WAY_WITHOUT_LINGER; i++) {
+      add();
+    }
+    answer(first);
     PointRequest next = add();
     assertThat(sent.getLast()).containsExactly(next);
   }
@@ -94,6 +125,6 @@ class ForwardQueueTest {
     answer(last);
     add();
     add();
-    assertThat(delays).containsExactly(ForwardQueue.LINGER_MAX.toNanos());
+    assertThat(delays).hasSize(2).containsOnly(ForwardLinger.LINGER_MAX.toNanos());
   }
 }
