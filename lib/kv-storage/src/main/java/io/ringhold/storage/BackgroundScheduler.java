@@ -11,10 +11,9 @@ interface BackgroundScheduler {
 
   void scrub(Runnable work, Duration delay);
 
-  /// Waits, as the holder of its lock and in a loop, for a condition that background work signals.
+  /// Waits for a condition that background work signals. The caller holds its lock and loops.
   void await(Condition changed);
 
-  /// Ends it, and forgets what has not begun. Nothing is running any more: the shards were closed
-  /// before.
+  /// Discards the tasks that have not begun. None is running, because the shards are closed first.
   void close();
 }

@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists the files and log position of a hard-linked copy of a shard, made by [Shard#checkpoint].
 ///
-/// @param position up to where its tables hold the shard's history
-/// @param files all that belongs to it, tables first
+/// @param position the last log entry whose writes are in the tables
+/// @param files all files of the checkpoint, tables first
 public record Checkpoint(
     LogPosition position, long lastSequence, Bytes attachment, List<File> files) {
   public Checkpoint {
     files = List.copyOf(files);
   }
 
-  /// @param table identity of a table's bytes, the same on every node; null for what is no table
+  /// @param table the id of a table, the same on every node; null if the file is not a table
   /// @param bytes length of the file
   public record File(String name, @Nullable UUID table, long bytes) {}
 
-  /// Reads its manifest, and checks that each table is there with the length that it should have.
+  /// Reads a checkpoint's manifest, and checks that each table exists and has the listed length.
   ///
-  /// @throws StorageException.Corruption when it is not what was made
+  /// @throws StorageException.Corruption if the manifest is damaged or a table fails that check
   public static Checkpoint read(FileSystem files, Path directory) {
     try (var manifest = Manifest.open(files, directory)) {
       var found = new ArrayList<File>();

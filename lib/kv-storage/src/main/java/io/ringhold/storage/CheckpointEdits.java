@@ -16,8 +16,8 @@ import java.util.Set;
 /// Changes the manifest of a [Checkpoint] that no engine has open. Each change is durable, atomic,
 /// and can be repeated.
 public record CheckpointEdits(FileSystem files, Path directory) {
-  /// Leaves out the tables that have no key of these ranges. No table needs to be there. Outside of
-  /// the ranges the checkpoint may show old values afterwards.
+  /// Removes from the manifest the tables that overlap none of the ranges. The table files need not
+  /// exist. Outside of the ranges the checkpoint may show old values afterwards.
   ///
   /// @return the file names of the tables that stay
   public Set<String> keepOnly(List<KeyRange> ranges) throws IOException {
@@ -40,7 +40,7 @@ public record CheckpointEdits(FileSystem files, Path directory) {
     }
   }
 
-  /// Makes it the state of a shard at a position of that shard's log.
+  /// Sets the log position and attachment with which a shard will open this checkpoint.
   public void placeAt(LogPosition at, Bytes attachment) throws IOException {
     try (var manifest = Manifest.open(files, directory)) {
       long lastSequence = manifest.live().state().lastSequence();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class CheckpointWriter implements Closeable {
   private static final int LEVEL_RATIO = 10;
 
-  /// Gets each file as soon as it is complete, and may delete it.
+  /// Receives each file of the checkpoint as soon as the file is complete, and may delete it.
   public interface Output {
     void take(Path file) throws IOException;
   }
@@ -34,7 +34,7 @@ public final class CheckpointWriter implements Closeable {
   private final List<TableInfo> tables = new ArrayList<>();
   private @Nullable TableWriter table;
 
-  /// @param directory an empty one
+  /// @param directory must be empty
   public CheckpointWriter(FileSystem files, Path directory, EngineOptions options, Output output) {
     this.files = files;
     this.directory = directory;
@@ -42,7 +42,7 @@ public final class CheckpointWriter implements Closeable {
     this.output = output;
   }
 
-  /// @param put its key must be behind all that were added
+  /// Adds a put, whose key must be greater than all keys added before.
   public void add(Entry put) throws IOException {
     var open = table;
     if (open == null) {
@@ -70,7 +70,7 @@ public final class CheckpointWriter implements Closeable {
     }
   }
 
-  /// The checkpoint's last sequence is the highest of its entries.
+  /// Writes the last table and the manifest, whose last sequence is the highest of all entries.
   public void finish() throws IOException {
     endTable();
     int level = levelWithRoom();
@@ -88,7 +88,8 @@ public final class CheckpointWriter implements Closeable {
     }
   }
 
-  /// Not simply the last: new values would never get there to replace the old ones.
+  /// Returns the first level from 1 on that has room for all tables. The last level is avoided,
+  /// because new values would never get there to replace the old ones.
   private int levelWithRoom() {
     long bytes = tables.stream().mapToLong(TableInfo::bytes).sum();
     int level = 1;

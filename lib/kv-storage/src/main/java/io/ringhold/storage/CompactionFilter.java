@@ -4,16 +4,16 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 import java.util.function.Predicate;
 
-/// A compaction filter: it says which keys a shard must keep. Nobody reads the others any more.
+/// Tells compactions which keys a shard must keep. They drop the others, which nobody reads.
 public interface CompactionFilter {
   CompactionFilter ALL = _ -> _ -> true;
 
-  /// @param attachment of the shard's last durable flush: after a crash the shard is read as it was
-  ///   then, so nothing newer may decide
-  /// @return what several threads may ask at once
+  /// Returns a thread-safe predicate that accepts the entries to keep.
+  ///
+  /// @param attachment that of the last durable flush, because a crash would undo any newer state
   Predicate<Entry> of(Bytes attachment);
 
-  /// Merges keep the values that expire after this time, even if the shard's time has passed it.
+  /// Returns a time: compactions keep the values that expire after it, even if they have expired.
   ///
   /// @param attachment as for [#of]
   default long expiryHorizonMs(Bytes attachment) {

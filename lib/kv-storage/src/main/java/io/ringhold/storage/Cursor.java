@@ -6,25 +6,25 @@ import io.ringhold.storage.entry.Entry;
 /// Iterates over the live keys of a snapshot. For one thread at a time.
 public interface Cursor extends AutoCloseable {
 
-  /// Moves to the next entry, at first to the first one.
+  /// Moves to the next entry. The first call moves to the first entry.
   ///
   /// @return false at the end
   /// @throws StorageException.Corruption when a table on the way is damaged
   boolean next();
 
-  /// A copy.
+  /// Returns a copy of the current key.
   Bytes key();
 
-  /// A copy.
+  /// Returns a copy of the current value.
   Bytes value();
 
-  /// Where key and value are, for those who look at them before they move on.
+  /// Returns the current entry without copying it. It is valid until the cursor moves.
   Entry current();
 
   /// The sequence of the put that wrote the value.
   long version();
 
-  /// When the value is not to be seen any more, in ms since 1970; [Versioned#NEVER].
+  /// Returns when the current value expires, in ms since 1970, or [Versioned#NEVER].
   long expiresAtMs();
 
   @Override

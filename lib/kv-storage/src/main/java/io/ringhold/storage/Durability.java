@@ -2,10 +2,10 @@ package io.ringhold.storage;
 
 /// Says when a write to a [LocalStore] is synced to disk.
 public enum Durability {
-  /// It is on the disk.
+  /// The write is synced to disk before it is acknowledged.
   SYNC,
-  /// The operating system has it; it is on the disk after [LocalStoreOptions#syncInterval].
+  /// The write is acknowledged unsynced, and synced within [LocalStoreOptions#syncInterval].
   INTERVAL,
-  /// The operating system has it; it is on the disk at some time.
+  /// The write is acknowledged once the operating system has it, and no sync is scheduled for it.
   NONE
 }

@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 public final class Engine implements AutoCloseable {
   private static final String LOCK_NAME = "LOCK";
 
-  /// Behind the start, when disks are busy.
+  /// The delay of the first scrub after the engine opens, because disks are busy during startup.
   private static final Duration SCRUB_BEGINS = Duration.ofMinutes(1);
 
-  /// It holds the 1,000 keys that one transaction may check, even if each has 4 KiB.
+  /// The memory of all [LiveKeyCache]s. The 1,000 keys that a transaction may check fit at 4 KiB.
   private static final long LIVE_KEY_CACHE_BYTES = 16 << 20;
 
   private static final Pattern SHARD_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -60,10 +60,9 @@ public final class Engine implements AutoCloseable {
         new WriteRateLimiter(options.bytesPerSecond(), System::nanoTime, LockSupport::parkNanos);
   }
 
-  /// Opens a directory, which is created when it is missing, and holds it against every other
-  /// engine.
+  /// Opens the engine of a directory, which it creates if necessary and locks against others.
   ///
-  /// @throws StorageException.Locked when another engine holds it
+  /// @throws StorageException.Locked when another engine holds the lock
   public static Engine open(
       FileSystem fs, Path directory, EngineOptions options, EngineListener listener) {
     return open(fs, directory, options, listener, () -> new BackgroundThreads(options.threads()));
@@ -93,12 +92,12 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Opens a shard that keeps all of its keys, see [#openShard(String, CompactionFilter)].
+  /// Opens a shard without a compaction filter. See [#openShard(String, CompactionFilter)].
   public Shard openShard(String name) {
     return openShard(name, CompactionFilter.ALL);
   }
 
-  /// Opens a shard as its manifest has it, or a new one. Several may be opened in parallel.
+  /// Opens a shard from its manifest, or creates it. Several shards may be opened in parallel.
   ///
   /// @throws IllegalStateException when it is open already
   /// @throws StorageException.Corruption when its manifest is damaged or a table is missing
@@ -125,8 +124,7 @@ public final class Engine implements AutoCloseable {
     return files.exists(directory(name));
   }
 
-  /// Deletes a shard with all its files, and closes it before if it is open. Snapshots of it become
-  /// unreadable.
+  /// Closes a shard if it is open, and deletes all its files. Its snapshots become unreadable.
   public void dropShard(String name) {
     checkOpen();
     var open = shards.get(name);
@@ -147,11 +145,10 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Puts a directory that [Shard#checkpoint] made, here or elsewhere, in the place of a shard,
-  /// which is closed and deleted before. A crash in between leaves the directory where it was: call
-  /// this again.
+  /// Drops a shard and moves a directory made by [Shard#checkpoint], on any node, into its place.
+  /// After a crash in between, the checkpoint is still where it was, and the call can be repeated.
   ///
-  /// @param checkpoint on the same file system
+  /// @param checkpoint must be on the same file system
   public void replaceShard(String name, Path checkpoint) {
     dropShard(name);
     try {
@@ -167,8 +164,8 @@ public final class Engine implements AutoCloseable {
         shards.size(), memtableBytes(), cache.bytes(), cache.hits(), cache.misses());
   }
 
-  /// Closes all shards, without flushing them: the Raft log has what their memtables hold. One that
-  /// fails to close keeps neither the others nor the directory from being closed.
+  /// Closes all shards without flushing them, because the Raft log has what their memtables hold.
+  /// If a shard fails to close, the others are still closed and the directory is unlocked.
   @Override
   public void close() {
     if (closed) {
@@ -228,7 +225,7 @@ public final class Engine implements AutoCloseable {
     return writeRate;
   }
 
-  /// The space on the disk that running compactions count on.
+  /// Returns the disk space that running compactions have reserved for their output.
   AtomicLong mergingBytes() {
     return mergingBytes;
   }
@@ -246,8 +243,9 @@ public final class Engine implements AutoCloseable {
     return shards.values().stream().mapToLong(Shard::memtableBytes).sum();
   }
 
-  /// Whether a shard should rotate for the sake of all: near the budget, the largest should, and so
-  /// should everyone above its fair share, because the largest may be idle and never ask.
+  /// Whether a shard with a memtable of this size should flush it because all memtables are near
+  /// their budget. The largest should, and so should any above its fair share, because the largest
+  /// may be idle and never ask.
   boolean wantsRotation(long activeBytes) {
     long near = options.memtableBudgetBytes() / 4 * 3;
     long fairShare = near / Math.max(1, shards.size());
@@ -260,8 +258,8 @@ public final class Engine implements AutoCloseable {
     return sum > near && (activeBytes >= largest || activeBytes >= fairShare);
   }
 
-  /// To look at all shards after each write would cost more than the write. All of them together
-  /// write no more than a sixty-fourth of the budget between two looks.
+  /// Returns how many bytes a shard may write between two checks of the memtable budget, which cost
+  /// more than a write. All shards together write at most 1/64 of the budget between checks.
   long bytesBetweenLooks() {
     return options.memtableBudgetBytes() / 64 / Math.max(1, shards.size());
   }

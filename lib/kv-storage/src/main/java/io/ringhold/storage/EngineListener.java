@@ -7,17 +7,17 @@ import java.time.Duration;
 public interface EngineListener {
   EngineListener NONE = new EngineListener() {};
 
-  /// Everything up to `position` is durable.
+  /// Called when a flush has made all of a shard's writes up to `position` durable.
   ///
   /// @param bytes size of the tables written
   default void flushed(String shard, LogPosition position, long bytes, Duration took) {}
 
-  /// Tables of `level` were merged into, or moved to, the level below.
+  /// Called when a compaction has merged, rewritten or moved tables of `level`.
   ///
   /// @param bytes size of the tables written; 0 when tables only moved
   default void compacted(String shard, int level, long bytes, Duration took) {}
 
-  /// A [StorageException.DiskFull] is tried again until there is room; after anything else the
-  /// shard is closed for good.
+  /// Called when background work fails. After a [StorageException.DiskFull] the work is retried
+  /// until there is room. After any other cause the shard accepts no more writes.
   default void failed(String shard, StorageException cause) {}
 }

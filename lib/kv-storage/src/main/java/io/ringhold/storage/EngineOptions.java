@@ -5,17 +5,16 @@ import java.time.Duration;
 /// The tuning of a storage engine. The defaults fit 12 shards into a JVM with 400 MiB of heap: 48
 /// MiB of memtables, at most as much again while they are flushed, and 32 MiB of cache.
 ///
-/// @param memtableBytesMax a shard asks for a rotation at this size
-/// @param memtableBudgetBytes all memtables of the engine; near it the shard with the largest asks
-///   for a rotation
-/// @param blockCacheBytes checked table blocks, and pages of indexes and filters, kept in memory
+/// @param memtableBytesMax the size at which a memtable should be flushed
+/// @param memtableBudgetBytes the limit for all memtables; near it, the largest should be flushed
+/// @param blockCacheBytes the size of the cache for table blocks and for index and filter pages
 /// @param blockBytesMin a table block ends with the entry that reaches this size
 /// @param tableBytesMax a table ends with the entry that makes it reach this size
-/// @param levelZeroTablesMax flushed tables of a shard before they are merged
-/// @param levelOneBytesMax target of level 1; each further level has ten times as much
+/// @param levelZeroTablesMax the number of tables in level 0 that triggers a compaction
+/// @param levelOneBytesMax the target size of level 1; each further level has ten times as much
 /// @param diskFullPause how long to wait before a full disk is tried again
-/// @param threads so many flush, and as many compact
-/// @param bytesPerSecond what they may write together; 0 for no limit
+/// @param threads the number of flush threads, and also of compaction threads
+/// @param bytesPerSecond the write rate of flushes and compactions together; 0 for no limit
 public record EngineOptions(
     long memtableBytesMax,
     long memtableBudgetBytes,
@@ -31,13 +30,13 @@ public record EngineOptions(
   private static final int BLOCK_BYTES_LIMIT = 64 << 10;
   private static final long TABLE_BYTES_LIMIT = 1 << 30;
 
-  /// Up to this heap the other uses of a node leave no room for a larger cache.
+  /// The heap size up to which a node has no room for more than the default block cache.
   private static final long SMALL_HEAP_BYTES = 512 * MIB;
 
-  /// Building the filter of a table of tiny entries takes dozens of MiB.
+  /// The heap needed per background thread: the filter of a table can take dozens of MiB to build.
   private static final long HEAP_BYTES_PER_THREAD = 256 * MIB;
 
-  /// Within these a table's entries, its index and its filter are counted by an int.
+  /// Checks the limits, which keep a table's entry count, index size and filter size within an int.
   public EngineOptions {
     if (blockBytesMin > BLOCK_BYTES_LIMIT || tableBytesMax > TABLE_BYTES_LIMIT) {
       throw new IllegalArgumentException(
@@ -51,7 +50,7 @@ public record EngineOptions(
     }
   }
 
-  /// With one thread that flushes and one that compacts, as fast as they can.
+  /// Creates options with one flush thread, one compaction thread and no rate limit.
   public EngineOptions(
       long memtableBytesMax,
       long memtableBudgetBytes,

@@ -27,7 +27,7 @@ final class LiveKeyBudget {
     caches.remove(cache);
   }
 
-  /// Evicts until the caches fit. It takes their monitors, so the caller must hold none of them.
+  /// Evicts spans until all caches fit the budget. The caller must hold no cache's monitor.
   void evict() {
     while (true) {
       long bytes = 0;

@@ -28,13 +28,13 @@ public final class LiveKeyCache {
   /// Reading this many bytes costs about as much as passing one small entry.
   private static final int BYTES_PER_COST = 256;
 
-  /// A scan is divided into parts of this cost, which take a few milliseconds each.
+  /// The cost at which one part of a long scan ends. Such a part takes a few milliseconds.
   private static final long COST_PER_SCAN = 16_384;
 
-  /// A part of a scan also ends at so many bytes of keys, because no budget counts them meanwhile.
+  /// The bytes of keys at which one part of a scan ends, because no budget counts them until then.
   private static final int KEY_BYTES_PER_SCAN = 32 << 10;
 
-  /// The writer does not cache a cheaper key, so that small writes do not pay for the cache.
+  /// The lowest cost of a lookup that the writer caches, so that small writes do not pay for it.
   private static final long CACHED_GET_COST_MIN = 64;
 
   /// A read of the store that is under way, and the keys of its range that were written since.
@@ -57,7 +57,7 @@ public final class LiveKeyCache {
     this.spans = spans;
   }
 
-  /// Returns null if the key is absent or has expired. Only the writer may call this.
+  /// Returns a key's metadata, or null if it is absent or expired. Only the writer may call this.
   public @Nullable LiveKey get(Bytes key, long nowMs) {
     if (isUsed && cached(key, nowMs, nowMs) instanceof Span span) {
       return span.liveAt(nowMs) instanceof LiveKey live && live.key().equals(key) ? live : null;
@@ -78,16 +78,16 @@ public final class LiveKeyCache {
     return found;
   }
 
-  /// Reads what [#get] will need. Any thread may call this.
+  /// Loads into the cache what a later [#get] of this key will need. Any thread may call this.
   public void prefetch(Bytes key, long nowMs) {
     if (cached(key, nowMs, store.applied().timestampMs()) == null) {
       var _ = readAndCache(key, key.next(), () -> List.of(lookUp(key)));
     }
   }
 
-  /// Reads what [#first] will need. Any thread may call this.
+  /// Loads into the cache what a later [#first] of this range will need. Any thread may call this.
   ///
-  /// @param goesOn is asked every few milliseconds. What was read until it is false stays cached
+  /// @param goesOn polled every few milliseconds; false stops the scan, and its results stay cached
   public void prefetch(KeyRange range, int limit, long nowMs, BooleanSupplier goesOn) {
     walk(range, limit, nowMs, store.applied().timestampMs(), goesOn, _ -> {});
   }
@@ -129,7 +129,7 @@ public final class LiveKeyCache {
     return readAndCache(from, to, () -> scan(from, to, limit, nowMs));
   }
 
-  /// The read is listed before it begins. So it either sees a write, or is told of it.
+  /// Reads a range and caches it. The read is registered first, so that it misses no write.
   private List<Span> readAndCache(Bytes from, Bytes to, Supplier<List<Span>> reader) {
     var read = new Read(from, to, new ArrayList<>());
     synchronized (this) {
@@ -157,7 +157,7 @@ public final class LiveKeyCache {
         : new Span(key, key.next(), null, Long.MIN_VALUE, 1);
   }
 
-  /// Returns at least one span. The first begins at `from`, and each other where the last ended.
+  /// Reads at least one span from the store. The spans are contiguous and begin at `from`.
   private List<Span> scan(Bytes from, Bytes to, int limit, long nowMs) {
     List<Span> found = new ArrayList<>();
     Bytes at = from;
@@ -214,12 +214,12 @@ public final class LiveKeyCache {
     spans.evictLowest();
   }
 
-  /// Gives its part of the budget back when its shard is closed.
+  /// Returns this cache's memory to the shared budget. It is called when the shard closes.
   void leaveBudget() {
     budget.remove(this);
   }
 
-  /// The writer calls this after the batch has become visible.
+  /// Invalidates the keys of a batch. The writer calls this after the batch has become visible.
   void invalidate(WriteBatch batch) {
     if (!isUsed || batch.size() == 0) {
       return;

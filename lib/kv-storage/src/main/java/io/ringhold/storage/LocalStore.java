@@ -52,20 +52,20 @@ public final class LocalStore implements AutoCloseable {
   private final WriteAheadLog log;
   private final InstantSource clock;
 
-  /// Held while the log is written to.
+  /// The lock that is held while the write-ahead log is written or synced.
   private final ReentrantLock commit = new ReentrantLock();
 
-  /// Guards the queue and what its writes are told; never held during I/O.
+  /// Guards the queue of writes and their results. It is never held during I/O.
   private final ReentrantLock queue = new ReentrantLock();
 
-  /// In the order of coming. The first one writes for itself and those behind it.
+  /// The pending writes in order of arrival. The first one's thread commits those behind it, too.
   private final Deque<Write> waiting = new ArrayDeque<>();
 
   private final ScheduledExecutorService syncs =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("ringhold-wal-sync").factory());
 
-  /// Made before it is needed, for then there may be no memory for it.
+  /// The failure to report when memory runs out. It is allocated in advance for that reason.
   private final StorageException outOfMemory =
       new StorageException.Failed(
           "no memory was left for a write; whether it was written shows when the store is opened again",
@@ -83,8 +83,7 @@ public final class LocalStore implements AutoCloseable {
     this.clock = clock;
   }
 
-  /// Opens the store of a directory, which is created when it is missing, with everything that was
-  /// acknowledged.
+  /// Opens or creates the store in a directory, and recovers the writes from its write-ahead log.
   ///
   /// @throws StorageException.Locked when another process or store holds it
   /// @throws StorageException.Corruption when something that was acknowledged cannot be read
@@ -133,7 +132,7 @@ public final class LocalStore implements AutoCloseable {
 
   private static void replay(Shard shard, Path segment, Frame frame) throws IOException {
     if (frame.lastSequence() <= shard.lastSequence()) {
-      // It is in tables, or it is the end mark of a log that was closed.
+      // The frame's writes are in tables already, or it is the end mark of a closed log.
       return;
     }
     if (frame.firstSequence() != shard.lastSequence() + 1) {
@@ -169,8 +168,7 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
-  /// Nobody knows what the disk holds, or what the shard has taken: from now on nothing is
-  /// acknowledged.
+  /// Makes all later writes fail, because the state of the disk and the shard is unknown.
   private void stop(Throwable cause, String doing) {
     failure = outOfMemory;
     failure =
@@ -210,8 +208,8 @@ public final class LocalStore implements AutoCloseable {
     return mine.firstSequence;
   }
 
-  /// Called with the queue's lock, which is given up while the disk works. Whatever is thrown,
-  /// those in the queue must not wait for ever.
+  /// Commits the first writes of the queue as a group, and wakes their threads even if that throws.
+  /// The caller holds the queue's lock, which is released during the I/O.
   private void writeForAll() {
     var why = outOfMemory;
     int answered = 1;
@@ -250,7 +248,7 @@ public final class LocalStore implements AutoCloseable {
     return group;
   }
 
-  /// @return why nothing of it is acknowledged, or null
+  /// Commits a group of writes. Returns null on success, or else the failure of all of them.
   private @Nullable StorageException commitAll(List<Write> group) {
     commit.lock();
     try {
@@ -262,7 +260,7 @@ public final class LocalStore implements AutoCloseable {
     } catch (NoSpaceException e) {
       return StorageException.of(e, "writing");
     } catch (IOException | RuntimeException | Error e) {
-      // Perhaps after the log has taken the writes. It must take no others for their sequences.
+      // The log may have the writes already, so no others may be given their sequences.
       stop(e, "writing");
       return failure;
     } finally {
@@ -325,7 +323,7 @@ public final class LocalStore implements AutoCloseable {
     return Versioned.living(shard.get(key), clock.millis());
   }
 
-  /// With what has expired and is still there.
+  /// Returns a snapshot, which includes the expired values that no compaction has dropped yet.
   public Snapshot snapshot() {
     return shard.snapshot();
   }
@@ -334,7 +332,7 @@ public final class LocalStore implements AutoCloseable {
     return shard.stats();
   }
 
-  /// Puts everything into tables, and blocks until that is done.
+  /// Flushes all writes to tables, and blocks until they are durable.
   public void flush() {
     commit.lock();
     try {
@@ -345,8 +343,8 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
-  /// Begins a flush, and frees the log and the entries that earlier flushes have made needless.
-  /// Call it again and again while the disk is full. See [Shard#reclaim].
+  /// Frees disk space: begins a flush, and drops the log segments and entries that earlier flushes
+  /// made obsolete. Call it repeatedly while the disk is full. See [Shard#reclaim].
   public void reclaim() {
     commit.lock();
     try {
@@ -365,12 +363,12 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
-  /// See [Shard#stopReclaiming].
+  /// Stops the table rewrites that [#reclaim] has begun. See [Shard#stopReclaiming].
   public void stopReclaiming() {
     shard.stopReclaiming();
   }
 
-  /// Makes everything durable that was written, whatever its durability.
+  /// Syncs all writes, whatever their durability, and closes the store.
   @Override
   public void close() {
     commit.lock();

@@ -6,7 +6,7 @@ import io.ringhold.storage.manifest.DurableState;
 ///
 /// @param timestampMs the log entry's own time, milliseconds since 1970
 public record LogPosition(long term, long index, long timestampMs) {
-  /// Before the first entry.
+  /// The position before the first log entry.
   public static final LogPosition ZERO = new LogPosition(0, 0, 0);
 
   static LogPosition of(DurableState state) {

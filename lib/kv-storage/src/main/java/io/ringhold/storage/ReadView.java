@@ -64,7 +64,7 @@ record ReadView(Memtable active, List<Memtable> sealed, Version version) {
   }
 
   ReadView afterFlush(Version next) {
-    // A copy, for a part of a list keeps all of it.
+    // Copied, because a sublist would keep the flushed memtable in memory.
     return new ReadView(active, List.copyOf(sealed.subList(1, sealed.size())), next);
   }
 

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class ScannedSpans {
   private static final int BYTES_AROUND_SPAN = 250;
 
-  /// A cheaper span is dropped whole by a write, so that puts do not keep dividing it.
+  /// The lowest cost of a span that a write splits in two. A cheaper span is dropped whole.
   private static final long DIVIDED_COST_MIN = 16;
 
-  /// Both parts of a divided span keep its cost, so the sums of joined spans could overflow.
+  /// The cap on a span's cost. Both parts of a split span keep its cost, so sums could overflow.
   private static final long COST_MAX = 1 << 24;
 
   /// Says that no key from `from` up to, but without, `to` has a value, except perhaps the last.
@@ -58,7 +58,7 @@ final class ScannedSpans {
   private final AtomicLong bytes = new AtomicLong();
   private volatile long lowestRank = Long.MAX_VALUE;
 
-  /// @param evictedRank is shared by all caches of a [LiveKeyBudget], so their ranks are comparable
+  /// @param evictedRank shared by all caches of a [LiveKeyBudget], so that ranks are comparable
   ScannedSpans(AtomicLong evictedRank) {
     this.evictedRank = evictedRank;
   }
@@ -67,7 +67,7 @@ final class ScannedSpans {
     return bytes.get();
   }
 
-  /// Returns [Long#MAX_VALUE] if there is no span.
+  /// Returns the rank of the span that would be evicted next, or [Long#MAX_VALUE] if there is none.
   long lowestRank() {
     return lowestRank;
   }
@@ -108,7 +108,7 @@ final class ScannedSpans {
     add(span);
   }
 
-  /// Forgets what it knows of one key.
+  /// Removes one key from the span that covers it, because the key was written.
   void invalidate(Bytes key) {
     if (containing(key) != null) {
       cut(key, key.next());

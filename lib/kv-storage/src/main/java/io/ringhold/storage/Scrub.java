@@ -15,28 +15,28 @@ import org.jspecify.annotations.Nullable;
 /// A round reads the tables that are there when it begins. Newer ones wait for the next round, or a
 /// shard that is written to would keep it from all others.
 final class Scrub {
-  /// A terabyte in three days.
+  /// The rate at which the scrub reads tables: about a terabyte in three days.
   private static final long BYTES_PER_SECOND = 4 << 20;
 
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
 
-  /// Between two rounds: else a small store is read every few seconds.
+  /// The pause between two rounds, without which a small store would be read every few seconds.
   private static final Duration REST = Duration.ofMinutes(1);
 
   private record Unread(Shard shard, TableId table) {}
 
   private final Collection<Shard> shards;
 
-  /// In this round.
+  /// The tables that the current round has yet to verify.
   private final Queue<Unread> unread = new ArrayDeque<>();
 
   Scrub(Collection<Shard> shards) {
     this.shards = shards;
   }
 
-  /// Reads one table. A shard with a damaged one has failed.
+  /// Verifies the next table, and fails its shard if the table is damaged.
   ///
-  /// @return how long to wait before the next one
+  /// @return how long to wait before the next step
   Duration step() {
     if (unread.isEmpty()) {
       shards.forEach(this::add);
@@ -59,7 +59,7 @@ final class Scrub {
     }
   }
 
-  /// @return how many bytes, 0 when the table is gone or damaged
+  /// Verifies a table and returns its size, or 0 if the table is gone or damaged.
   private long read(Unread next) {
     var shard = next.shard();
     var version = retained(shard);
@@ -76,14 +76,14 @@ final class Scrub {
     } catch (IOException e) {
       return failed(shard, StorageException.of(e, rereading(shard)));
     } catch (RuntimeException e) {
-      // A defect; it must not end the scrub of all other shards.
+      // This is a bug, but it must not end the scrub of the other shards.
       return failed(shard, new StorageException.Failed(rereading(shard), e));
     } finally {
       version.release();
     }
   }
 
-  /// @return null when the shard is closed or has failed
+  /// Retains and returns the shard's current version, or null if the shard is closed or has failed.
   private static @Nullable Version retained(Shard shard) {
     try {
       return shard.isOpen() ? shard.retainedVersion() : null;

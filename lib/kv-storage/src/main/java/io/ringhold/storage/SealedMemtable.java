@@ -11,8 +11,8 @@ final class SealedMemtable {
   private final Memtable memtable;
   private final DurableState state;
 
-  /// Set when the tables are written but the edit has not been committed for lack of space. Used by
-  /// one flush at a time.
+  /// The manifest edit for the tables already written, kept so that a flush whose commit found the
+  /// disk full need not write them again. One flush at a time uses it.
   private @Nullable VersionEdit edit;
 
   SealedMemtable(Memtable memtable, DurableState state) {

@@ -10,7 +10,7 @@ final class SerialTask {
   private final BiConsumer<Runnable, Duration> pool;
   private final Runnable work;
 
-  /// The delay of the run that was asked for and has not begun.
+  /// The delay of the requested run that has not begun yet, or null if none is requested.
   private @Nullable Duration asked;
 
   private boolean isRunning;
@@ -20,7 +20,7 @@ final class SerialTask {
     this.work = work;
   }
 
-  /// A run will begin after this call. If one waits already, it is that one.
+  /// Requests a run that begins after this call. If one is pending already, no other is added.
   synchronized void ask(Duration delay) {
     if (asked == null) {
       asked = delay;

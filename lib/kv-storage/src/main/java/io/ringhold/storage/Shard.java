@@ -50,10 +50,10 @@ public final class Shard implements AutoCloseable {
   private final ShardFiles files;
   private final ShardUpkeep upkeep;
 
-  /// Held by whoever closes, so that nobody takes the shard for closed before it is.
+  /// Held during [#close], so that a second caller does not return before the shard is closed.
   private final ReentrantLock closing = new ReentrantLock();
 
-  /// Held while an edit is committed and published, never by readers or the writer.
+  /// The lock for committing and publishing a manifest edit. Readers and the writer never take it.
   private final ReentrantLock commit = new ReentrantLock();
 
   /// Guards the fields below it where they change together; never held during I/O.
@@ -71,7 +71,7 @@ public final class Shard implements AutoCloseable {
   private final List<LiveKeyCache> caches = new CopyOnWriteArrayList<>();
 
   // Written by the one writer only.
-  /// As many bytes has the memtable when its budget is looked at again.
+  /// The memtable size at which the writer next checks the engine's memtable budget.
   private volatile long looksAgainAt;
 
   private volatile long visible;
@@ -109,18 +109,17 @@ public final class Shard implements AutoCloseable {
     return cache;
   }
 
-  /// Applies a batch: each operation takes one sequence, the first shard's first is 1. Readers see
-  /// all of it or nothing.
+  /// Applies a batch atomically. Each operation takes the next sequence, and a new shard's first
+  /// sequence is 1.
   ///
   /// @return the sequence of the first operation
   public long write(WriteBatch batch) {
     return write(batch, NO_NOTES);
   }
 
-  /// The same, with more entries that take no sequences: they share that of the batch's last
-  /// operation.
+  /// Applies a batch atomically with extra entries, which share the sequence of its last operation.
   ///
-  /// @param notes their keys must differ from each other and from those of the batch
+  /// @param notes the extra entries, whose keys must differ from each other and from the batch's
   public long write(WriteBatch batch, WriteBatch notes) {
     checkWritable();
     beforeWrite.accept(batch);
@@ -140,14 +139,14 @@ public final class Shard implements AutoCloseable {
     return first;
   }
 
-  /// Leaves out all sequences up to this one. The next flush makes that durable.
+  /// Makes later writes get sequences above this one. The next flush makes that durable.
   public void skipTo(long sequence) {
     checkWritable();
     visible = Math.max(visible, sequence);
   }
 
-  /// Everything written so far belongs to log entries up to here. Called once after each entry,
-  /// also after one without writes.
+  /// Records that the log is applied up to this position. The writer calls it once after each log
+  /// entry, also after an entry without writes.
   public void advance(LogPosition position) {
     checkWritable();
     applied = position;
@@ -157,7 +156,7 @@ public final class Shard implements AutoCloseable {
     return applied;
   }
 
-  /// What a crash cannot take away any more.
+  /// Returns the log position of the last completed flush, to which a crash resets the shard.
   public LogPosition durable() {
     return durable;
   }
@@ -179,10 +178,9 @@ public final class Shard implements AutoCloseable {
     return get(key.array(), found) ? Versioned.of(found) : null;
   }
 
-  /// The same without a copy and without garbage.
+  /// Looks up the newest value of a key without copying or allocating.
   ///
-  /// @return whether there is a value, and then `found` is at it, until it is used for something
-  ///   else
+  /// @return whether the key has a value, which `found` then points at until it is reused
   public boolean get(byte[] key, Entry found) {
     while (true) {
       long sequence = visible;
@@ -193,7 +191,7 @@ public final class Shard implements AutoCloseable {
       try {
         return now.get(key, sequence, found) && !found.tombstone();
       } catch (TableGoneException e) {
-        // A compaction was quicker; what the table had is elsewhere, in a newer view.
+        // A compaction has replaced the table. Retry with the newer view.
         Thread.onSpinWait();
       } catch (IOException e) {
         throw StorageException.of(e, "reading");
@@ -206,8 +204,8 @@ public final class Shard implements AutoCloseable {
       var position = applied;
       var now = retainedView();
       long sequence = visible;
-      // A view that was in force before and after this holds everything up to the sequence read
-      // between.
+      // If the view was current before and after the sequence was read, it has all writes up to
+      // that sequence.
       if (now.equals(view)) {
         return new Snapshot(now, sequence, position);
       }
@@ -215,8 +213,8 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// Whether the memtable should be flushed: it has reached its limit, or the engine its budget.
-  /// For the writer.
+  /// Whether the memtable should be flushed, because it has reached its limit or the engine its
+  /// budget. Only the writer may call this.
   public boolean wantsRotation() {
     long bytes = activeBytes();
     if (bytes >= engine.options().memtableBytesMax()) {
@@ -230,25 +228,23 @@ public final class Shard implements AutoCloseable {
     return wanted;
   }
 
-  /// Seals the memtable at [#applied]; in the background it becomes tables, and they, the position,
-  /// the last sequence and the attachment become durable in one step. Called by the writer between
-  /// log entries. Waits while two sealed memtables wait already.
+  /// Seals the memtable at [#applied] and flushes it in the background. The tables, position, last
+  /// sequence and attachment become durable in one step. The writer calls this between log entries.
+  /// It blocks while two sealed memtables are waiting for their flush.
   public void rotate(Bytes attachment) {
     var _ = seal(attachment, OnFullDisk.WAIT);
   }
 
-  /// [#rotate] for a writer that must not wait until somebody makes room.
+  /// Seals the memtable like [#rotate], but throws instead of waiting for free disk space.
   ///
-  /// @throws StorageException.DiskFull when two sealed memtables wait for room: then nothing has
-  ///   changed
+  /// @throws StorageException.DiskFull if two sealed memtables wait for room; nothing has changed
   void rotateIfThereIsRoom(Bytes attachment) {
     var _ = seal(attachment, OnFullDisk.REFUSE);
   }
 
-  /// [#rotate], and waits until it is durable.
+  /// Seals the memtable like [#rotate], and waits until it is flushed and durable.
   ///
-  /// @throws StorageException.DiskFull when there is no room; what was sealed is flushed when there
-  ///   is
+  /// @throws StorageException.DiskFull if the disk is full; the flush is retried in the background
   public void flush(Bytes attachment) {
     var mine = seal(attachment, OnFullDisk.REFUSE);
     lock.lock();
@@ -273,7 +269,7 @@ public final class Shard implements AutoCloseable {
     upkeep.reclaim();
   }
 
-  /// Leaves the rest of what [#reclaim] has begun to the usual merges.
+  /// Stops the rewrites that [#reclaim] has begun, and leaves the rest to normal compactions.
   public void stopReclaiming() {
     upkeep.stopReclaiming();
   }
@@ -312,8 +308,8 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// From 0, nothing to do, to 1, stop writing: the fullest of the memtables, level 0, and the
-  /// engine's budget.
+  /// Returns the write pressure, from 0 (none) to 1 (stop writing). It is the highest of the
+  /// pressures from this shard's memtables, its level 0, and the engine's memtable budget.
   public double pressure() {
     if (diskFull != null || state != State.OPEN) {
       return 1;
@@ -346,7 +342,7 @@ public final class Shard implements AutoCloseable {
     return upkeep.stats(now.memtableBytes(), now.sealed().size(), levels);
   }
 
-  /// Size of all tables; empty when one of them begins or ends with another key than those.
+  /// Returns the size of all tables, or empty if `keys` rejects the first or last key of any table.
   public OptionalLong bytesOf(Predicate<Entry> keys) {
     var tables = view.version().tables().map(Table::info).toList();
     return tables.stream().allMatch(table -> table.endsIn(keys))
@@ -384,7 +380,7 @@ public final class Shard implements AutoCloseable {
     } catch (IOException e) {
       throw StorageException.of(e, "closing shard " + name);
     } finally {
-      // Only now may another one open the directory.
+      // Only after this may the directory be opened again.
       engine.closed(this);
     }
   }
@@ -414,14 +410,14 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// The version in force, held for the caller.
+  /// Retains and returns the current set of tables. The caller must release it.
   Version retainedVersion() {
     return retainedView().version();
   }
 
-  /// Makes an edit durable and shows its result to readers.
+  /// Makes a manifest edit durable and shows its result to readers.
   ///
-  /// @param warmers the tables it adds, where they were prepared
+  /// @param warmers the cache warmers of the added tables, if any were prepared
   /// @param flushed the memtable whose entries the edit adds as tables; null for a compaction
   void publish(VersionEdit edit, List<CacheWarmer> warmers, @Nullable SealedMemtable flushed)
       throws IOException {
@@ -437,7 +433,7 @@ public final class Shard implements AutoCloseable {
     return diskFull != null;
   }
 
-  /// Told to the listener once, until something can be written again.
+  /// Records that the disk is full. The listener is told only once until an edit succeeds again.
   void diskIsFull(StorageException.DiskFull cause) {
     boolean already = diskIsFull();
     change(() -> diskFull = cause);
@@ -446,7 +442,7 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// Closes the shard for good: after an I/O error nobody knows what the file holds.
+  /// Makes all later writes fail, because the contents of a file are unknown after an I/O error.
   void fail(StorageException cause) {
     change(() -> {
       failure = cause;
@@ -455,7 +451,7 @@ public final class Shard implements AutoCloseable {
     engine.listener().failed(name, cause);
   }
 
-  /// Others may be changing the state, too.
+  /// Runs a change of state under the lock, and wakes the threads that wait for one.
   private void change(Runnable how) {
     lock.lock();
     try {

@@ -49,7 +49,7 @@ final class ShardFiles {
     this.nextNumber = new AtomicLong(nextNumber);
   }
 
-  /// Makes an empty shard. It appears under its name when it is complete, or not at all.
+  /// Creates an empty shard. Its directory appears atomically, when it is complete.
   static void create(FileSystem files, Path directory) throws IOException {
     var unfinished = unfinished(directory);
     deleteTree(files, unfinished);
@@ -58,8 +58,8 @@ final class ShardFiles {
     finish(files, unfinished, directory);
   }
 
-  /// Reads the manifest and looks for its tables, without opening them; then deletes what no edit
-  /// made live.
+  /// Reads the manifest, checks that its tables exist without opening them, and deletes the table
+  /// and manifest files that are not live.
   static ShardFiles open(FileSystem files, Path directory, BlockCache cache) throws IOException {
     var manifest = Manifest.open(files, directory);
     try {
@@ -86,12 +86,12 @@ final class ShardFiles {
     return manifest.live();
   }
 
-  /// A number that no file has had since the shard was opened, and none had then.
+  /// Returns a new table number, higher than that of any file found or made since the shard opened.
   long nextNumber() {
     return nextNumber.getAndIncrement();
   }
 
-  /// For a table that an edit is going to add.
+  /// Returns a cache warmer for a table that an edit is about to add.
   CacheWarmer warmer(TableInfo info) {
     return new CacheWarmer(table(info), cache);
   }
@@ -100,11 +100,11 @@ final class ShardFiles {
     return new Table(tableDirectory, info, cache);
   }
 
-  /// Makes an edit durable; the tables it removes are deleted when nobody holds a version with
+  /// Makes an edit durable. The tables that it removes are deleted once no retained version has
   /// them.
   ///
-  /// @param warmers the tables it adds, where they were prepared
-  /// @return the version after the edit, held for the caller
+  /// @param warmers the cache warmers of the added tables, if any were prepared
+  /// @return the version after the edit, which the caller must release
   Version commit(VersionEdit edit, List<CacheWarmer> warmers) throws IOException {
     manifest.commit(edit);
     for (var warmer : warmers) {
@@ -113,7 +113,7 @@ final class ShardFiles {
     return version();
   }
 
-  /// The version of the manifest as it is, held for the caller.
+  /// Returns the set of tables that the manifest lists. The caller must release it.
   Version version() {
     var next = new HashMap<Long, Table>();
     var levels = new ArrayList<List<Table>>();
@@ -136,8 +136,8 @@ final class ShardFiles {
     return Version.of(levels);
   }
 
-  /// Links tables into a new directory and gives it a manifest of its own. It appears when it is
-  /// complete and durable.
+  /// Hard-links tables into a new directory and writes a manifest for them there. The directory
+  /// appears when it is complete and durable.
   void checkpoint(LiveTables live, Path target) throws IOException {
     if (files.exists(target)) {
       throw new IOException(target + " exists already");
@@ -153,7 +153,7 @@ final class ShardFiles {
       Manifest.create(files, unfinished, live).close();
       finish(files, unfinished, target);
     } catch (IOException e) {
-      // The disk may be full, and these links would keep tables on it that are merged away.
+      // The disk may be full, and these links would keep compacted tables from being freed.
       deleteTree(files, unfinished);
       deleteTree(files, target);
       throw e;

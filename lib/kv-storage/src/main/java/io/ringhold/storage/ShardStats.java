@@ -17,7 +17,6 @@ public record ShardStats(
 
   public record Level(int tables, long bytes) {}
 
-  /// Returns the size of the tables of all levels.
   public long tableBytes() {
     return levels.stream().mapToLong(Level::bytes).sum();
   }

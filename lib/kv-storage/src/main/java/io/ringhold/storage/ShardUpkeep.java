@@ -35,21 +35,21 @@ final class ShardUpkeep {
   private final SerialTask flushing;
   private final SerialTask compacting;
 
-  /// Work holds the read side; closing takes the write side and keeps it.
+  /// Background work holds the read lock. Closing takes the write lock and never releases it.
   private final ReentrantReadWriteLock running = new ReentrantReadWriteLock();
 
   private final LongAdder flushes = new LongAdder();
   private final LongAdder compactions = new LongAdder();
   private final LongAdder bytesWritten = new LongAdder();
 
-  /// A compaction whose tables are written but whose edit found no space; only [#compacting] looks
-  /// at it.
+  /// A compaction whose tables are written but whose manifest edit is not committed yet, as on a
+  /// full disk. Only [#compacting] uses it.
   private @Nullable Finished finished;
 
-  /// Since the last compaction found no room; only [#compacting] looks at it.
+  /// Whether the last compaction found too little free disk space. Only [#compacting] uses it.
   private boolean waitsForRoom;
 
-  /// Whether this shard gave up its last turn; only [#compacting] looks at it.
+  /// Whether this shard left its last turn to compact to another. Only [#compacting] uses it.
   private boolean hasYielded;
 
   private final AtomicBoolean isPassAsked = new AtomicBoolean();
@@ -100,7 +100,7 @@ final class ShardUpkeep {
     compacting.ask(Duration.ZERO);
   }
 
-  /// See [Shard#reclaim].
+  /// Requests a pass that rewrites the tables with dead entries. See [Shard#reclaim].
   void reclaim() {
     isReclaiming = true;
     isPassAsked.set(true);
@@ -111,9 +111,9 @@ final class ShardUpkeep {
     isReclaiming = false;
   }
 
-  /// Work with the shard's files, after whose end another shard may have the directory.
+  /// Begins work on the shard's files. The shard does not finish closing until [#ends] is called.
   ///
-  /// @return false when none can start any more; else [#ends] must follow
+  /// @return false if the shard is closed, and then the work must not run
   boolean begins() {
     return running.readLock().tryLock();
   }
@@ -122,7 +122,7 @@ final class ShardUpkeep {
     running.readLock().unlock();
   }
 
-  /// Returns when no work runs and none can start any more.
+  /// Waits until all running work has ended, and keeps any more from starting.
   void awaitEnd() {
     running.writeLock().lock();
   }
@@ -171,7 +171,7 @@ final class ShardUpkeep {
     return engine.options().diskFullPause();
   }
 
-  /// @param onFullDisk asks for another try
+  /// Runs a flush or compaction. A full disk goes to `onFullDisk`; other errors fail the shard.
   private void run(Step step, Consumer<StorageException.DiskFull> onFullDisk) {
     if (!begins()) {
       return;
@@ -181,7 +181,7 @@ final class ShardUpkeep {
         step.run();
       }
     } catch (CancelledException | StorageException.Closed e) {
-      // The shard closes, or has failed: what it wrote is deleted again.
+      // The shard is closing or has failed. A cancelled write has deleted its own tables.
     } catch (NoSpaceException e) {
       onFullDisk.accept(new StorageException.DiskFull(e));
     } catch (IOException e) {
@@ -243,7 +243,7 @@ final class ShardUpkeep {
   private void publish(Finished done) throws IOException {
     var warmers = new ArrayList<CacheWarmer>();
     try {
-      // On a full disk it may take many tries, and each would read the tables.
+      // Skip the warming on a full disk, where each of many retries would read the tables.
       if (!done.compaction().onlyMoves() && !waitsForRoom) {
         for (var added : done.edit().added()) {
           warmers.add(files.warmer(added.table()));
@@ -263,7 +263,7 @@ final class ShardUpkeep {
   private @Nullable Finished write() throws IOException {
     Version version = shard.retainedVersion();
     try {
-      // Whoever reads what comes of this has applied at least what is durable.
+      // Every reader of the result has applied the log at least up to the durable position.
       long durableMs = shard.durable().timestampMs();
       // It is read second, because the horizon of an older flush may not cover a newer time.
       var attachment = shard.attachment();
@@ -331,8 +331,8 @@ final class ShardUpkeep {
     }
   }
 
-  /// Nothing is begun that would fill the disk: the log needs the last bytes more. During a merge
-  /// it grows, and memtables are flushed.
+  /// Throws unless this many bytes are free. Background work must not fill the disk, because the
+  /// log grows and memtables are flushed while a compaction runs.
   private void checkRoomFor(String what, long bytes) throws IOException {
     long free = engine.files().usableBytes(files.directory());
     if (free < bytes) {

@@ -20,7 +20,7 @@ public final class Snapshot implements AutoCloseable {
   private final LogPosition position;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /// Takes over the caller's hold on the view.
+  /// Takes over the caller's reference to the view, and releases it on close.
   Snapshot(ReadView view, long sequence, LogPosition position) {
     this.view = view;
     this.sequence = sequence;
@@ -37,14 +37,14 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
-  /// A cursor over all that is there, expired or not.
+  /// Returns a cursor over a range that includes expired values. It must be closed.
   public Cursor scan(KeyRange range, Direction direction) {
     return scan(range, direction, Long.MIN_VALUE);
   }
 
-  /// A cursor that must be closed, and may outlive the snapshot.
+  /// Returns a cursor over a range. It must be closed, and may outlive the snapshot.
   ///
-  /// @param nowMs what has expired by then is not shown
+  /// @param nowMs the cursor skips the values that have expired by this time
   public Cursor scan(KeyRange range, Direction direction, long nowMs) {
     checkOpen();
     if (!view.tryRetain()) {
@@ -64,8 +64,8 @@ public final class Snapshot implements AutoCloseable {
     return view.cursor(Direction.FORWARD.span(range), sequence);
   }
 
-  /// A snapshot, to be closed too, without the tables that have no write after a version. What it
-  /// shows with a higher version is exactly what this one shows. Anything else may be outdated.
+  /// Returns a new snapshot, which must be closed, without the tables that have no write after
+  /// `version`. Its entries above that version equal this snapshot's. The others may be outdated.
   public Snapshot withoutTablesUpTo(long version) {
     checkOpen();
     var levels =
@@ -79,7 +79,7 @@ public final class Snapshot implements AutoCloseable {
         new ReadView(view.active(), view.sealed(), Version.of(levels)), sequence, position);
   }
 
-  /// The memory that some snapshots keep together. They often share memtables.
+  /// Returns the size of the memtables that the snapshots retain, counting shared ones once.
   public static long memtableBytes(Stream<Snapshot> snapshots) {
     return snapshots
         .flatMap(one -> Stream.concat(Stream.of(one.view.active()), one.view.sealed().stream()))
@@ -88,12 +88,12 @@ public final class Snapshot implements AutoCloseable {
         .sum();
   }
 
-  /// All writes up to this sequence are in the snapshot, and no later one.
+  /// Returns the sequence of the last write that the snapshot includes.
   public long sequence() {
     return sequence;
   }
 
-  /// All log entries up to here are in the snapshot.
+  /// Returns a log position up to which the snapshot includes the writes of all entries.
   public LogPosition position() {
     return position;
   }

@@ -13,7 +13,7 @@ final class SnapshotCursor implements Cursor {
   private boolean at;
   private boolean closed;
 
-  /// Takes over the caller's hold on the view.
+  /// Takes over the caller's reference to the view, and releases it on close.
   SnapshotCursor(ReadView view, EntryCursor entries, long nowMs) {
     this.view = view;
     this.entries = entries;

@@ -16,7 +16,7 @@ public abstract sealed class StorageException extends RuntimeException {
     super(message, cause);
   }
 
-  /// Bytes on disk are not what was written; nothing else is said about the data they held.
+  /// Thrown when the bytes of a file on disk are not what was written.
   public static final class Corruption extends StorageException {
     private static final long serialVersionUID = 1;
 
@@ -38,8 +38,8 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
-  /// There is no room. Nothing is lost: memtables stay where they are and are flushed when there is
-  /// room again.
+  /// Thrown when the disk is full. Nothing is lost: memtables stay in memory and are flushed when
+  /// there is room again.
   public static final class DiskFull extends StorageException {
     private static final long serialVersionUID = 1;
 
@@ -48,7 +48,7 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
-  /// An I/O error. A shard that met it while writing is closed for good; what was durable still is.
+  /// Thrown for an I/O error. A shard whose write met one has failed, but keeps its durable data.
   public static final class Failed extends StorageException {
     private static final long serialVersionUID = 1;
 
@@ -57,7 +57,7 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
-  /// Used after it was closed.
+  /// Thrown when an engine, shard, store, snapshot or cursor is used after it was closed.
   public static final class Closed extends StorageException {
     private static final long serialVersionUID = 1;
 
@@ -75,7 +75,7 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
-  /// Files of a format that this build does not know.
+  /// Thrown for a file whose format version this build does not know.
   public static final class Incompatible extends StorageException {
     private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A value and the sequence of the put that wrote it.
 ///
-/// @param expiresAtMs when it is not to be seen any more, in ms since 1970; [#NEVER]
+/// @param expiresAtMs when the value expires, in ms since 1970, or [#NEVER]
 public record Versioned(Bytes value, long version, long expiresAtMs) {
   public static final long NEVER = Entry.NEVER;
 
@@ -14,14 +14,14 @@ public record Versioned(Bytes value, long version, long expiresAtMs) {
     this(value, version, NEVER);
   }
 
-  /// A copy of what was found; null for a delete.
+  /// Returns a copy of the entry's value, or null if the entry is a delete.
   static @Nullable Versioned of(Entry found) {
     return found.tombstone()
         ? null
         : new Versioned(Bytes.wrap(found.copyOfValue()), found.sequence(), found.expiresAtMs());
   }
 
-  /// What a reader at this time sees of what was found.
+  /// Returns `found`, or null if it has expired by `nowMs`.
   public static @Nullable Versioned living(@Nullable Versioned found, long nowMs) {
     return found == null || found.isExpired(nowMs) ? null : found;
   }

@@ -18,7 +18,7 @@ public final class WriteBatch {
   private static final int PUT = 1;
   private static final int EXPIRING_PUT = 2;
 
-  /// What a log stores of an operation beside its key and value, at most.
+  /// The most bytes that the write-ahead log stores per operation besides its key and value.
   private static final int OPERATION_BYTES = 25;
 
   private static final long LOGGED_BYTES_MAX = 1 << 30;
@@ -29,10 +29,9 @@ public final class WriteBatch {
     }
   }
 
-  /// Takes the operations of a batch.
   public interface Taker {
     /// @param value null for a delete
-    /// @param expiresAtMs [Versioned#NEVER] when it does not
+    /// @param expiresAtMs [Versioned#NEVER] if the value does not expire
     void take(Bytes key, @Nullable Bytes value, long expiresAtMs);
   }
 
@@ -43,8 +42,8 @@ public final class WriteBatch {
     return put(key, value, Versioned.NEVER);
   }
 
-  /// A put that whoever reads at `expiresAtMs` or later shall not see any more. The shard itself
-  /// shows it for as long as it is there: [Entry#isExpired].
+  /// Adds a put that expires at `expiresAtMs`. The shard returns the value until a compaction drops
+  /// it, so readers must check [Entry#isExpired].
   public WriteBatch put(Bytes key, Bytes value, long expiresAtMs) {
     operations.add(new Operation(key, value, expiresAtMs));
     bytes += key.length() + value.length();
@@ -57,20 +56,19 @@ public final class WriteBatch {
     return this;
   }
 
-  /// Number of operations.
   public int size() {
     return operations.size();
   }
 
-  /// Bytes of all keys and values.
+  /// Returns the total size of the keys and values in the batch.
   public long bytes() {
     return bytes;
   }
 
-  /// A batch is written to a log as one frame, which is read into one array together with its
+  /// Checks that the batch fits one log frame, which recovery reads into one array with its
   /// segment.
   ///
-  /// @throws IllegalArgumentException when it is too large for that
+  /// @throws IllegalArgumentException if the batch is too large
   void checkThatALogCanHoldIt() {
     if (bytes + (long) OPERATION_BYTES * size() > LOGGED_BYTES_MAX) {
       throw new IllegalArgumentException(
@@ -79,13 +77,13 @@ public final class WriteBatch {
     }
   }
 
-  /// The entries of a write-ahead log, one behind the other:
+  /// Encodes the operations as consecutive write-ahead log entries:
   ///
   /// ```
   /// timestamp u64, ms | operation u8 | key length u32 | key | value length u32 | value | expires at u64, ms
   /// ```
   ///
-  /// Operations are 0 = delete, 1 = put, 2 = put that expires; only that one ends with a time.
+  /// Operations are 0 = delete, 1 = put, 2 = expiring put. Only the last has the expiry time.
   void writeTo(ByteWriter out, long timestampMs) {
     for (var operation : operations) {
       var value = operation.value();
@@ -97,9 +95,9 @@ public final class WriteBatch {
     }
   }
 
-  /// The operations of a frame.
+  /// Decodes the batch in a frame of the write-ahead log.
   ///
-  /// @throws CorruptFileException when its bytes are not those of so many
+  /// @throws CorruptFileException if the bytes are not exactly the frame's count of operations
   public static WriteBatch of(Path segment, Frame frame) throws CorruptFileException {
     try {
       return readFrom(frame.entries(), frame.count());
@@ -133,7 +131,7 @@ public final class WriteBatch {
     return batch;
   }
 
-  /// A put that never expires is written as another operation: nothing is read that is not written.
+  /// Rejects [Versioned#NEVER] as the time of an expiring put: the writer encodes a plain put then.
   private static long expiry(long expiresAtMs) {
     if (expiresAtMs == Versioned.NEVER) {
       throw new IndexOutOfBoundsException("a put that expires, and never does");
@@ -141,7 +139,6 @@ public final class WriteBatch {
     return expiresAtMs;
   }
 
-  /// Shows each operation, in order.
   public void forEach(Taker taker) {
     operations.forEach(
         operation -> taker.take(operation.key(), operation.value(), operation.expiresAtMs()));

@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
 /// thread that applies the log, and reads with it. Compactions keep half of the rate at least,
 /// because nothing slows the flushes of a follower down.
 final class WriteRateLimiter {
-  /// So much of an idle time may be made up for.
+  /// The most idle time whose unused rate can be spent in a later burst.
   private static final long BURST_NANOS = Duration.ofMillis(100).toNanos();
 
-  /// A shard that closes waits no longer than this.
+  /// The longest single sleep of a throttled compaction, and so the most that it delays a close.
   private static final long NAP_NANOS = Duration.ofMillis(20).toNanos();
 
   private final long bytesPerSecond;
@@ -22,14 +22,14 @@ final class WriteRateLimiter {
   private final LongSupplier clock;
   private final LongConsumer sleep;
 
-  /// From then on, all that was written is within the limit.
+  /// The clock time at which the rate limit will have covered all bytes charged so far.
   private long paidAtNanos;
 
-  /// Flushed bytes that no compaction has waited for yet; those of one second at most.
+  /// The flushed bytes that no compaction has waited for yet, capped at one second's worth.
   private long owedBytes;
 
   /// @param bytesPerSecond 0 for no limit
-  /// @param clock in nanoseconds, as `sleep` is
+  /// @param clock returns nanoseconds, the unit that `sleep` takes
   WriteRateLimiter(long bytesPerSecond, LongSupplier clock, LongConsumer sleep) {
     this.bytesPerSecond = bytesPerSecond;
     nanosPerByte = bytesPerSecond == 0 ? 0 : 1e9 / bytesPerSecond;

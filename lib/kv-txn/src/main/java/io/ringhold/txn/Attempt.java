@@ -6,8 +6,8 @@ import java.util.Comparator;
 /// Identifies one try to commit a transaction. Many can be aborted, and at most one commits. An
 /// attempt is as old as its transaction, so a retry keeps its priority for locks.
 ///
-/// @param anchor the key whose shard decides
-/// @param call differs between all coordinators that the transaction ever has
+/// @param anchor the key whose shard records the decision
+/// @param call a number that is unique to one coordinator of this transaction
 /// @param number counts the attempts of one coordinator
 public record Attempt(TxnId txn, Bytes anchor, long call, int number)
     implements Comparable<Attempt> {

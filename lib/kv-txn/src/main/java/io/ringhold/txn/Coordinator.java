@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// It begins another attempt, or says "not applied", only if the present one can never commit. A
 /// refusal does not prove that, because another copy of the command may still be under way.
 public final class Coordinator implements TxnStateMachine {
-  /// How a transaction of several shards is committed. Its calls may differ in this.
+  /// How a transaction of several shards is committed. Each retry may choose a different plan.
   public enum Plan {
-    /// All shards prepare, and then the anchor's decides. It cannot protect a range.
+    /// All shards prepare, and then the anchor's shard decides. Range conditions are not allowed.
     PREPARE_ALL,
-    /// The other shards prepare, and then the anchor's does its part and decides in one entry.
+    /// The other shards prepare, then the anchor's shard applies its part and decides in one entry.
     ANCHOR_LAST,
     /// Like [#ANCHOR_LAST], after a check of the conditions in the anchor's shard. It is for a
     /// transaction that is likely to fail there, which then locks nothing.
@@ -53,13 +53,13 @@ public final class Coordinator implements TxnStateMachine {
   private Phase phase = Phase.PREPARING;
   private TxnAnswer.Committed votes = NO_VOTES;
 
-  /// The keys that this attempt leaves to the entry that decides.
+  /// The keys in the anchor's shard that are not prepared, but handled by the entry that decides.
   private List<Bytes> lastKeys = List.of();
 
-  /// Where this attempt may have locks that its decision does not take away.
+  /// The keys at which this attempt may hold locks that must be resolved after the decision.
   private List<Bytes> heldKeys = List.of();
 
-  /// Whether this attempt has sent a command that commits it.
+  /// Whether this attempt has sent a command that could commit it.
   private boolean mayCommit;
 
   private @Nullable TxnFailureReason givenUp;
@@ -67,10 +67,10 @@ public final class Coordinator implements TxnStateMachine {
   private final Map<Bytes, TxnWriteResult> written = new HashMap<>();
   private @Nullable Finishing finishing;
 
-  /// A transaction that has committed, and whose other shards have not all told their versions.
+  /// The state of a committed transaction while some shards have yet to report their writes.
   private record Finishing(TxnAnswer answer, TxnResolver resolver, Set<Bytes> unheard) {}
 
-  /// @param call no other coordinator of this transaction has had this number, or will
+  /// @param call a number that no other coordinator of this transaction ever uses
   public Coordinator(TxnRoutes routes, TxnLimits limits, TxnId id, long call, Txn txn, Plan plan) {
     if (plan == Plan.PREPARE_ALL && !txn.ranges().isEmpty()) {
       throw new IllegalArgumentException("a range cannot be prepared");
@@ -115,7 +115,7 @@ public final class Coordinator implements TxnStateMachine {
     return prepares(heldKeys).<TxnAction>map(TxnAction.Send::new).toList();
   }
 
-  /// The ranges belong to them even if the routes change while they are asked.
+  /// Returns the keys in the anchor's shard. Range starts are among them even if the routes change.
   private List<Bytes> keysAtTheAnchor() {
     Set<Bytes> bound = new HashSet<>(List.of(attempt.anchor()));
     txn.ranges().forEach(range -> bound.add(range.key()));
@@ -152,7 +152,7 @@ public final class Coordinator implements TxnStateMachine {
     };
   }
 
-  /// The call's time is nearly over. The outcome follows after one more reply at most.
+  /// Gives up because the deadline is near. The outcome is reported after at most one more reply.
   public List<TxnAction> expire() {
     if (phase == Phase.RESOLVING) {
       phase = Phase.DONE;
@@ -181,7 +181,7 @@ public final class Coordinator implements TxnStateMachine {
         : List.of(run(new LockHolder(attempt, reached), new TxnReply.Aborted()), report);
   }
 
-  /// Whether the reply to a command still matters for the decision.
+  /// Whether the coordinator still needs the reply to this command to reach its decision.
   public boolean awaits(TxnLogCommand sent) {
     return sent.attempt().equals(attempt)
         && switch (phase) {
@@ -196,7 +196,7 @@ public final class Coordinator implements TxnStateMachine {
         };
   }
 
-  /// The keys that this attempt has asked for, and has not been given yet.
+  /// Returns the keys that this attempt has asked to lock or commit, and is still waiting for.
   public List<Bytes> awaitedKeys() {
     return switch (phase) {
       case PREPARING -> heldKeys.stream().filter(unprepared::contains).toList();
@@ -224,14 +224,14 @@ public final class Coordinator implements TxnStateMachine {
             attempt, txn.part(lastKeys), votes.recorded(limits), votes.bytes(), heldKeys));
   }
 
-  /// A failed condition is recorded, too: an earlier call may have committed, or a later one could.
+  /// Asks the anchor's shard to record the answer, even a failure, as another call could commit.
   private List<TxnAction> decide(TxnAnswer answer) {
     phase = Phase.DECIDING;
     mayCommit = answer instanceof TxnAnswer.Committed;
     return send(new TxnLogCommand.Decide(attempt, answer, keys));
   }
 
-  /// The decision may be that of another attempt, or of an earlier call.
+  /// Resolves and reports a recorded decision, which may be that of another attempt or call.
   private List<TxnAction> finish(TxnRow.Decision decision) {
     var verdict = new TxnReply.Decided(decision);
     boolean isOwn = decision.attempt().equals(attempt);
@@ -288,7 +288,7 @@ public final class Coordinator implements TxnStateMachine {
     if (sent instanceof TxnLogCommand.Prepare) {
       return prepares(sent.target()).<TxnAction>map(TxnAction.SendLater::new).toList();
     }
-    // It may have committed before the split, and that decision knows of no intents to resolve.
+    // A split has divided the keys. The attempt may have committed before it, so ask the anchor.
     if (phase == Phase.COMMITTING && !isInOneShard(lastKeys)) {
       return abort();
     }
@@ -308,12 +308,12 @@ public final class Coordinator implements TxnStateMachine {
 
   private List<TxnAction> abort() {
     phase = Phase.ABORTING;
-    // One that was to commit in one shard may have claims, which a split has divided.
+    // Even a single-shard attempt may have claims, which a split can spread over shards.
     heldKeys = keys;
     return send(new TxnLogCommand.Abort(attempt));
   }
 
-  /// The anchor has not confirmed the abort.
+  /// Ends the call when the anchor's shard has not confirmed the abort. The outcome may be unknown.
   private List<TxnAction> endUnconfirmed(TxnFailureReason reason) {
     return mayCommit
         ? end(new TxnOutcome.Unknown(reason), null)

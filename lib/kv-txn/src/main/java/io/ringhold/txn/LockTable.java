@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// The transaction locks of a shard: intents (held) and claims (queued). All are in memory, too, so
 /// that a plain get or put never looks for them in the store.
 ///
-/// An attempt waits for older ones and has younger ones aborted (wound-wait), so no cycle of
-/// waiting lasts. While it waits, its claims keep newcomers out, so the oldest gets through.
+/// An attempt waits for older ones and has younger ones aborted (wound-wait), so no deadlock lasts.
+/// While it waits, its claims keep younger attempts out, so the oldest makes progress.
 final class LockTable {
   private final TxnStorage rows;
   private final long bytesMax;
   private final NavigableMap<Bytes, SortedMap<Attempt, TxnRow.Lock>> byKey = new TreeMap<>();
   private final SortedMap<Attempt, SortedMap<Bytes, TxnRow.Lock>> byAttempt = new TreeMap<>();
 
-  /// How many staged writes were prepared at each time.
+  /// The number of write intents for each prepare time.
   private final SortedMap<Long, Integer> staged = new TreeMap<>();
 
   private long bytes;
@@ -35,7 +35,7 @@ final class LockTable {
     this.bytesMax = bytesMax;
   }
 
-  /// Takes note of a lock that is in the store.
+  /// Adds a lock that is already in the store to the in-memory indexes.
   void load(TxnRow.Lock lock) {
     byKey.computeIfAbsent(lock.key(), _ -> new TreeMap<>()).put(lock.attempt(), lock);
     byAttempt.computeIfAbsent(lock.attempt(), _ -> new TreeMap<>()).put(lock.key(), lock);
@@ -49,13 +49,13 @@ final class LockTable {
     }
   }
 
-  /// The oldest first.
+  /// Returns the attempts that have an intent or a claim in this shard, oldest first.
   Set<Attempt> attempts() {
     return byAttempt.keySet();
   }
 
-  /// Null if the attempt may have these keys now. Otherwise it has claimed them, if there is room.
-  /// Its earlier claims must have been dropped.
+  /// Returns null if the attempt may lock the claimed keys at once. Otherwise it queues the claims,
+  /// if there is room, and returns the reply. The attempt's earlier claims must have been dropped.
   TxnReply.@Nullable Blocked queue(
       Attempt attempt, List<TxnRow.Claim> claims, boolean heedsClaims, long nowMs) {
     if (!mustWait(claims, heedsClaims, nowMs)) {
@@ -66,7 +66,7 @@ final class LockTable {
     return new TxnReply.Blocked(younger);
   }
 
-  /// @param heedsClaims false to wait only for intents
+  /// Whether any of the claims is blocked: by an intent, or also by older claims if `heedsClaims`.
   boolean mustWait(List<TxnRow.Claim> claims, boolean heedsClaims, long nowMs) {
     return !byKey.isEmpty()
         && claims.stream()
@@ -80,7 +80,7 @@ final class LockTable {
     return bytes < bytesMax;
   }
 
-  /// A lease that is due gets no new intent, or it might never end.
+  /// Whether the claim must wait for an overdue lease to end, which new intents would delay.
   private boolean awaitsALease(TxnRow.Claim claim) {
     return rows.isDue(claim.key()) && !hasIntent(claim);
   }
@@ -109,12 +109,13 @@ final class LockTable {
         && (other instanceof TxnRow.Intent || other.attempt().isOlderThan(claim.attempt()));
   }
 
-  /// Its attempt has seen the value, so it comes before everybody who sees it gone.
+  /// Whether the lock is an intent on a value that has since expired. Its attempt saw the value, so
+  /// it must be ordered before everyone who sees the key absent.
   static boolean hasExpired(TxnRow.Lock lock, long nowMs) {
     return lock instanceof TxnRow.Intent intent && intent.expiresAtMs() <= nowMs;
   }
 
-  /// Takes all that their attempt does not have yet, or none if there is no room.
+  /// Stores the locks, except where their attempt has an intent. Returns false if there is no room.
   boolean take(List<? extends TxnRow.Lock> locks) {
     var missing = locks.stream().filter(lock -> !hasIntent(lock)).toList();
     if (!hasRoom() && !missing.isEmpty()) {
@@ -137,12 +138,12 @@ final class LockTable {
     }
   }
 
-  /// Whether a value has expired under an intent of this attempt.
+  /// Whether a value has expired while this attempt held an intent on it.
   boolean hasOutlivedAValue(Attempt attempt, long nowMs) {
     return of(attempt).values().stream().anyMatch(lock -> hasExpired(lock, nowMs));
   }
 
-  /// Frees the key, and returns the lock that the attempt had there.
+  /// Removes and returns the attempt's lock on a key, or returns null if it has none.
   TxnRow.@Nullable Lock release(Attempt attempt, Bytes key) {
     TxnRow.Lock lock = at(key).get(attempt);
     if (lock != null) {
@@ -174,12 +175,12 @@ final class LockTable {
     return only(TxnRow.Intent.class, within.values().stream().flatMap(at -> at.values().stream()));
   }
 
-  /// No write that is staged here gets an earlier time.
+  /// Returns the earliest prepare time of any write intent, or [Long#MAX_VALUE] if there is none.
   long stagedFromMs() {
     return staged.isEmpty() ? Long.MAX_VALUE : staged.firstKey();
   }
 
-  /// Those with a lock of this age, and those that an older claim waits for.
+  /// Returns the attempts that have had a lock since `sinceMs`, or that block an older attempt.
   Stream<LockHolder> inTheWay(long sinceMs, long nowMs) {
     var abandoned =
         attempts().stream()

@@ -27,7 +27,7 @@ final class OpenDecisions {
     return bytes;
   }
 
-  /// The oldest first.
+  /// Returns the committed attempts whose intents may still be unresolved, oldest first.
   Set<Attempt> attempts() {
     return open.keySet();
   }

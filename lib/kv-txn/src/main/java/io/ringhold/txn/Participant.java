@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One shard's side of two-phase commit. It depends on the log alone, so all replicas end equal.
 ///
-/// All that it has in memory follows from its rows and marks. After a restart, a transfer or a
-/// split, the shard makes a new one from those.
+/// Its in-memory state is derived from its stored rows and watermarks. After a restart, a transfer
+/// or a split, the shard builds a new participant from those.
 public final class Participant {
-  /// A plain write that has no place in a queue yet comes after everybody.
+  /// The youngest possible attempt. It stands for a plain write that is not queued yet.
   private static final Attempt NEWCOMER =
       new Attempt(new TxnId(Long.MAX_VALUE, Bytes.EMPTY, 0), Bytes.EMPTY, 0, 0);
 
@@ -53,19 +53,18 @@ public final class Participant {
         });
   }
 
-  /// Begins a log entry.
+  /// Advances the clocks at the start of a log entry.
   ///
-  /// @param shardTimeMs may be wrong
-  /// @param sinceLastEntryMs by a clock that nobody can set, so that timeouts end in any case
+  /// @param shardTimeMs the shard's wall-clock time, which may be wrong
+  /// @param sinceLastEntryMs measured by a monotonic clock, so that timeouts end in any case
   public void advance(long shardTimeMs, long sinceLastEntryMs) {
     nowMs = Math.max(nowMs, shardTimeMs);
     timeMs = Math.max(timeMs, nowMs);
     elapsedMs += sinceLastEntryMs;
   }
 
-  /// Chooses the rule for the present log entry. Normally claims stop only prepares: any other
-  /// write is over in one step, so it delays nobody by passing. Below feature level 12 they stop
-  /// all.
+  /// Sets whether claims block all writes in this log entry, as they do below feature level 12.
+  /// Normally they block only prepares, because any other write takes one step and delays nobody.
   public void letClaimsStopAll(boolean stopAll) {
     claimsStopAll = stopAll;
   }
@@ -107,7 +106,8 @@ public final class Participant {
     };
   }
 
-  /// The order matters: a commit ends its keys, too, and an open decision is never forgotten.
+  /// Runs `step` unless the transaction is decided or forgotten, or the attempt aborted. The
+  /// decision is checked first: a commit also leaves end markers, and an open one never expires.
   private TxnReply unlessOver(Attempt attempt, List<Bytes> keys, Supplier<TxnReply> step) {
     // An attempt that still has to wait claims its keys again.
     locks.dropClaims(attempt);
@@ -125,7 +125,7 @@ public final class Participant {
     return step.get();
   }
 
-  /// What is forgotten is not found, whether the store still has it or not.
+  /// Returns a row, or null. A finished row past its retention is null even if it is still stored.
   private @Nullable TxnRow find(TxnRow.Name name) {
     TxnRow row = rows.get(name);
     return row != null && row.isFinished() && isForgotten(name.txn()) ? null : row;
@@ -176,7 +176,7 @@ public final class Participant {
   }
 
   private TxnReply prepare(Attempt attempt, Txn part, List<Bytes> keys) {
-    // A second vote would differ from the first, and nobody here knows which one counts.
+    // A second vote would differ from the first, and this shard cannot know which one counts.
     if (locks.hasOutlivedAValue(attempt, nowMs)) {
       return new TxnReply.Aborted();
     }
@@ -194,7 +194,7 @@ public final class Participant {
     return locks.take(intents) ? vote.reply() : new TxnReply.Refused(TxnFailureReason.FULL);
   }
 
-  /// @param effects the writes, with each edit replaced by what it comes to
+  /// @param effects the writes, with each edit replaced by its computed result
   private record Vote(TxnReply reply, List<TxnWrite> effects) {
     static Vote against(TxnReply reply) {
       return new Vote(reply, List.of());
@@ -205,7 +205,7 @@ public final class Participant {
     return rows.withoutBytes(key) instanceof Value value ? value.expiresAtMs() : Value.NEVER;
   }
 
-  /// Locks come first: behind an intent, even a condition that fails may have seen an old value.
+  /// Checks the locks, then evaluates a part. Under an intent, a condition could see an old value.
   private Vote vote(Attempt attempt, Txn txn, List<Bytes> keys, boolean heedsClaims) {
     if (hasLocks()
         && locks.queue(attempt, claims(attempt, txn, keys), heedsClaims, nowMs)
@@ -260,7 +260,7 @@ public final class Participant {
     return new TxnReply.Voted(new TxnAnswer.Committed(timeMs, found));
   }
 
-  /// The same entry resolves the keys of this shard.
+  /// Records the transaction's decision, and resolves its intents in this shard in the same entry.
   private TxnReply decide(Attempt attempt, TxnAnswer answer, List<Bytes> keys) {
     boolean commits = answer instanceof TxnAnswer.Committed;
     Map<Boolean, List<Bytes>> here =
@@ -297,10 +297,10 @@ public final class Participant {
     }
     Map<Bytes, TxnWriteResult> written = new TreeMap<>();
     if (resolution instanceof IntentResolution.Committed(var commitMs)) {
-      // Also for a key that was only read: whoever has it next must not get an earlier time.
+      // Also for a key that was only read: its next writer must not get an earlier time.
       timeMs = Math.max(timeMs, commitMs);
       written.putAll(write(staged, attempt, commitMs));
-      // The transaction comes before the expiry, which the store does not know.
+      // The delete is ordered before the expiry, so the key existed, whatever the store says.
       for (Bytes key : deletedTooLate) {
         written.computeIfPresent(
             key, (_, gone) -> new TxnWriteResult(gone.version(), true, Value.NEVER));
@@ -327,7 +327,7 @@ public final class Participant {
     return written;
   }
 
-  /// A range counts as a read of each key in it that has an intent, whether that key exists or not.
+  /// Returns claims on the keys, and read claims on all keys with intents in the checked ranges.
   private List<TxnRow.Claim> claims(Attempt attempt, Txn txn, List<Bytes> keys) {
     Set<Bytes> used = new TreeSet<>(keys);
     txn.disjointRanges().forEach(range -> locks.intents(range).map(TxnRow::key).forEach(used::add));
@@ -340,10 +340,10 @@ public final class Participant {
         .toList();
   }
 
-  /// Comes before each write that is no transaction. True if it may be applied now, at [#timeMs].
+  /// Whether the locks allow a write outside a transaction to be applied at once, at [#timeMs].
   ///
-  /// @param place null at its first try. With one, it waits by its age as a transaction does
-  /// @param keys all that it reads or writes
+  /// @param place null on the first try. Otherwise a blocked write is queued as this attempt
+  /// @param keys all keys that the write reads or changes
   public boolean admits(@Nullable Attempt place, Set<Bytes> keys, Set<Bytes> written) {
     if (place == null) {
       return !locks.mustWait(claims(NEWCOMER, keys, written), claimsStopAll, nowMs);
@@ -352,14 +352,14 @@ public final class Participant {
     return locks.queue(place, claims(place, keys, written), claimsStopAll, nowMs) == null;
   }
 
-  /// Whether an intent makes a newcomer wait who reads this key, or writes it.
+  /// Whether an intent on this key would block a new write of it, or a read if `writes` is false.
   public boolean isLocked(Bytes key, boolean writes) {
     return locks.mustWait(
         List.of(new TxnRow.Claim(NEWCOMER, key, writes, elapsedMs)), false, nowMs);
   }
 
-  /// Whether it is worth asking again for an attempt that was blocked. One without claims has been
-  /// aborted, and shall learn that at once, unless there was no room for its claims.
+  /// Whether a blocked attempt should retry. That is so when its claims are no longer blocked, or
+  /// when it has none although there is room for them: then it was aborted, and should learn that.
   public boolean isTurnOf(Attempt attempt, boolean prepares) {
     List<TxnRow.Claim> claims = locks.claimsOf(attempt);
     return claims.isEmpty()
@@ -367,12 +367,12 @@ public final class Participant {
         : !locks.mustWait(claims, prepares || claimsStopAll, nowMs);
   }
 
-  /// Comes before each linearizable read, in the state that it reads. Empty if the values may be
-  /// returned. Otherwise the read waits for these attempts, which may have committed.
+  /// Returns the attempts that a linearizable read of the range must wait for, because they may
+  /// have committed. Call it in the state that is read. If it is empty, the values may be returned.
   ///
-  /// @param awaited what an earlier look of the same read has returned. Any other writer was
-  ///   prepared after the read began, so a read waits for one writer of a key at most. Each key is
-  ///   then linearizable by itself; the keys of a range together are so only with null
+  /// @param awaited the result of an earlier call for the same read. Any other writer was prepared
+  ///     after the read began, so a read waits for one writer of a key at most. Each key is then
+  ///     linearizable by itself; the keys of a range together are so only with null
   public Set<Attempt> beforeRead(KeyRange range, @Nullable Set<Attempt> awaited) {
     return locks
         .intents(range)
@@ -383,8 +383,8 @@ public final class Participant {
         .collect(Collectors.toSet());
   }
 
-  /// The intents that may give more time to a value that looks expired. No read may miss such a
-  /// value, because whoever has found a value expired must never see it again.
+  /// Returns the intents that may extend the life of a value that appears expired. Reads must take
+  /// them into account, because a value that was once found expired must never reappear.
   public List<TxnRow.Intent> prolonging(KeyRange range) {
     return locks
         .intents(range)
@@ -399,19 +399,19 @@ public final class Participant {
     return locks.intents(range);
   }
 
-  /// Those that have committed here, and may have intents in other shards.
+  /// Returns the attempts whose commit is recorded here, and that may still have intents elsewhere.
   public Set<Attempt> unsettled() {
     return Set.copyOf(open.attempts());
   }
 
-  /// What a committed attempt wrote at a key. Null before the resolve, and when it is forgotten.
+  /// Returns what an attempt wrote at a key, or null if that is unresolved, forgotten or no write.
   public @Nullable TxnWriteResult writtenBy(Attempt attempt, Bytes key) {
     return find(TxnRow.Name.of(attempt, key)) instanceof TxnRow.Ended ended
         ? ended.written()
         : null;
   }
 
-  /// What seems abandoned, or keeps an older one waiting. The leader runs a [TxnResolver] for each.
+  /// Returns the attempts that seem abandoned or block an older one, for the leader to resolve.
   public List<LockHolder> overdue() {
     long sinceMs = elapsedMs - limits.abandonedAfterMs();
     return Stream.concat(locks.inTheWay(sinceMs, nowMs), open.openSince(sinceMs)).toList();
@@ -421,17 +421,18 @@ public final class Participant {
     return !locks.attempts().isEmpty();
   }
 
-  /// While it is not, an idle leader writes empty entries, or nothing would become overdue.
+  /// Whether there is no lock and no open decision. While there is one, an idle leader writes empty
+  /// log entries, so that time advances and it can become overdue.
   public boolean isAtRest() {
     return !hasLocks() && open.attempts().isEmpty();
   }
 
-  /// See [TxnWatermarks#timeMs].
+  /// Returns the time that writes get: the latest of the shard's time and all commit times seen.
   public long timeMs() {
     return timeMs;
   }
 
-  /// No later write of this shard gets an earlier time.
+  /// Returns a lower bound for the times of all future writes of this shard, staged ones included.
   public long completeAtMs() {
     return Math.min(timeMs, locks.stagedFromMs());
   }

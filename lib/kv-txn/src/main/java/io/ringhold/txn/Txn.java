@@ -26,7 +26,7 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
     writes = List.copyOf(writes);
   }
 
-  /// In ascending order, each once.
+  /// Returns all keys of the conditions, reads and writes, in ascending order and each once.
   public List<Bytes> keys() {
     var keys = new TreeSet<>(reads);
     conditions.forEach(condition -> keys.add(condition.key()));
@@ -34,8 +34,8 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
     return List.copyOf(keys);
   }
 
-  /// The key whose shard decides. It follows from the transaction alone, so that each retry finds
-  /// the same decision. It is the shortest, because each row repeats it.
+  /// Returns the key whose shard records the decision. It depends only on the transaction, so each
+  /// retry finds the same decision. The shortest candidate is chosen, because each row repeats it.
   ///
   /// The anchor's shard takes no locks. So the start of a range is preferred, which cannot be
   /// locked, and then a counter among other writes, which is likely to be busy.
@@ -53,7 +53,7 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
         preferred.isEmpty() ? keys() : preferred, Comparator.comparingInt(Bytes::length));
   }
 
-  /// They must always lie in the shard of the anchor.
+  /// Returns the conditions on key ranges. All those ranges must lie in the anchor's shard.
   public List<TxnCondition.IfCount> ranges() {
     List<TxnCondition.IfCount> ranges = new ArrayList<>();
     for (TxnCondition condition : conditions) {
@@ -64,7 +64,7 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
     return ranges;
   }
 
-  /// The keys of all [#ranges], each once, however much those overlap.
+  /// Returns sorted ranges that cover the same keys as [#ranges], but do not overlap.
   List<KeyRange> disjointRanges() {
     List<TxnCondition.IfCount> ranges = ranges();
     ranges.sort(Comparator.comparing(TxnCondition::key));

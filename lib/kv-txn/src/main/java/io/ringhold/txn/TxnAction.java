@@ -2,15 +2,15 @@ package io.ringhold.txn;
 
 /// A side effect that a [TxnStateMachine] asks of its shell, the server code that runs it.
 public sealed interface TxnAction {
-  /// To the shard of the command's first target key.
+  /// Sends a command to the shard that owns its first target key.
   record Send(TxnLogCommand command) implements TxnAction {}
 
-  /// The same after a short pause, in which keys can become free and routes be renewed.
+  /// Sends a command after a short pause, in which locks can be released and routes refreshed.
   record SendLater(TxnLogCommand command) implements TxnAction {}
 
-  /// Beside the machine that asks, and beyond its end.
+  /// Starts a resolver, which runs independently of the state machine and may outlive it.
   record Run(TxnResolver resolver) implements TxnAction {}
 
-  /// The coordinator's last word, for the client.
+  /// Reports the outcome of the call to the client.
   record Report(TxnOutcome outcome) implements TxnAction {}
 }

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A shard's vote or a transaction's result. Once recorded at the anchor, each retry gets it.
 public sealed interface TxnAnswer {
-  /// @param timeMs of all its writes, in all shards
-  /// @param found the keys that it read, without the absent ones. Null if they were too large to be
-  ///   recorded
+  /// @param timeMs the commit time of all writes, in all shards
+  /// @param found the values read, without the absent keys. Null if they were too large to be
+  ///     recorded
   record Committed(long timeMs, @Nullable Map<Bytes, Value> found) implements TxnAnswer {
     static final Committed NO_VOTES = new Committed(Long.MIN_VALUE, Map.of());
 
@@ -18,7 +18,7 @@ public sealed interface TxnAnswer {
       found = found == null ? null : Collections.unmodifiableSortedMap(new TreeMap<>(found));
     }
 
-    /// Of two parts together. The later time is not before the prepare of either.
+    /// Combines the votes of two shards: their reads together, and the later of their times.
     Committed and(Committed other) {
       long laterMs = Math.max(timeMs, other.timeMs);
       if (found == null || other.found == null) {
@@ -29,7 +29,7 @@ public sealed interface TxnAnswer {
       return new Committed(laterMs, both);
     }
 
-    /// What a shard records of it. Without this limit, reads could fill the disk.
+    /// Returns the answer as it is stored: without large reads, which could fill the disk.
     Committed recorded(TxnLimits limits) {
       return bytes() > limits.recordedBytes() ? new Committed(timeMs, null) : this;
     }
@@ -37,13 +37,13 @@ public sealed interface TxnAnswer {
 
   /// Nothing was written, because of this key. Others may have failed, too.
   ///
-  /// @param place of the condition among those of the key, or one of the constants
-  /// @param version of the key's value, 0 when it had none
+  /// @param place the index of the condition among those of the key, or one of the constants
+  /// @param version the version of the key's value, 0 if it had none
   record Failed(Bytes key, int place, long version) implements TxnAnswer {
-    /// The write of the key would delete the keys that are attached to it, which it has not locked.
+    /// The `place` of a write that would end a lease, and so delete keys that it has not locked.
     public static final int ENDS_A_LEASE = -1;
 
-    /// The edit of the key is [TxnWrite.Impossible]. The cause stands in place of the version.
+    /// The `place` of an edit that is [TxnWrite.Impossible]. Then `version` holds the cause.
     public static final int CANNOT_EDIT = -2;
   }
 
@@ -53,7 +53,7 @@ public sealed interface TxnAnswer {
         : new IntentResolution.Aborted();
   }
 
-  /// Of its keys and values.
+  /// Returns the total size of the keys and values in this answer.
   default long bytes() {
     return switch (this) {
       case Committed(var _, var found) ->

@@ -6,7 +6,7 @@ import java.util.List;
 /// Encodes and decodes transaction commands, replies and rows, as `docs/reference/formats.md` draws
 /// them. Equal things have equal bytes, and bad bytes cause an [IllegalArgumentException].
 public final class TxnCodec {
-  /// A reason is stored as its place here.
+  /// The failure reasons in the order of their codes: a reason is encoded as its index here.
   static final List<TxnFailureReason> REASONS =
       List.of(
           TxnFailureReason.DEADLINE,
@@ -33,22 +33,22 @@ public final class TxnCodec {
     return TxnDecoder.whole(encoded, TxnDecoder::reply);
   }
 
-  /// The row's key in the store. Those of earlier transactions come first.
+  /// Encodes a row's name as its key in the store. Rows of earlier transactions sort first.
   public static Bytes name(TxnRow.Name name) {
     return new TxnEncoder().name(name).done();
   }
 
-  /// Above the names of all transactions that were issued earlier, and below all others.
+  /// Returns the lower bound of the row names of transactions issued at this time or later.
   public static Bytes firstName(long issuedAtMs) {
     return new TxnEncoder().issuedAt(issuedAtMs).done();
   }
 
-  /// The [TxnRow#key] of the row with this name.
+  /// Returns the [TxnRow#key] that is encoded in a row's name.
   public static Bytes keyIn(Bytes name) {
     return TxnDecoder.whole(name, TxnDecoder::name).key();
   }
 
-  /// Without what its name says.
+  /// Encodes a row as its value in the store, which omits what the row's name already holds.
   public static Bytes encode(TxnRow row) {
     return new TxnEncoder().row(row).done();
   }

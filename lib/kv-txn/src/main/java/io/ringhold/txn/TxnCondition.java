@@ -18,11 +18,11 @@ public sealed interface TxnCondition {
 
   record IfValue(Bytes key, Bytes value) implements TxnCondition {}
 
-  /// The key is a lease with this token.
+  /// Holds if the key is a lease with this token.
   record IfHeld(Bytes key, long token) implements TxnCondition {}
 
-  /// So many keys exist from `key` up to, but without, `end`. Together with the versions of those
-  /// keys, this proves that the range has not changed. No split may divide the range.
+  /// Holds if exactly `count` keys exist from `key` up to, but without, `end`. With the versions of
+  /// those keys, this proves that the range has not changed. No split may divide the range.
   record IfCount(Bytes key, Bytes end, int count) implements TxnCondition {
     public KeyRange range() {
       return new KeyRange(key, end);
@@ -48,7 +48,7 @@ public sealed interface TxnCondition {
     };
   }
 
-  /// Looks each key up once, however many conditions name it, and holds one value at a time.
+  /// Returns the first condition that fails, or null. It reads each key once, one value at a time.
   static TxnAnswer.@Nullable Failed firstFailure(List<TxnCondition> conditions, TxnStorage rows) {
     Map<Bytes, List<TxnCondition>> unchecked =
         conditions.stream()

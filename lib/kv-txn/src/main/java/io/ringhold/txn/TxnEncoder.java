@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes one command, reply or row for [TxnCodec]. [TxnDecoder] mirrors it.
 final class TxnEncoder {
-  /// Those that were written so far, with their numbers.
+  /// The keys written so far, each with the number by which a repetition refers to it.
   private final Map<Bytes, Integer> keys = new HashMap<>();
 
   private ByteBuffer out = ByteBuffer.allocate(128);
@@ -59,7 +59,7 @@ final class TxnEncoder {
     };
   }
 
-  /// The anchor is left to the value: it may be long, and the call tells attempts apart.
+  /// Encodes a row's name without the anchor, which may be long and is stored in the row's value.
   TxnEncoder name(TxnRow.Name name) {
     id(name.txn());
     return (name.attempt() instanceof Attempt attempt ? u8(1).call(attempt) : u8(0))
@@ -86,7 +86,7 @@ final class TxnEncoder {
     return issuedAt(id.issuedAtMs()).bytes(id.client()).i64(id.request());
   }
 
-  /// With the sign flipped, so that the bytes sort as the times do.
+  /// Writes an issue time with its sign bit flipped, so that the bytes sort as the times do.
   TxnEncoder issuedAt(long ms) {
     return i64(ms ^ Long.MIN_VALUE);
   }

@@ -13,6 +13,6 @@ public enum TxnFailureReason {
   /// A shard has forgotten transactions of this age. An earlier call may have been applied.
   FORGOTTEN,
 
-  /// It has committed, but the values that it read or the versions that it wrote are not known.
+  /// The transaction has committed, but the values it read or the versions it wrote are unknown.
   ANSWER_LOST
 }

@@ -8,22 +8,22 @@ import java.util.stream.Stream;
 public sealed interface TxnLogCommand {
   Attempt attempt();
 
-  /// A whole transaction whose keys are in one shard.
+  /// Commits a whole transaction whose keys are all in one shard, in a single log entry.
   record Commit(Attempt attempt, Txn txn) implements TxnLogCommand {}
 
   /// Checks the conditions of one shard's part, reads, and leaves an intent at each key.
   record Prepare(Attempt attempt, Txn part) implements TxnLogCommand {}
 
-  /// Records the answer, unless the attempt was aborted or the transaction has one.
+  /// Records the answer, unless the attempt was aborted or the transaction is decided already.
   ///
-  /// @param keys all of the transaction
+  /// @param keys all keys of the transaction
   record Decide(Attempt attempt, TxnAnswer answer, List<Bytes> keys) implements TxnLogCommand {}
 
   /// Checks, reads and writes the part of the anchor's shard, and records the answer. It follows
   /// the prepares of all other shards, so this part needs no intents.
   ///
-  /// @param votes of the other shards, as far as they are recorded
-  /// @param readBytes of all that the other shards have read
+  /// @param votes the combined vote of the other shards, without reads that are too large to record
+  /// @param readBytes the size of all that the other shards have read
   /// @param prepared the keys of the other shards
   record PrepareAndDecide(
       Attempt attempt, Txn part, TxnAnswer.Committed votes, long readBytes, List<Bytes> prepared)
@@ -47,7 +47,7 @@ public sealed interface TxnLogCommand {
   /// Says that a committed attempt has no intent left, so that its decision may be forgotten.
   record Settle(Attempt attempt) implements TxnLogCommand {}
 
-  /// The keys that a shard must own to apply it.
+  /// Returns the keys that a shard must own to apply this command.
   default List<Bytes> target() {
     return switch (this) {
       case Commit(var _, var txn) -> txn.keys();

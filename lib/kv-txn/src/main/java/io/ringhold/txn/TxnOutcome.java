@@ -5,7 +5,7 @@ import java.util.Map;
 
 /// The result that a [Coordinator] reports to the client for one call of a transaction.
 public sealed interface TxnOutcome {
-  /// @param written each write of a committed transaction. All shards have applied theirs
+  /// @param written the result of each write if the transaction committed. All are applied already
   record Answered(TxnAnswer answer, Map<Bytes, TxnWriteResult> written) implements TxnOutcome {}
 
   /// This call has applied nothing, and never will.

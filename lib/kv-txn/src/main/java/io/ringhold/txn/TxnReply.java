@@ -6,24 +6,24 @@ import java.util.Map;
 
 /// A shard's response to a [TxnLogCommand].
 public sealed interface TxnReply {
-  /// What a prepared part comes to. Only a part that could commit has left intents.
+  /// A shard's vote on its prepared part. Only a vote to commit has left intents.
   record Voted(TxnAnswer answer) implements TxnReply {}
 
-  /// Others have the keys. The sender has a place in the queue, and shall ask again soon.
+  /// Other attempts lock the keys. The sender is queued for them, and should retry soon.
   ///
-  /// @param younger those that it must not wait for, because they may wait for it. It resolves them
+  /// @param younger the blocking attempts that the sender must resolve, to avoid a deadlock
   record Blocked(List<LockHolder> younger) implements TxnReply {}
 
-  /// The transaction has its answer, from this attempt or another.
+  /// The transaction is decided, by this attempt or another.
   record Decided(TxnRow.Decision decision) implements TxnReply {}
 
-  /// The attempt cannot go on here. To anything but a prepare, this proves that it has not
-  /// committed and cannot.
+  /// The attempt cannot continue in this shard. In reply to any command but a prepare, this proves
+  /// that it has not committed and never will.
   record Aborted() implements TxnReply {}
 
-  /// Resolved, or settled.
+  /// The command was carried out, and has no vote or decision to report.
   ///
-  /// @param written at the resolved keys, now or earlier
+  /// @param written the results of the writes at the resolved keys, by this or an earlier resolve
   record Done(Map<Bytes, TxnWriteResult> written) implements TxnReply {}
 
   record Refused(TxnFailureReason reason) implements TxnReply {}
@@ -31,10 +31,10 @@ public sealed interface TxnReply {
   /// A key belongs to another shard, or the shard is on other nodes.
   record Elsewhere() implements TxnReply {}
 
-  /// The shell says this when no reply has come in time.
+  /// No reply has come in time. The server code that runs the state machine reports this.
   record Silent() implements TxnReply {}
 
-  /// The size of the keys and values that were read for it.
+  /// Returns the size of the keys and values in the vote or decision of this reply, or 0.
   default long answerBytes() {
     return switch (this) {
       case Voted(var answer) -> answer.bytes();

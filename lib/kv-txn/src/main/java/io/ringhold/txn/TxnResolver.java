@@ -19,19 +19,19 @@ public final class TxnResolver implements TxnStateMachine {
     this(routes, holder, null);
   }
 
-  /// @param verdict what the anchor would say, if that is known
+  /// @param verdict the reply that the anchor's shard would give, or null to ask it
   TxnResolver(TxnRoutes routes, LockHolder holder, @Nullable TxnReply verdict) {
     this.routes = routes;
     this.holder = holder;
     this.verdict = verdict;
   }
 
-  /// Two resolvers with the same holder do the same work.
+  /// Returns the attempt and keys to resolve. Two resolvers with the same holder do the same work.
   public LockHolder holder() {
     return holder;
   }
 
-  /// If so, it does not need the anchor's shard.
+  /// Whether the attempt's outcome was known from the start, so the anchor's shard is not asked.
   public boolean knowsResolution() {
     return verdict != null;
   }
@@ -47,13 +47,13 @@ public final class TxnResolver implements TxnStateMachine {
     return switch (reply) {
       case TxnReply.Decided(var decision) ->
           switch (decision.resolutionOf(holder.attempt())) {
-            // All of its keys, not only those that were met: only then can it be settled.
+            // Resolve all its keys, not only the holder's, or the decision could not be settled.
             case IntentResolution.Committed resolution ->
                 resolve(decision.unresolved(), resolution);
             case IntentResolution.Aborted resolution -> resolve(holder.keys(), resolution);
           };
       case TxnReply.Aborted _ -> resolve(holder.keys(), new IntentResolution.Aborted());
-      // What the anchor has forgotten has no intent to commit. No other refusal proves anything.
+      // A forgotten transaction has no intent left to commit. Other refusals prove nothing.
       case TxnReply.Refused(var reason) when reason == TxnFailureReason.FORGOTTEN ->
           resolve(holder.keys(), new IntentResolution.Aborted());
       case TxnReply.Done _ ->

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 public interface TxnRoutes {
   int shardOf(Bytes key);
 
-  /// The keys of each shard together.
+  /// Groups the keys by shard, and returns one list for each shard.
   default List<List<Bytes>> divide(List<Bytes> keys) {
     return List.copyOf(
         keys.stream()

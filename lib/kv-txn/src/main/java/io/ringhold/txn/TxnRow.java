@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction's stored lock, end marker or decision. Each belongs to a key, and moves with it.
 public sealed interface TxnRow {
-  /// What a row takes besides its keys and values, roughly.
+  /// The estimated size of a row apart from its keys and values.
   int OVERHEAD_BYTES = 128;
 
   Attempt attempt();
@@ -26,22 +26,22 @@ public sealed interface TxnRow {
     }
   }
 
-  /// A key that an attempt has, or waits for. Only those that do not write it can share it.
+  /// A lock that an attempt holds or waits for on a key. Only read locks can share a key.
   sealed interface Lock extends TxnRow {
     boolean writes();
 
-    /// In the shard's elapsed time.
+    /// Returns when the lock was taken, on the shard's clock of elapsed time.
     long sinceMs();
   }
 
   /// A place in the queue for a key: younger attempts do not overtake it.
   record Claim(Attempt attempt, Bytes key, boolean writes, long sinceMs) implements Lock {}
 
-  /// Keeps a key as it was prepared, until the attempt is resolved.
+  /// A held lock, which keeps a key as it was prepared until the attempt is resolved.
   ///
-  /// @param write null if the key is only read, or has a condition
-  /// @param timeMs of the prepare. The commit time is not earlier
-  /// @param expiresAtMs of the value that it found. Nobody may see it gone before the resolve
+  /// @param write the staged write; null if the key is only read or checked
+  /// @param timeMs the time of the prepare. The commit time is not earlier
+  /// @param expiresAtMs the expiry of the value found. Nobody may see it expired before the resolve
   record Intent(
       Attempt attempt,
       Bytes key,
@@ -56,17 +56,17 @@ public sealed interface TxnRow {
     }
   }
 
-  /// The attempt was resolved at this key, and must not be prepared here again. At the anchor, and
-  /// without a decision, this is the record of its abort.
+  /// Marks that the attempt was resolved at this key, and must not be prepared here again. At the
+  /// anchor, and without a decision, this is the record of its abort.
   ///
-  /// @param written null unless it has written the key
+  /// @param written the result of the attempt's write of the key; null if it wrote nothing
   record Ended(Attempt attempt, Bytes key, @Nullable TxnWriteResult written) implements TxnRow {}
 
-  /// The answer to a transaction, and the attempt that brought it.
+  /// The recorded answer to a transaction, and the attempt that reached it.
   ///
-  /// @param written by the entry that decided
+  /// @param written the results of the writes that the deciding log entry applied
   /// @param unresolved keys that may still have its intents. While there are any, it is *open*
-  /// @param sinceMs in the shard's elapsed time
+  /// @param sinceMs when it was recorded, on the shard's clock of elapsed time
   record Decision(
       Attempt attempt,
       TxnAnswer answer,
@@ -95,7 +95,7 @@ public sealed interface TxnRow {
     };
   }
 
-  /// Whether it only serves to recognize what comes late.
+  /// Whether the row needs no more work, and is kept only to answer late or repeated commands.
   default boolean isFinished() {
     return switch (this) {
       case Lock _ -> false;
@@ -104,7 +104,7 @@ public sealed interface TxnRow {
     };
   }
 
-  /// What counts against the [TxnLimits].
+  /// Returns the estimated size of the row, which counts against [TxnLimits#openBytes].
   default long bytes() {
     long content =
         switch (this) {

@@ -7,6 +7,6 @@ import java.util.List;
 public sealed interface TxnStateMachine permits Coordinator, TxnResolver {
   List<TxnAction> start();
 
-  /// Once for each command that it has sent.
+  /// Handles the reply to a command that this machine sent. Call it once for each command.
   List<TxnAction> on(TxnLogCommand sent, TxnReply reply);
 }

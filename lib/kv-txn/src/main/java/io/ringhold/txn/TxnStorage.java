@@ -9,44 +9,44 @@ import org.jspecify.annotations.Nullable;
 /// A [Participant]'s interface to its shard's store. Reads see all earlier writes. The changes of
 /// one log entry persist atomically, together with the [TxnWatermarks] after it.
 public interface TxnStorage {
-  /// A split ends this for some keys, and nothing ever begins it. It may be true of keys that were
-  /// never the shard's own: nobody sends those to it.
+  /// Whether the key is the shard's. A split can make this false, and nothing makes it true again.
+  /// It may be true for keys that were never the shard's own, because nobody sends those to it.
   boolean owns(Bytes key);
 
-  /// Null if the key is absent, or has expired by [TxnWatermarks#nowMs].
+  /// Returns the key's value, or null if it is absent or has expired by [TxnWatermarks#nowMs].
   @Nullable Value value(Bytes key);
 
-  /// Like [#value], but with no bytes, so that a large value need not be read.
+  /// Returns the key's version and expiry like [#value], but without reading the value's bytes.
   @Nullable Value withoutBytes(Bytes key);
 
-  /// How many keys of the range have a [#value]. It stops counting at `atMost`.
+  /// Counts the keys of the range that have a [#value], but no more than `atMost`.
   int count(KeyRange range, int atMost);
 
   boolean isLease(Bytes key);
 
-  /// Whether a write of the key would delete others.
+  /// Whether the key is a lease with attached keys, which a write of the key would delete.
   boolean hasAttachedKeys(Bytes key);
 
-  /// Whether the key goes with a lease whose time is over. The shard ends such a lease as soon as
+  /// Whether the key belongs to a lease that has run out. The shard ends such a lease as soon as
   /// none of its keys has an intent.
   boolean isDue(Bytes key);
 
-  /// What the edit would make of its key now. It changes no key and no row.
+  /// Computes the result of an edit from the key's current value, without changing anything.
   TxnWrite.Effect effect(TxnWrite.Edit edit);
 
-  /// Changes the keys for all to see at once, and gives them higher versions.
+  /// Applies the writes atomically, with new versions, and returns their results in order.
   ///
-  /// @param writes with each edit replaced by its effect
+  /// @param writes the writes, with each edit replaced by its effect
   List<TxnWriteResult> write(List<TxnWrite> writes, TxnId txn, long timeMs);
 
-  /// A finished row may be gone once [TxnLimits#keepMs] have passed since it was issued.
+  /// Returns a row, or null. A finished row may be gone [TxnLimits#keepMs] after its issue time.
   @Nullable TxnRow get(TxnRow.Name name);
 
-  /// Replaces the row of the same name.
+  /// Stores a row, replacing any row of the same name.
   void put(TxnRow row);
 
   void remove(TxnRow.Name name);
 
-  /// Shows the rows under the shard's own keys, of transactions that were issued from this time on.
+  /// Visits the rows at the shard's own keys whose transactions were issued at this time or later.
   void scan(long issuedFromMs, Consumer<TxnRow> visitor);
 }

@@ -7,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TxnWrite {
   Bytes key();
 
-  /// The one that it carries.
+  /// Returns the value that this write carries, or null if it has none.
   default @Nullable Bytes value() {
     return null;
   }
 
-  /// @param ttlMs counted from the commit time, or from its shard's own if that is earlier; 0 = for
-  ///   ever
+  /// @param ttlMs counted from the commit time, or from the shard's time if that is earlier; 0 for
+  ///     no expiry
   record Put(Bytes key, Bytes value, long ttlMs) implements TxnWrite {}
 
   record Delete(Bytes key) implements TxnWrite {}
 
-  /// Depends on what the key holds. Its shard says what it comes to, see [TxnStorage#effect].
+  /// A write that depends on the key's current value. [TxnStorage#effect] computes its result.
   sealed interface Edit extends TxnWrite {}
 
   record Increment(Bytes key, long by, long ttlMs) implements Edit {}
@@ -29,14 +29,14 @@ public sealed interface TxnWrite {
 
   sealed interface Effect {}
 
-  /// Is staged in place of an [Edit], because the old value may be gone when that is resolved.
+  /// The result of an [Edit]. It is staged instead, as the old value may be gone at the resolve.
   ///
-  /// @param ttlMs as of a [Put]; 0 if it begins none
-  /// @param expiresAtMs counts only if it begins no time to live
+  /// @param ttlMs a new time to live, as for a [Put]; 0 if the edit sets none
+  /// @param expiresAtMs the expiry time, which applies only if `ttlMs` is 0
   /// @param number see [TxnWriteResult]
   record Edited(Bytes key, Bytes value, long ttlMs, long expiresAtMs, long number)
       implements TxnWrite, Effect {}
 
-  /// @param cause means something only to the shard
+  /// The result of an edit that cannot be applied. Only the shard interprets the code in `cause`.
   record Impossible(long cause) implements Effect {}
 }

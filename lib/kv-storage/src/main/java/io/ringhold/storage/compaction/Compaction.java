@@ -11,13 +11,12 @@ import java.util.stream.Stream;
 
 /// The plan of one compaction: which tables to merge into the next level, or to rewrite in place.
 ///
-/// @param level where the upper tables are
-/// @param target where the result goes: the level below, or the same
-/// @param lower the tables of the level below that are merged with them
-/// @param skipped tables of the level below that get no key and stay as they are; no new table may
-///   overlap one
-/// @param forgets it is done for the dead entries that it can drop
-/// @param isCut the keys behind the last lower table stay in their level, for a later step
+/// @param level the level of the upper tables
+/// @param target the level of the result: the level below, or the same
+/// @param lower the tables of the level below that are merged with the upper ones
+/// @param skipped lower tables that get no key and stay as they are; no new table may overlap one
+/// @param dropsDead whether the purpose is to drop dead entries, so that a move is not enough
+/// @param isCut whether the keys after the last lower table stay in their level, for a later step
 public record Compaction(
     int level,
     int target,
@@ -37,7 +36,7 @@ public record Compaction(
   /// It skips lower tables that get no key. That matters where keys are appended. A flushed table
   /// has both user keys and the newest history, so its range covers all tables of older history.
   ///
-  /// @param stepTables upper tables in one step
+  /// @param stepTables the number of upper tables to compact in one step
   /// @param skippedBytesMin smaller tables are merged anyway, so that they do not pile up
   /// @param stepBytes a compaction that would read more is made in parts
   public Compaction reduced(int stepTables, long skippedBytesMin, long stepBytes)
@@ -57,8 +56,8 @@ public record Compaction(
         : new Compaction(level, level, oldest(stepTables), List.of(), false);
   }
 
-  /// A backlog in level 0 goes in steps, oldest tables first. If a step would rewrite more bytes
-  /// than it takes from level 0, all go at once.
+  /// Returns the next step through a backlog in level 0, oldest tables first. If that step would
+  /// rewrite more bytes than it takes from level 0, the result has all tables of level 0.
   private Compaction ofBacklog(int stepTables, long skippedBytesMin) throws IOException {
     if (upper.size() > stepTables) {
       var step = of(oldest(stepTables), skippedBytesMin);
@@ -69,8 +68,8 @@ public record Compaction(
     return of(upper, skippedBytesMin);
   }
 
-  /// Level 0 is sorted by the newest entry of each table, newest first. Tables that tie go
-  /// together: what is made of one could else be taken for newer than the other.
+  /// Returns this many of the oldest upper tables, and all that tie with them in their highest
+  /// sequence. If a tie were split, the output of one table could pass for newer than the other.
   private List<Table> oldest(int tables) {
     long newest = sequenceMax(upper.get(Math.max(0, upper.size() - tables)));
     return upper.stream().filter(table -> sequenceMax(table) <= newest).toList();
@@ -80,7 +79,7 @@ public record Compaction(
     return table.info().properties().sequenceMax();
   }
 
-  /// Takes the first lower tables only, and at least one.
+  /// Returns this compaction limited to the first `lowerBytes` of lower tables, but at least one.
   private Compaction cutAfter(long lowerBytes) {
     int taken = 1;
     while (taken < lower.size() && bytes(lower.subList(0, taken + 1)) <= lowerBytes) {
@@ -91,14 +90,14 @@ public record Compaction(
         : new Compaction(level, target, upper, lower.subList(0, taken), skipped, false, true);
   }
 
-  /// Where an entry with this key goes.
+  /// Returns the level to which this compaction writes the entry with this key.
   int levelOf(byte[] key) {
     return isCut && Arrays.compareUnsigned(key, lower.getLast().info().lastKey()) > 0
         ? level
         : target;
   }
 
-  /// Ascending keys that no new table may reach across.
+  /// Returns the keys, in ascending order, that no output table may span.
   List<byte[]> borders() {
     var ofSkipped = skipped.stream().map(table -> table.info().firstKey());
     return isCut
@@ -109,8 +108,8 @@ public record Compaction(
         : ofSkipped.toList();
   }
 
-  /// Ascending ranges that together have all keys, one for each thread at most. Each ends with a
-  /// table that is not full, so it gets two lower tables at least.
+  /// Divides all keys into ascending ranges, at most one per thread. Each range leaves a last table
+  /// that is not full, so a range is given at least two lower tables.
   List<Span> slices(int threads) {
     int count = Math.clamp(lower.size() / 2, 1, threads);
     var slices = new ArrayList<Span>();
@@ -158,12 +157,12 @@ public record Compaction(
     return Stream.concat(upper.stream(), lower.stream());
   }
 
-  /// Where most of the result comes from.
+  /// Returns the input tables that most of the output comes from: the lower ones, if there are any.
   public List<Table> base() {
     return lower.isEmpty() ? upper : lower;
   }
 
-  /// Whether the tables can change their level as they are.
+  /// Whether this is a trivial move, in which the tables change their level without a rewrite.
   public boolean onlyMoves() {
     return !forgets && lower.isEmpty() && skipped.isEmpty() && areDisjoint(upper);
   }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
   private static final int RATIO = 10;
 
-  /// The most urgent compaction. Null when no level is too large, no table is due to lose what is
-  /// dead in it, and none begins or ends with a key that nobody keeps.
+  /// Returns the most urgent compaction, or null if no level is too large, no table is due to have
+  /// its dead entries dropped, and `kept` accepts the first and last key of every table.
   public @Nullable Compaction pick(Version version, Predicate<Entry> kept, long nowMs) {
     int level = mostOverfull(version);
     if (level < 0) {
@@ -28,9 +28,9 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
     return down(version, level, upper, false);
   }
 
-  /// Of a table whose time has come for what is dead in it. It goes a level down, or, with nothing
-  /// below it, loses all that is dead: so this ends. Level 0 goes as a whole, since its tables may
-  /// overlap. Keys that nobody keeps are lost wherever the table is, so it stays there.
+  /// Returns a compaction of the first table that is due to lose its dead entries, or null. Such a
+  /// table moves down until nothing lies below it, and then all dead entries can go. Level 0 moves
+  /// as a whole, since its tables may overlap. Keys that `kept` rejects can be dropped in place.
   private static @Nullable Compaction forgetting(
       Version version, Predicate<Entry> kept, long nowMs) {
     for (int level = 0; level < Version.LEVELS; level++) {
@@ -52,7 +52,8 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
     return new Compaction(level, target, upper, overlapping(version.level(target), upper), forgets);
   }
 
-  /// Tables between the upper ones count too: a merged table may reach across any gap.
+  /// Returns the tables of a level that overlap the key range of `upper`. Those in its gaps count
+  /// too, because a merged table may span any gap.
   private static List<Table> overlapping(List<Table> level, List<Table> upper) {
     var first =
         upper.stream()
@@ -67,7 +68,7 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
     return level.stream().filter(table -> table.info().overlaps(first, last)).toList();
   }
 
-  /// The level with the highest ratio of content to target, or -1. The last level has no target.
+  /// Returns the level that is furthest over its target, or -1. The last level has no target.
   private int mostOverfull(Version version) {
     int worst = -1;
     double worstScore = 1;
@@ -87,7 +88,7 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
         : version.bytes(level) / (levelOneBytesMax * Math.pow(RATIO, level - 1));
   }
 
-  /// Rewriting as little as possible of the level below per byte that leaves this one.
+  /// Returns the table of a level that overlaps the fewest bytes below, relative to its own size.
   private static Table leastOverlapping(Version version, int level) {
     var below = version.level(level + 1);
     return version.level(level).stream()

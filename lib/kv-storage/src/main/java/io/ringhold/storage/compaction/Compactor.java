@@ -28,10 +28,10 @@ public record Compactor(TableOutput flushed, TableOutput merged, int threads, Ex
         0, flushed.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), false, nowMs));
   }
 
-  /// Merges the inputs, or only moves them; the edit is not yet committed.
+  /// Merges or moves the input tables, and returns the manifest edit without committing it.
   ///
-  /// @param kept which keys anybody may still ask for
-  /// @param nowMs no reader of the result looks at an earlier time than this
+  /// @param kept accepts the keys that may still be read
+  /// @param nowMs the earliest time at which the result will be read
   public VersionEdit compact(
       Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
       throws IOException {
@@ -55,8 +55,8 @@ public record Compactor(TableOutput flushed, TableOutput merged, int threads, Ex
     return new VersionEdit(null, removed, added);
   }
 
-  /// What has expired becomes a tombstone, and a tombstone is needed only as long as something
-  /// deeper could come to light without it.
+  /// Returns a cursor over the entries to write. An expired value becomes a tombstone, and a
+  /// tombstone is kept only if a deeper level may hold an older value of its key.
   private static EntryCursor living(
       Version version, Compaction compaction, Span span, Predicate<Entry> kept, long nowMs)
       throws IOException {

@@ -47,7 +47,7 @@ final class LiveEntryCursor extends EntryCursor {
     return false;
   }
 
-  /// The size of the dead entries so far, without those that another of the tables replaces.
+  /// Returns the size of the entries skipped so far, except those that another input replaces.
   long skippedBytes() {
     return skippedBytes;
   }

@@ -31,12 +31,12 @@ public final class Reclaimer {
   /// A rewrite is costly if it writes more than this many bytes for each that it frees.
   private static final int COSTLY_RATIO = 8;
 
-  /// Tables that have dead entries.
+  /// A planned rewrite of tables that have dead entries.
   ///
-  /// @param liveBytes roughly what the new tables will take
+  /// @param liveBytes the estimated size of the new tables
   public record Rewrite(Compaction compaction, long liveBytes) {}
 
-  /// A table had no dead entry when the writes up to `sequence` were in tables.
+  /// Records that a table had no dead entry when the writes up to `sequence` were flushed.
   private record Clean(long sequence, long firstExpiryMs) {}
 
   /// @param table null for the whole of level 0
@@ -46,7 +46,7 @@ public final class Reclaimer {
   private final Predicate<Table> isInCheckpoint;
   private final Deque<Step> pass = new ArrayDeque<>();
 
-  /// Saves reading all tables again in each pass while the disk stays full.
+  /// The tables found free of dead entries, so that later passes need not read them again.
   private final Map<Table, Clean> clean = new WeakHashMap<>();
 
   private final List<Table> replaced = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class Reclaimer {
   private boolean wasPassCostly;
   private int backoffPasses;
 
-  /// @param enoughDeadBytes a pass that finds as many ends the backoff
+  /// @param enoughDeadBytes a pass that finds this many dead bytes ends the backoff
   public Reclaimer(TableOutput output, long enoughDeadBytes, Predicate<Table> isInCheckpoint) {
     this.enoughDeadBytes = enoughDeadBytes;
     this.output = output;
@@ -87,7 +87,7 @@ public final class Reclaimer {
     pass.clear();
   }
 
-  /// Reads the next table of the pass that may have dead entries. Returns null if it is to stay.
+  /// Reads the next table that may have dead entries. Returns its rewrite, or null if it stays.
   public @Nullable Rewrite next(Version version, Predicate<Entry> kept, long nowMs)
       throws IOException {
     while (pass.poll() instanceof Step(var level, var wanted)) {
@@ -168,7 +168,7 @@ public final class Reclaimer {
         null, compaction.inputs().map(table -> table.info().number()).toList(), added);
   }
 
-  /// Whether a snapshot keeps a table on the disk that was rewritten.
+  /// Whether a snapshot still keeps a rewritten table on the disk.
   public boolean isHeldUp() {
     replaced.removeIf(Table::isGone);
     return !replaced.isEmpty();

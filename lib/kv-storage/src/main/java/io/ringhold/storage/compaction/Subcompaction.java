@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// One key range of a parallel compaction. The first thread that comes writes it.
+/// One key range of a parallel compaction. The first thread that claims the range writes it.
 final class Subcompaction {
   interface Work {
     List<TableInfo> write() throws IOException;
@@ -26,8 +26,8 @@ final class Subcompaction {
     untaken = new AtomicReference<>(work);
   }
 
-  /// The caller writes what no other thread has begun, so it never waits for a busy pool. Nothing
-  /// runs any more when this ends.
+  /// Writes all slices, and returns their tables once no slice is running. The calling thread
+  /// writes those that no other thread has begun, so it never waits for a busy pool.
   ///
   /// @throws NoSpaceException or [CancelledException] after the tables of all slices are deleted
   static List<TableInfo> writeAll(List<Subcompaction> slices, Executor others, TableOutput output)
@@ -41,7 +41,7 @@ final class Subcompaction {
     for (var slice : slices) {
       switch (slice.failure) {
         case null -> written.addAll(slice.tables);
-        // These must not hide what fails the shard.
+        // These two are thrown last, so that they hide no error that fails the shard.
         case NoSpaceException e -> givenUp = e;
         case CancelledException e -> givenUp = e;
         case IOException e -> throw e;
@@ -58,7 +58,7 @@ final class Subcompaction {
     return written;
   }
 
-  /// @param failed whether any slice has: then no further one begins
+  /// Writes this slice, unless another thread has claimed it or `failed` says that a slice failed.
   private void write(AtomicBoolean failed) {
     var work = untaken.getAndSet(null);
     if (work == null) {

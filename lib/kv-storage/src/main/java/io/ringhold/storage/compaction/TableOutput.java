@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// tables and their names are durable.
 ///
 /// @param numbers gives each table its number
-/// @param cancelled asked now and then; when true the work ends with [CancelledException]
-/// @param wrote told of the bytes as they are written; it may wait
+/// @param cancelled polled before each entry; true ends the work with [CancelledException]
+/// @param wrote receives byte counts as they are written, and may block to limit the rate
 public record TableOutput(
     FileSystem files,
     Path directory,
@@ -32,12 +32,12 @@ public record TableOutput(
     LongConsumer wrote) {
   private static final long TOLD_BYTES = 256 << 10;
 
-  /// Writes all of it.
+  /// Writes all entries of a cursor to new tables, and returns those tables.
   ///
-  /// @param borders ascending keys that no table may reach across
-  /// @param compress not worth its time for tables that are soon merged
-  /// @param nowMs what is dead in the tables has been so since then at the earliest
-  /// @throws NoSpaceException after all that was written is deleted again
+  /// @param borders ascending keys that no table may span
+  /// @param compress whether to compress blocks; not worth it for tables that are soon merged
+  /// @param nowMs the time from which the age of the tombstones is counted
+  /// @throws NoSpaceException after the tables written so far are deleted
   public List<TableInfo> write(
       EntryCursor newest, List<byte[]> borders, boolean compress, long nowMs) throws IOException {
     var finished = new ArrayList<TableInfo>();

@@ -1,5 +1,4 @@
-/// Turns memtables into tables and many tables into fewer: what to merge (pure), what a merge can
-/// skip, and the merging itself.
+/// Flushes and compactions: choosing the tables to merge, and writing the new tables.
 @NullMarked
 package io.ringhold.storage.compaction;
 

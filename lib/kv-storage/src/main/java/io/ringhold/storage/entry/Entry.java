@@ -4,15 +4,15 @@ import io.ringhold.storage.io.LittleEndian;
 import java.util.Arrays;
 
 /// A reusable, zero-copy view of one version of a key: a put with its value, or a delete. It does
-/// not own the bytes that it points at; they stay unchanged at least until it moves on.
+/// not own the bytes that it points at. They stay unchanged at least until it is repositioned.
 ///
-/// A put may expire: the time of that is stored in front of its value. Whether it has expired is
-/// for the reader to say, who knows what time it is.
+/// The expiry time of a put is stored in front of its value. The reader, who knows the time,
+/// decides whether the put has expired.
 public class Entry {
-  /// The highest sequence that leaves room for the kind.
+  /// The highest sequence that fits into a tag beside the eight bits of the entry's kind.
   public static final long SEQUENCE_MAX = Long.MAX_VALUE >>> 8;
 
-  /// The time at which a put expires that does not.
+  /// The expiry time of a put that never expires.
   public static final long NEVER = Long.MAX_VALUE;
 
   private static final int KIND_BITS = 8;
@@ -30,17 +30,17 @@ public class Entry {
   private int storedLength;
   private long tag;
 
-  /// What stands for a put in memory and on disk: its sequence and its kind.
+  /// Returns the tag of a put, which packs its sequence and its kind into one stored number.
   public static long put(long sequence) {
     return sequence << KIND_BITS | PUT;
   }
 
-  /// The same for a put whose [#expiring] value is stored.
+  /// Returns the tag of a put that expires, whose value is stored as [#expiring] encodes it.
   public static long expiringPut(long sequence) {
     return sequence << KIND_BITS | EXPIRING_PUT;
   }
 
-  /// What is stored of a value that expires.
+  /// Returns the stored form of a value that expires: the expiry time, followed by the value.
   public static byte[] expiring(long expiresAtMs, byte[] value) {
     byte[] stored = new byte[Long.BYTES + value.length];
     LittleEndian.putLong(stored, 0, expiresAtMs);
@@ -48,7 +48,7 @@ public class Entry {
     return stored;
   }
 
-  /// Whether there can be an entry with this tag and so many bytes stored.
+  /// Whether the tag has a known kind, and the stored length is valid for that kind.
   public static boolean isStored(long tag, int storedLength) {
     return switch ((int) (tag & KIND_MASK)) {
       case DELETE, PUT -> true;
@@ -113,7 +113,7 @@ public class Entry {
     return tag & KIND_MASK;
   }
 
-  /// When the value is not to be seen any more, in ms since 1970; [#NEVER].
+  /// Returns when the value expires, in ms since 1970, or [#NEVER].
   public final long expiresAtMs() {
     return expires() ? LittleEndian.getLong(valueBytes, storedAt) : NEVER;
   }
@@ -122,7 +122,7 @@ public class Entry {
     return expires() && expiresAtMs() <= nowMs;
   }
 
-  /// From here on it is a delete of the same key and sequence.
+  /// Turns this entry into a delete with the same key and sequence.
   public final void becomeTombstone() {
     at(delete(sequence()), keyBytes, keyAt, keyLength, NOTHING, 0, 0);
   }
@@ -149,12 +149,12 @@ public class Entry {
     return expires() ? storedAt + Long.BYTES : storedAt;
   }
 
-  /// 0 for a delete.
+  /// Returns the length of the value without its expiry time, or 0 for a delete.
   public final int valueLength() {
     return expires() ? storedLength - Long.BYTES : storedLength;
   }
 
-  /// Where the value is with all that is stored of it.
+  /// Returns the offset in [#valueBytes] of the stored value, which includes any expiry time.
   public final int storedAt() {
     return storedAt;
   }
@@ -175,7 +175,7 @@ public class Entry {
     return keyLength + storedLength;
   }
 
-  /// Of what is behind the first bytes of the key.
+  /// Returns the eight bytes of the key that follow the prefix, packed by [Keys#head].
   final long head(int prefixLength) {
     return Keys.head(keyBytes, keyAt + prefixLength, keyAt + keyLength);
   }
@@ -194,7 +194,7 @@ public class Entry {
         other.keyAt + other.keyLength);
   }
 
-  /// Keys are ordered by their bytes, unsigned.
+  /// Compares this entry's key with `key`, as unsigned bytes.
   public final int compareKey(byte[] key) {
     return Arrays.compareUnsigned(keyBytes, keyAt, keyAt + keyLength, key, 0, key.length);
   }

@@ -6,12 +6,12 @@ import java.io.IOException;
 /// readable until the cursor has moved twice.
 public abstract class EntryCursor extends Entry {
 
-  /// Moves to the next entry, at first to the first one.
+  /// Moves to the next entry. The first call moves to the first entry.
   ///
   /// @return false at the end and ever after
   public abstract boolean next() throws IOException;
 
-  /// How many bytes all keys around here begin with, as far as that is known.
+  /// Returns the length of the prefix shared by the current key and its neighbours, if known.
   public int prefixLength() {
     return 0;
   }

@@ -14,8 +14,8 @@ public final class Keys {
 
   private Keys() {}
 
-  /// The first eight of the bytes from `from` up to `end`, zeros behind the end. Compared as
-  /// unsigned numbers, different heads are in the order of their keys.
+  /// Packs the first eight bytes from `from` up to `end` into a number, padded with zeros. Heads
+  /// that differ compare, as unsigned numbers, in the order of their keys.
   public static long head(byte[] bytes, int from, int end) {
     if (end - from >= Long.BYTES) {
       return (long) BIG.get(bytes, from);
@@ -27,7 +27,7 @@ public final class Keys {
     return head;
   }
 
-  /// Writes what [#head] read; room for all eight bytes is needed.
+  /// Unpacks a [#head] into the array, which must have room for all eight bytes.
   public static void putHead(byte[] bytes, int at, long head) {
     BIG.set(bytes, at, head);
   }

@@ -5,26 +5,26 @@ import java.util.List;
 
 /// Merges sorted cursors into one, which returns only the newest version of each key.
 ///
-/// A tournament tree of losers (Knuth, TAOCP 5.4.1): after the winner has moved, one comparison a
-/// level finds the next one. Keys are compared by their heads behind a prefix, that of the winner's
-/// neighbourhood: who has another prefix is behind all who have it.
+/// It is a tournament tree of losers (Knuth, TAOCP 5.4.1), with one comparison per level and entry.
+/// Keys are compared by their eight bytes after the prefix that the winner shares with its
+/// neighbours. A key without that prefix comes after all keys that have it.
 public final class MergingCursor extends EntryCursor {
   private static final byte[] NONE = new byte[0];
 
-  /// A head has room for a shorter one, and for enough of what is behind it.
+  /// The shortest shared prefix worth skipping. A head has room for a shorter one and what follows.
   private static final int PREFIX_MIN = 4;
 
   private final EntryCursor[] sources;
   private final boolean ascending;
   private final long[] heads;
 
-  /// The head of a key with another prefix; a key with the prefix can have it too.
+  /// The head given to keys without the current prefix. It sorts last, and other keys may have it.
   private final long farHead;
 
   private final boolean[] ended;
 
-  /// At 0 who has won, at `i` who has lost at this place; the parent of `i` is `i / 2`, and the
-  /// sources are the leaves behind.
+  /// The tournament tree of source indexes: the winner at 0, and at `i` the loser of that node. The
+  /// parent of `i` is `i / 2`, and the sources are implicit leaves after the end of the array.
   private final int[] tree;
 
   private byte[] prefix = NONE;
@@ -93,7 +93,7 @@ public final class MergingCursor extends EntryCursor {
     return length < PREFIX_MIN ? 0 : length;
   }
 
-  /// Compares behind the prefix around this key from now on.
+  /// Adopts the prefix that the winner shares with its neighbours, and recomputes all heads.
   private void moveTo(EntryCursor winner) {
     prefixLength = prefixLengthOf(winner);
     if (prefix.length < prefixLength) {
@@ -107,7 +107,7 @@ public final class MergingCursor extends EntryCursor {
     }
   }
 
-  /// Plays all games below a place for the first time.
+  /// Builds the tournament tree below a node, and returns the source that wins there.
   private int play(int place) {
     if (place >= sources.length) {
       return place - sources.length;
@@ -119,7 +119,7 @@ public final class MergingCursor extends EntryCursor {
     return leftWins ? left : right;
   }
 
-  /// Plays again the games of one that has moved.
+  /// Updates the tournament tree on the path from a source that has advanced to the root.
   private void replay(int moved) {
     int winner = moved;
     for (int place = (moved + sources.length) / 2; place > 0; place /= 2) {

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The key bounds and direction of a cursor.
 ///
-/// @param from first key
-/// @param to first key behind the end, or null for no end
+/// @param from the lower bound, inclusive
+/// @param to the upper bound, exclusive, or null for none
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public record Span(byte[] from, byte @Nullable [] to, Way way) {
   public enum Way {
@@ -14,7 +14,7 @@ public record Span(byte[] from, byte @Nullable [] to, Way way) {
     DESCENDING
   }
 
-  /// All entries, ascending.
+  /// Returns the span of all keys in ascending order.
   public static Span all() {
     return new Span(new byte[0], null, Way.ASCENDING);
   }

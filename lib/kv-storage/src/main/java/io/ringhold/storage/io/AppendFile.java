@@ -13,7 +13,6 @@ public interface AppendFile extends Closeable {
     write(bytes, bytes.length);
   }
 
-  /// Returns when everything written is on the disk. After a failure the file is lost: a second try
-  /// would lie.
+  /// Makes all written bytes durable. It must not be retried: a retry could falsely report success.
   void sync() throws IOException;
 }

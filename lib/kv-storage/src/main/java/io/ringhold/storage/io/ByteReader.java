@@ -3,8 +3,8 @@ package io.ringhold.storage.io;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// Reads what [ByteWriter] wrote. Whatever the bytes claim, nothing behind their end is read or
-/// made room for: everything throws [IndexOutOfBoundsException] then.
+/// Reads what [ByteWriter] wrote. A length that points past the end causes an
+/// [IndexOutOfBoundsException] before anything is read or allocated.
 public final class ByteReader {
   private final byte[] bytes;
   private int at;
@@ -25,21 +25,21 @@ public final class ByteReader {
     return LittleEndian.getLong(bytes, take(Long.BYTES));
   }
 
-  /// A u32 that says how many things follow, each of a byte at least.
+  /// Reads a u32 count of elements, and checks that at least one byte is left for each.
   public int count() {
     int count = u32();
     Objects.checkFromIndexSize(at, count, bytes.length);
     return count;
   }
 
-  /// As [ByteWriter#sized] wrote it.
+  /// Reads a u32 length and then that many bytes, as [ByteWriter#sized] wrote them.
   public byte[] sized() {
     int length = u32();
     int from = take(length);
     return Arrays.copyOfRange(bytes, from, from + length);
   }
 
-  /// Everything has been read.
+  /// Throws an [IndexOutOfBoundsException] if any bytes are left unread.
   public void end() {
     if (at < bytes.length) {
       throw new IndexOutOfBoundsException(bytes.length - at + " bytes are left over");

@@ -21,7 +21,7 @@ public final class ByteWriter {
     return u8(value).u8(value >>> 8);
   }
 
-  /// Seven bits a byte, the low ones first; all bytes but the last have their highest bit set.
+  /// Appends a number at seven bits a byte, low bits first. A set top bit means that more follow.
   public ByteWriter varint(int value) {
     int rest = value;
     while ((rest & ~0x7f) != 0) {
@@ -31,7 +31,7 @@ public final class ByteWriter {
     return u8(rest);
   }
 
-  /// How many bytes [#varint] writes.
+  /// Returns how many bytes [#varint] writes for this value.
   public static int varintBytes(int value) {
     return (Integer.SIZE - Integer.numberOfLeadingZeros(value | 1) + 6) / 7;
   }
@@ -63,28 +63,28 @@ public final class ByteWriter {
     return this;
   }
 
-  /// The length as u32, then the bytes.
+  /// Appends the length of the value as a u32, and then its bytes.
   public ByteWriter sized(byte[] value) {
     return u32(value.length).bytes(value);
   }
 
-  /// Appends the checksum of everything written so far, as a piece at offset `at` of the named
-  /// file.
+  /// Appends a checksum of all bytes written so far, seeded with a file's id and their offset in
+  /// it.
   public ByteWriter seal(long idHigh, long idLow, long at) {
     return seal(idHigh, idLow, at, 0);
   }
 
-  /// The same for what was written from `from` on.
+  /// Appends a checksum of the bytes from `from` on, seeded with a file id and a file offset.
   public ByteWriter seal(long idHigh, long idLow, long at, int from) {
     return u32(Checksum.of(idHigh, idLow, at, bytes, from, length - from));
   }
 
-  /// The array that is written to, for reading: the first [#length] bytes are what was written.
+  /// Returns the backing array without a copy. Its first [#length] bytes are what was written.
   public byte[] array() {
     return bytes;
   }
 
-  /// Empty again, with the same array.
+  /// Discards the contents, and keeps the array for reuse.
   public void clear() {
     length = 0;
   }

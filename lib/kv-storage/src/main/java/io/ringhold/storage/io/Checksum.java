@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
 public final class Checksum {
   private Checksum() {}
 
-  /// Computes it for a part of an array.
+  /// Returns the checksum of a part of an array.
   ///
   /// @param idHigh, idLow the identity of the file
   /// @param at the offset of the piece in that file

@@ -11,9 +11,9 @@ import java.nio.file.StandardOpenOption;
 
 /// An [AppendFile] on the real disk, whose writes and syncs survive thread interrupts.
 ///
-/// The JDK closes a file channel for everybody when one thread is interrupted inside a call, but
-/// only a channel has the quicker kind of sync. So it is used for nothing else, and when it is
-/// closed under us, the file is synced in the other way.
+/// The JDK closes a file channel when a thread is interrupted inside a call, but only a channel
+/// offers fdatasync. So the channel is used only for syncs, and if an interrupt has closed it, the
+/// file descriptor is synced instead.
 final class DiskAppendFile implements AppendFile {
   private final Path path;
   private final RandomAccessFile file;
@@ -45,11 +45,11 @@ final class DiskAppendFile implements AppendFile {
   public void sync() throws IOException {
     checked(() -> {
       try {
-        // The bytes and what is needed to find them (fdatasync), not the time of the change.
+        // This is fdatasync: it syncs the data and the length, but not the modification time.
         syncs.force(false);
       } catch (ClosedChannelException e) {
-        // What the disk said is lost with the channel. It says it again to this file, which was
-        // open, too, but would not to a new channel.
+        // An I/O error is lost with the channel. The system reports it again to this descriptor,
+        // which was open at the time, but would not to a new channel.
         file.getFD().sync();
         syncs = channel(path);
       }

@@ -26,8 +26,8 @@ public final class DiskFileSystem implements FileSystem {
     this.isScratch = isScratch;
   }
 
-  /// For files that are scanned, and that nobody reads after a crash. One that is deleted soon
-  /// never reaches the disk.
+  /// Returns a file system for temporary files that are scanned and need not survive a crash. It
+  /// reads ahead and skips file syncs, so a file that is deleted soon never reaches the disk.
   public static DiskFileSystem forScratch() {
     return new DiskFileSystem(true);
   }
@@ -67,7 +67,7 @@ public final class DiskFileSystem implements FileSystem {
 
   @Override
   public AppendFile writeOver(Path file, byte[] head) throws IOException {
-    // Not with a sync, which would also write what an earlier use has left in the page cache.
+    // Uses O_DSYNC, because a sync would also write what an earlier use left in the page cache.
     try (var synced = new RandomAccessFile(file.toFile(), "rwd")) {
       checked(() -> synced.write(head));
     }
@@ -129,8 +129,8 @@ public final class DiskFileSystem implements FileSystem {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
-    // Linux and macOS let a directory be opened for reading and forced; that is the only way in
-    // Java. An interrupt closes every channel but this one.
+    // Java can sync a directory only by opening it for reading and forcing it, which Linux and
+    // macOS allow. The channel is asynchronous because an interrupt would close any other kind.
     try (var channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
@@ -138,7 +138,7 @@ public final class DiskFileSystem implements FileSystem {
 
   @Override
   public long usableBytes(Path directory) {
-    // Not by its file store, which is not found where the table of mounts does not show it.
+    // Avoids FileStore, whose lookup fails where the mount table does not list the directory.
     return directory.toFile().getUsableSpace();
   }
 
@@ -151,7 +151,7 @@ public final class DiskFileSystem implements FileSystem {
     void run() throws IOException;
   }
 
-  /// The JDK tells a full disk apart from other errors by the text of the system's message alone.
+  /// Runs a call, and throws [NoSpaceException] if its error message says that the disk is full.
   static void checked(DiskCall call) throws IOException {
     try {
       call.run();
@@ -167,7 +167,7 @@ public final class DiskFileSystem implements FileSystem {
         || message.contains(NO_SPACE);
   }
 
-  /// What the system says of a full disk in the language of this machine. Linux has one to ask.
+  /// Returns the system's localized message for a full disk, found by writing to `/dev/full`.
   private static String noSpace() {
     try (var full = Files.newOutputStream(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
       full.write(0);

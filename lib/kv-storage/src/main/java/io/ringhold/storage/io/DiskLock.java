@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// An exclusive file lock, which holds against other processes and within this one.
 ///
-/// The system gives a lock up as soon as its process closes any channel to that file. So who asks
-/// for one that is held here must not even open the file.
+/// The system releases a lock as soon as its process closes any channel to that file. So a request
+/// for a lock that this process holds must be refused without opening the file.
 record DiskLock(String identity, FileChannel channel) implements Closeable {
   private static final Set<String> HELD = ConcurrentHashMap.newKeySet();
 
@@ -22,9 +22,9 @@ record DiskLock(String identity, FileChannel channel) implements Closeable {
     try {
       Files.createFile(file);
     } catch (FileAlreadyExistsException e) {
-      // Of an earlier engine, or one that is there now.
+      // An earlier engine left the file, or a running one holds it.
     }
-    // The same under every name that the file has.
+    // The file key is the same for every path that leads to the file.
     var identity = String.valueOf(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
     if (!HELD.add(identity)) {
       throw new LockedException(file + " is held by another engine of this process");

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The engine's interface to the disk. Files are written once, front to back, and never changed
-/// afterwards; but for the segments of a write-ahead log, which are zeros at first.
+/// The engine's interface to the disk. Files are written once, front to back, and never changed,
+/// except the segments of a write-ahead log, which are filled with zeros and then overwritten.
 ///
 /// Nothing is durable before it is asked for: bytes by [AppendFile#sync], names (created, renamed,
 /// linked, deleted) by [#syncDirectory] of the directory that holds them. A full disk is reported
@@ -16,20 +16,20 @@ public interface FileSystem {
   /// Creates a file that must not exist yet.
   AppendFile create(Path file) throws IOException;
 
-  /// Creates a file of zeros, for [#writeOver]. Its bytes are durable when this returns, so that
-  /// writing over them needs no more room and no change of the file's description.
+  /// Preallocates a file of zeros for [#writeOver]. Its bytes are durable when this returns, so
+  /// that overwriting them needs no more space and no change of the file's metadata.
   void createZeros(Path file, long bytes) throws IOException;
 
-  /// Writes over the first bytes of a file, durable when this returns whatever may be written
-  /// behind them, and opens it to be written over from there.
+  /// Overwrites the start of a file with `head`, which is durable when this returns. Returns the
+  /// file, open for overwriting the bytes after that.
   AppendFile writeOver(Path file, byte[] head) throws IOException;
 
   ReadFile open(Path file) throws IOException;
 
-  /// Atomically replaces `to` when it is a file; directories move to free names only.
+  /// Renames atomically. It replaces a file at `to`, but moves a directory only to a free name.
   void rename(Path from, Path to) throws IOException;
 
-  /// Gives a file a second name.
+  /// Creates a hard link to an existing file.
   void link(Path existing, Path link) throws IOException;
 
   /// Deletes a file or an empty directory; nothing happens when there is none.
@@ -47,8 +47,8 @@ public interface FileSystem {
 
   long usableBytes(Path directory) throws IOException;
 
-  /// Holds a file against every other process and engine until closed.
+  /// Locks a file against every other process and engine, until the result is closed.
   ///
-  /// @throws LockedException when somebody else holds it
+  /// @throws LockedException when the file is locked already
   Closeable lock(Path file) throws IOException;
 }

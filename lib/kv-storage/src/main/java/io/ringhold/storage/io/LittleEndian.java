@@ -15,7 +15,7 @@ public final class LittleEndian {
 
   private LittleEndian() {}
 
-  /// Unsigned.
+  /// Reads an unsigned 16-bit number.
   public static int getShort(byte[] bytes, int at) {
     return (short) SHORT.get(bytes, at) & 0xffff;
   }

@@ -11,7 +11,7 @@ final class ReadAhead implements ReadFile {
   private final ReadFile file;
   private final long size;
 
-  /// Weak, because files stay open after their scan.
+  /// The bytes read ahead. The reference is weak, because files stay open after their scan.
   private WeakReference<byte[]> window = new WeakReference<>(null);
 
   private long windowAt;

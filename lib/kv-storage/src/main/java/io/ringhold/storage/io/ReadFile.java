@@ -3,7 +3,7 @@ package io.ringhold.storage.io;
 import java.io.Closeable;
 import java.io.IOException;
 
-/// A finished file, read by any number of threads. An interrupt of one of them harms none.
+/// A finished file that many threads can read. Interrupting one reader does not affect the others.
 public interface ReadFile extends Closeable {
 
   long size() throws IOException;

@@ -1,4 +1,4 @@
-/// The seam to the disk: files, directories, checksums and the errors of the engine's files.
+/// The engine's disk access: files, directories, checksums and file errors.
 @NullMarked
 package io.ringhold.storage.io;
 

@@ -9,7 +9,7 @@ import io.ringhold.storage.io.ByteWriter;
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public record DurableState(
     long term, long index, long timestampMs, long lastSequence, byte[] attachment) {
-  /// A shard without history.
+  /// The state of a new shard, which has flushed nothing.
   public static final DurableState NONE = new DurableState(0, 0, 0, 0, new byte[0]);
 
   public DurableState {

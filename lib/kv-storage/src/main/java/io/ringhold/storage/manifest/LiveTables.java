@@ -21,8 +21,8 @@ public final class LiveTables {
     return new LiveTables(DurableState.NONE, new TreeMap<>());
   }
 
-  /// @throws IllegalStateException when the edit does not fit: it removes what is not there, adds
-  ///   what is, or makes tables of a deeper level overlap
+  /// Returns the state after applying an edit. Throws an [IllegalStateException] if the edit
+  /// removes an unknown table, adds a live one, or makes tables overlap below level 0.
   LiveTables with(VersionEdit edit) {
     var next = new TreeMap<>(tables);
     for (long number : edit.removed()) {
@@ -44,7 +44,7 @@ public final class LiveTables {
     return new LiveTables(nextState == null ? state : nextState, next);
   }
 
-  /// Looks at neighbours only: the first edit of a manifest may have thousands of tables.
+  /// Throws if tables of a level overlap. It compares only neighbours, as there may be thousands.
   private static void checkDisjoint(int level, Collection<VersionEdit.Added> live) {
     var tables =
         live.stream()
@@ -69,7 +69,7 @@ public final class LiveTables {
     return List.copyOf(tables.values());
   }
 
-  /// The one edit that leads here from nothing.
+  /// Returns a single edit that produces this state when applied to an empty one.
   VersionEdit asEdit() {
     return new VersionEdit(state, List.of(), new ArrayList<>(tables.values()));
   }

@@ -35,7 +35,7 @@ public final class Manifest implements Closeable {
   private static final String PREFIX = "MANIFEST-";
   private static final int ROLL_BYTES_MIN = 1 << 20;
 
-  /// A file is read into one array. Only one edit that is larger by itself gets a larger file.
+  /// The size at which a new manifest file is begun at the latest, since it is read into one array.
   private static final int ROLL_BYTES_MAX = 1 << 30;
 
   private final FileSystem files;
@@ -63,9 +63,8 @@ public final class Manifest implements Closeable {
     return manifest;
   }
 
-  /// Reads the manifest in force. Everything in it is durable when this returns, also what a killed
-  /// process had written but not synced. The next edit starts a new file, so a torn tail is never
-  /// appended to.
+  /// Opens the manifest that CURRENT names, and makes all of it durable, even what a killed process
+  /// had not synced. The next edit starts a new file, so a torn tail is never appended to.
   public static Manifest open(FileSystem files, Path directory) throws IOException {
     long number = CurrentFile.read(files, directory);
     var replay = ManifestReader.read(files, directory, number);
@@ -78,7 +77,7 @@ public final class Manifest implements Closeable {
     return manifest;
   }
 
-  /// The tables of a directory, without changing anything in it.
+  /// Reads the live tables from a directory's manifest, without changing anything on disk.
   public static LiveTables read(FileSystem files, Path directory) throws IOException {
     return ManifestReader.read(files, directory, CurrentFile.read(files, directory)).live();
   }
@@ -87,7 +86,7 @@ public final class Manifest implements Closeable {
     return files.exists(directory.resolve(CurrentFile.NAME));
   }
 
-  /// Whether a file of this name belongs to manifests, in force or not.
+  /// Whether this is the name of a manifest, current or stale, or of an unfinished CURRENT file.
   public static boolean owns(String fileName) {
     return fileName.startsWith(PREFIX) || fileName.equals(CurrentFile.NEXT_NAME);
   }
@@ -100,7 +99,7 @@ public final class Manifest implements Closeable {
     return fileName(number);
   }
 
-  /// All files that stand for the state in force, beside its tables.
+  /// Returns the names of the current manifest file and of the CURRENT file.
   public List<String> fileNames() {
     return List.of(fileName(), CurrentFile.NAME);
   }
@@ -159,7 +158,7 @@ public final class Manifest implements Closeable {
     written += frame.length + seal.length;
   }
 
-  /// Starts a new file with all of a state as its first edit, and points CURRENT to it.
+  /// Starts a new manifest file whose first edit is the whole state, and points CURRENT to it.
   private void roll(LiveTables next) throws IOException {
     close();
     stale.add(number);
@@ -195,7 +194,7 @@ public final class Manifest implements Closeable {
     stale.clear();
   }
 
-  /// A failed roll may have left a file behind, so numbers are never used again.
+  /// Returns the next manifest number without a file. A failed roll may have left one behind.
   private long nextFreeNumber() {
     long next = number + 1;
     while (files.exists(directory.resolve(fileName(next)))) {

@@ -31,7 +31,7 @@ public final class Version {
 
   private final Table[][] levels;
 
-  /// The deeper levels that have tables, for gets.
+  /// The levels below level 0 that have tables, indexed for point lookups.
   private final SortedRun[] runs;
 
   private final AtomicInteger holders = new AtomicInteger(1);
@@ -46,10 +46,9 @@ public final class Version {
             .toArray(SortedRun[]::new);
   }
 
-  /// A version that its caller holds.
+  /// Creates a version of these tables, with one reference that the caller must release.
   ///
-  /// @param levels tables in any order; [LiveTables] has seen to it that those of a deeper level do
-  ///   not overlap
+  /// @param levels the tables of each level in any order; those below level 0 must not overlap
   public static Version of(List<List<Table>> levels) {
     var sorted = new Table[LEVELS][];
     for (int level = 0; level < LEVELS; level++) {
@@ -72,7 +71,7 @@ public final class Version {
     return Stream.of(levels[level]).mapToLong(table -> table.info().bytes()).sum();
   }
 
-  /// Holds this version, unless its last holder has already left.
+  /// Takes a reference to this version. Returns false if its last reference was already released.
   public boolean tryRetain() {
     int now = holders.get();
     while (now > 0) {
@@ -93,8 +92,8 @@ public final class Version {
 
   /// Looks for the newest version of a key, deletes included.
   ///
-  /// @return whether there is one, and then `found` is at it
-  /// @throws TableGoneException when the caller does not hold this version and nobody else does
+  /// @return whether there is one, which `found` then points at
+  /// @throws TableGoneException if the version was not retained, and a table was released meanwhile
   public boolean get(byte[] key, Entry found) throws IOException {
     long hash = Keys.hash(key, 0, key.length);
     for (var table : levels[0]) {
@@ -127,7 +126,7 @@ public final class Version {
     return false;
   }
 
-  /// Adds cursors that together walk everything in a span.
+  /// Adds a cursor for each table of level 0, and each deeper level, that overlaps the span.
   public void addCursors(Span span, List<EntryCursor> cursors) throws IOException {
     for (var table : levels[0]) {
       if (touches(table, span)) {
@@ -162,7 +161,7 @@ public final class Version {
         .anyMatch(deeper -> deeper.info().overlaps(table));
   }
 
-  /// Of tables that do not overlap those that have keys of a span, which is not empty.
+  /// Returns the tables of a sorted, disjoint level that overlap a span, which must not be empty.
   private static List<Table> touched(Table[] level, Span span) {
     int from = firstNotEndingBefore(level, span.from());
     byte[] to = span.to();

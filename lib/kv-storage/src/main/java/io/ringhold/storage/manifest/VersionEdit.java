@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// One manifest record, which atomically adds and removes tables.
 ///
 /// @param state the new durable state of a flush; null for a compaction, which leaves it as it is
-/// @param removed numbers of tables
+/// @param removed the numbers of the tables to remove
 public record VersionEdit(@Nullable DurableState state, List<Long> removed, List<Added> added) {
 
   /// A table and the level it joins. A table that only moves is removed and added by the same edit.
@@ -36,8 +36,7 @@ public record VersionEdit(@Nullable DurableState state, List<Long> removed, List
     return out.toArray();
   }
 
-  /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when these are not the bytes
-  ///   of one edit
+  /// Decodes an edit. Bad bytes cause an [IllegalArgumentException] or [IndexOutOfBoundsException].
   static VersionEdit read(byte[] bytes) {
     var in = new ByteReader(bytes);
     var state = in.u8() == 0 ? null : DurableState.read(in);

@@ -15,8 +15,8 @@ final class Arena {
   static final int NONE = 0;
   private static final int HEADER_BYTES = 20;
 
-  /// At most a quarter of the smallest region of G1, so that chunks are ordinary objects; a small
-  /// memtable has small ones.
+  /// The largest regular chunk: a quarter of G1's smallest region, so that chunks are not humongous
+  /// objects. A small memtable uses smaller chunks.
   private static final int CHUNK_BYTES_MAX = 256 << 10;
 
   private static final int CHUNK_BYTES_MIN = 4 << 10;
@@ -66,12 +66,12 @@ final class Arena {
     count++;
   }
 
-  /// The array that holds a record.
+  /// Returns the array that holds the record with this reference.
   byte[] chunk(int reference) {
     return chunks[reference >>> OFFSET_BITS];
   }
 
-  /// Where in that array it begins.
+  /// Returns the offset of a record within its chunk.
   static int at(int reference) {
     return (reference & OFFSET_MASK) << UNIT_SHIFT;
   }
@@ -102,7 +102,7 @@ final class Arena {
     return Arrays.copyOfRange(chunk, keyAt(at), keyAt(at) + keyLength(chunk, at));
   }
 
-  /// Of all records.
+  /// Returns the total size of all records.
   long bytes() {
     return bytes;
   }

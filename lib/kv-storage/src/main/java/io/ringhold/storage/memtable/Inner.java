@@ -23,7 +23,7 @@ final class Inner extends Node {
     Arrays.setAll(heads, i -> head(separators[i]));
   }
 
-  /// The root over what the first one was split into.
+  /// Returns a new root whose children are the two halves of the old root.
   static Inner over(Node left, byte[] separator, Node right) {
     return new Inner(0, new byte[][] {separator}, new Node[] {left, right});
   }
@@ -40,27 +40,27 @@ final class Inner extends Node {
     CHILD.setRelease(children, i, child);
   }
 
-  /// First key of child `i`, or null when it is the first child.
+  /// Returns the inclusive lower bound of child `i`, or null for the first child.
   byte @Nullable [] lowOf(int i) {
     return i == 0 ? null : separators[i - 1];
   }
 
-  /// First key behind child `i`, or null when it is the last one.
+  /// Returns the exclusive upper bound of child `i`, or null for the last child.
   byte @Nullable [] highOf(int i) {
     return i == separators.length ? null : separators[i];
   }
 
-  /// The child whose range has the key.
+  /// Returns the index of the child whose range contains the key.
   int childOf(byte[] key) {
     return upperBound(key, 0);
   }
 
-  /// The child whose range has the keys right before this one.
+  /// Returns the index of the child whose range contains the keys just below this key.
   int childBefore(byte[] key) {
     return upperBound(key, 1);
   }
 
-  /// Number of separators that compare to the key with less than `1 - strict`.
+  /// Counts the separators that are at most the key, or less than the key if `strict` is 1.
   private int upperBound(byte[] key, int strict) {
     long head = head(key);
     int low = 0;
@@ -80,7 +80,7 @@ final class Inner extends Node {
     return low;
   }
 
-  /// A copy in which child `i` has become two.
+  /// Returns a copy of this node in which `left` and `right` replace child `i`.
   Inner with(int i, Node left, byte[] separator, Node right) {
     var moreSeparators = new byte[separators.length + 1][];
     System.arraycopy(separators, 0, moreSeparators, 0, i);
@@ -98,7 +98,7 @@ final class Inner extends Node {
     return separators[separators.length / 2];
   }
 
-  /// The children before the middle separator.
+  /// Returns the left half of a split: a node with the children before the middle separator.
   Inner left(byte @Nullable [] low) {
     int middle = separators.length / 2;
     return new Inner(
@@ -107,7 +107,7 @@ final class Inner extends Node {
         Arrays.copyOf(children, middle + 1));
   }
 
-  /// The children behind it.
+  /// Returns the right half of a split: a node with the children after the middle separator.
   Inner right(byte @Nullable [] high) {
     int middle = separators.length / 2;
     return new Inner(

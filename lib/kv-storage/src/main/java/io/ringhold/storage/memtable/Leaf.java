@@ -6,11 +6,11 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
 /// A leaf of the memtable's B+ tree, with up to 15 keys. Slots are filled one after the other and
-/// keep their keys; their order is one number, `size | slot of the first key << 4 | ...`, so that a
-/// new key comes to light with one store (Mao, Kohler and Morris 2012, Masstree).
+/// keep their keys. Their order is one number, `size | slot of the first key << 4 | ...`, so that a
+/// single store publishes a new key (Mao, Kohler and Morris 2012, Masstree).
 ///
-/// A leaf that is full is left as it is and replaced by two others, so a reader that still has it
-/// finds all that was there when it came.
+/// A full leaf is left unchanged and replaced by two others, so a reader that still holds it finds
+/// all keys that it had when the reader arrived.
 final class Leaf extends Node {
   static final int SLOTS = 15;
   private static final VarHandle REFERENCE = MethodHandles.arrayElementVarHandle(int[].class);
@@ -23,7 +23,7 @@ final class Leaf extends Node {
     super(prefix);
   }
 
-  /// Number and order of the keys at this moment.
+  /// Returns the number of keys and the sorted order of their slots, packed into one number.
   long order() {
     return order;
   }
@@ -32,9 +32,9 @@ final class Leaf extends Node {
     return (int) order & SLOTS;
   }
 
-  /// Refers to the newest version of a key.
+  /// Returns the arena reference of the newest version of a key.
   ///
-  /// @param place among the keys, from 0
+  /// @param place the key's position in sorted order, from 0
   int reference(long order, int place) {
     return (int) REFERENCE.getAcquire(references, slot(order, place));
   }
@@ -43,7 +43,7 @@ final class Leaf extends Node {
     return (int) (order >>> (4 * place + 4)) & SLOTS;
   }
 
-  /// Where the key is, or `~place` of where it would be.
+  /// Returns the sorted position of a key, or `~insertionPoint` if the key is absent.
   int find(Arena arena, long order, byte[] key) {
     long head = head(key);
     int low = 0;
@@ -67,7 +67,7 @@ final class Leaf extends Node {
     return ~low;
   }
 
-  /// Any version will do.
+  /// Compares the whole key of an arena record with `key`. Any version of the record's key will do.
   private static int compareWhole(Arena arena, int reference, byte[] key) {
     byte[] chunk = arena.chunk(reference);
     int at = Arena.at(reference);
@@ -76,12 +76,12 @@ final class Leaf extends Node {
         chunk, from, from + Arena.keyLength(chunk, at), key, 0, key.length);
   }
 
-  /// A newer version of a key that is there.
+  /// Points the key at this sorted position to the record of its newer version.
   void replace(int place, int reference) {
     REFERENCE.setRelease(references, slot(order, place), reference);
   }
 
-  /// A new key, while there is a free slot.
+  /// Inserts a new key at this sorted position. The leaf must have a free slot.
   void insert(int place, byte[] key, int reference) {
     insert(place, head(key), reference);
   }
@@ -93,12 +93,12 @@ final class Leaf extends Node {
     references[slot] = reference;
     int shift = 4 * place + 4;
     long before = now & (1L << shift) - 1;
-    // With place 14 nothing is behind, and a shift by 64 shifts by 0.
+    // Shifted in two steps, because at place 14 one shift by 64 would shift by 0.
     long behind = now >>> shift << (shift + 4);
     order = (before | (long) slot << shift | behind) + 1;
   }
 
-  /// The keys from one place up to, not including, another, in a leaf for a smaller range.
+  /// Returns a new leaf with the keys at the positions from `from` up to, not including, `to`.
   Leaf part(Arena arena, int from, int to, int prefix) {
     var part = new Leaf(prefix);
     for (int place = from; place < to; place++) {

@@ -7,11 +7,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The in-memory write buffer of a shard: a B+ tree of keys, each with a chain of versions, newest
-/// first. One writer, any number of readers at the same time, which never wait.
+/// first. It allows one writer and any number of concurrent readers, which never wait.
 ///
-/// A reader that knows a sequence of which it was told after that was written finds all up to it:
-/// what it sees of the tree may be old, but not older than that. Nodes are never taken apart, only
-/// replaced, and the range of a node that a reader still has was divided but never moved.
+/// A reader finds all writes up to any sequence that was published to it after its write. Nodes are
+/// replaced and never taken apart, and the range of a node that a reader still holds may have been
+/// split, but has never moved.
 public final class Memtable {
   private static final int DEPTH_MAX = 12;
   private static final int LEAF_BYTES = 272;
@@ -23,17 +23,17 @@ public final class Memtable {
   private volatile long bytes;
   private long treeBytes = LEAF_BYTES;
 
-  /// Called by the one writer only.
+  /// Adds a put. Only the single writer thread may call this.
   public void put(byte[] key, long sequence, byte[] value) {
     add(key, Entry.put(sequence), value);
   }
 
-  /// Called by the one writer only.
+  /// Adds a put that expires. Only the single writer thread may call this.
   public void put(byte[] key, long sequence, byte[] value, long expiresAtMs) {
     add(key, Entry.expiringPut(sequence), Entry.expiring(expiresAtMs, value));
   }
 
-  /// Called by the one writer only.
+  /// Adds a tombstone. Only the single writer thread may call this.
   public void delete(byte[] key, long sequence) {
     add(key, Entry.delete(sequence), NOTHING);
   }
@@ -64,8 +64,8 @@ public final class Memtable {
     bytes = arena.bytes() + treeBytes;
   }
 
-  /// In the middle; behind the last key when that is where the new one goes, which leaves full
-  /// leaves behind when keys ascend.
+  /// Splits a full leaf in the middle and inserts the key. A key that sorts last gets a new leaf of
+  /// its own instead, so that ascending inserts leave full leaves.
   private void split(Leaf leaf, int depth, int place, byte[] key, int reference) {
     int at = place == Leaf.SLOTS ? Leaf.SLOTS : (Leaf.SLOTS + 1) / 2;
     byte[] first = at == Leaf.SLOTS ? key : arena.key(leaf.reference(leaf.order(), at));
@@ -84,7 +84,7 @@ public final class Memtable {
     install(depth, left, separator, right);
   }
 
-  /// Puts two nodes in the place of the one at this depth of the path.
+  /// Replaces the node at this depth of the writer's path with its two halves, splitting upwards.
   private void install(int depth, Node left, byte[] separator, Node right) {
     if (depth == 0) {
       root = Inner.over(left, separator, right);
@@ -107,7 +107,7 @@ public final class Memtable {
     }
   }
 
-  /// The first key of the range of the node at this depth of the path.
+  /// Returns the lower key bound of the node at this depth of the writer's path, or null.
   private byte @Nullable [] low(int depth) {
     for (int above = depth - 1; above >= 0; above--) {
       byte[] low = path[above].lowOf(taken[above]);
@@ -130,7 +130,7 @@ public final class Memtable {
 
   /// Looks for the newest version of a key that is not newer than `sequenceMax`, deletes included.
   ///
-  /// @return whether it is there, and then `found` is at it
+  /// @return whether there is one, which `found` then points at
   public boolean get(byte[] key, long sequenceMax, Entry found) {
     Node node = root;
     while (node instanceof Inner inner) {
@@ -142,7 +142,7 @@ public final class Memtable {
     return place >= 0 && visible(leaf.reference(order, place), sequenceMax, found);
   }
 
-  /// Goes down the versions of a key.
+  /// Points `found` at the newest version up to `sequenceMax` in a key's chain. False if none is.
   boolean visible(int newest, long sequenceMax, Entry found) {
     int reference = newest;
     while (reference != Arena.NONE) {
@@ -161,7 +161,7 @@ public final class Memtable {
     return false;
   }
 
-  /// Of each key the newest version that is not newer than `sequenceMax`.
+  /// Returns a cursor over the newest version of each key that is not newer than `sequenceMax`.
   public EntryCursor cursor(Span span, long sequenceMax) {
     return new MemtableCursor(this, arena, span, sequenceMax);
   }
@@ -170,7 +170,7 @@ public final class Memtable {
     return root;
   }
 
-  /// Of records and tree, roughly; 0 before the first.
+  /// Returns the estimated memory of the records and the tree, or 0 before the first write.
   public long bytes() {
     return bytes;
   }

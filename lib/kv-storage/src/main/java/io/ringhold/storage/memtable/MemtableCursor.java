@@ -84,7 +84,7 @@ final class MemtableCursor extends EntryCursor {
     return false;
   }
 
-  /// The leaf whose range has the key.
+  /// Moves the cursor to the leaf whose range contains the key.
   private void enter(byte[] key) {
     low = null;
     high = null;
@@ -96,7 +96,7 @@ final class MemtableCursor extends EntryCursor {
     order = leaf.order();
   }
 
-  /// The leaf whose range has the keys right before this one, or the last one; behind its end.
+  /// Moves past the end of the leaf for the keys just below `key`, or of the last leaf if null.
   private void enterBefore(byte @Nullable [] key) {
     low = null;
     high = null;

@@ -14,7 +14,7 @@ abstract sealed class Node permits Inner, Leaf {
     this.prefix = prefix;
   }
 
-  /// What all keys from `low` up to, not including, `high` have in common; null is no bound.
+  /// Returns the length of the prefix that all keys between two bounds share; 0 if a bound is null.
   static int sharedBy(byte @Nullable [] low, byte @Nullable [] high) {
     if (low == null || high == null) {
       return 0;

@@ -35,10 +35,9 @@ final class Block {
   private final int offsets;
   private final int rows;
 
-  /// Of the bytes before `end`.
+  /// Validates and wraps the block in the bytes before `end`.
   ///
-  /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when these are not the bytes
-  ///   of a block
+  /// @throws IllegalArgumentException or [IndexOutOfBoundsException] if they are not a valid block
   Block(byte[] bytes, int end) {
     this.bytes = bytes;
     count = count(bytes);
@@ -64,7 +63,7 @@ final class Block {
     return bytes.length;
   }
 
-  /// Whether it has a key, and then `found` is at it.
+  /// Returns whether the block has the key, and if so points `found` at its entry.
   boolean get(byte[] key, long hash, Entry found) {
     int index = find(key, hash);
     if (index >= 0) {
@@ -73,9 +72,7 @@ final class Block {
     return index >= 0;
   }
 
-  /// The entry with a key, or -1.
-  ///
-  /// @param hash of the key
+  /// Returns the index of the entry with this key, or -1. `hash` is the [Keys#hash] of the key.
   int find(byte[] key, long hash) {
     if (comparePrefix(key) != 0) {
       return -1;
@@ -84,7 +81,7 @@ final class Block {
     long pattern = (hash >>> 56) * LOW_BITS;
     for (int at = 0; at < count; at += Long.BYTES) {
       long differences = LittleEndian.getLong(bytes, tags + at) ^ pattern;
-      // Each byte that is 0 leaves its highest bit, and now and then another one above it.
+      // Sets the top bit of each zero byte, and sometimes of a higher byte, so hits are verified.
       long candidates = differences - LOW_BITS & ~differences & HIGH_BITS;
       while (candidates != 0) {
         int index = at + (Long.numberOfTrailingZeros(candidates) >>> 3);
@@ -97,7 +94,7 @@ final class Block {
     return -1;
   }
 
-  /// The number of entries before a key.
+  /// Returns the number of entries whose keys are less than `key`.
   int lowerBound(byte[] key) {
     int byPrefix = comparePrefix(key);
     if (byPrefix != 0) {
@@ -121,7 +118,7 @@ final class Block {
     return low;
   }
 
-  /// 0 when the key begins with the prefix; else how keys with the prefix compare to it.
+  /// Returns 0 if the key begins with the block's prefix, else how the block's keys compare to it.
   private int comparePrefix(byte[] key) {
     int end = HEADER_BYTES + prefixLength;
     int differ =
@@ -134,13 +131,13 @@ final class Block {
         : Byte.compareUnsigned(bytes[HEADER_BYTES + differ], key[differ]);
   }
 
-  /// How an entry compares to a key with the same prefix and the same head.
+  /// Compares the key of an entry with `key`, which must have the same prefix and the same head.
   private int compareSuffix(int index, byte[] key) {
     long suffix = varint(row(index) + Long.BYTES);
     int length = (int) suffix;
     int keyLength = key.length - prefixLength;
     if (length < Long.BYTES || keyLength < Long.BYTES) {
-      // The shorter one was filled up with zeros, which the other one has.
+      // The heads match only with zero padding, so the shorter key is a prefix of the longer.
       return Integer.compare(length, keyLength);
     }
     int tail = next(varint(next(suffix)));
@@ -148,7 +145,7 @@ final class Block {
         bytes, tail, tail + length - Long.BYTES, key, prefixLength + Long.BYTES, key.length);
   }
 
-  /// Puts `into` at an entry whose key the caller has.
+  /// Points `into` at an entry, using the caller's `key` instead of decoding the stored one.
   void read(int index, byte[] key, Entry into) {
     int row = row(index);
     long suffix = varint(row + Long.BYTES);
@@ -157,7 +154,7 @@ final class Block {
     into.at(tag(row), key, 0, key.length, bytes, valueAt, (int) value);
   }
 
-  /// Puts `into` at an entry; its key is put together in `buffer`.
+  /// Points `into` at an entry, whose key is assembled in `buffer`.
   void read(int index, KeyBuffer buffer, Entry into) {
     int row = row(index);
     long suffix = varint(row + Long.BYTES);
@@ -197,12 +194,12 @@ final class Block {
     return entry.copyOfKey();
   }
 
-  /// Of the row that begins there.
+  /// Returns the packed sequence and kind of the row that begins at this offset.
   long tag(int row) {
     return LittleEndian.getLong(bytes, row);
   }
 
-  /// Of a key with the prefix.
+  /// Returns the eight bytes of a key that follow the block's prefix, packed by [Keys#head].
   private long headOf(byte[] key) {
     return Keys.head(key, prefixLength, key.length);
   }
@@ -222,7 +219,7 @@ final class Block {
             : LittleEndian.getShort(bytes, offsets + Short.BYTES * index));
   }
 
-  /// A number in its low half, and in its high half where the next thing begins.
+  /// Decodes a varint. The result has the value in its low 32 bits and the next offset in the high.
   long varint(int at) {
     return varint(bytes, at);
   }

@@ -10,7 +10,7 @@ final class BlockBuilder {
   private static final int COUNT_MAX = 0xffff;
   private static final int PREFIX_MAX = 0xffff;
 
-  /// Beside its key and value: tag, head, offset, sequence and lengths.
+  /// The estimated overhead of an entry in a block: tag, head, offset, sequence and lengths.
   private static final int ROW_BYTES = 1 + Long.BYTES + Short.BYTES + Long.BYTES + 2;
 
   private final boolean tagged;
@@ -55,7 +55,7 @@ final class BlockBuilder {
     count++;
   }
 
-  /// Roughly what [#finish] will have.
+  /// Returns the estimated size of the block that [#finish] would write.
   int bytes() {
     return keys.length() + values.length() + count * ROW_BYTES;
   }
@@ -80,7 +80,7 @@ final class BlockBuilder {
     return index == 0 ? 0 : valueEnds[index - 1];
   }
 
-  /// Writes the block without its trailer. The builder is empty again.
+  /// Writes the block without its trailer, and resets the builder.
   void finish(ByteWriter out) {
     int prefix = prefix();
     int[] offsets = new int[count];
@@ -124,7 +124,7 @@ final class BlockBuilder {
     count = 0;
   }
 
-  /// What the first key and the last one share, all between them share.
+  /// Returns the length of the prefix that all keys share, which is that of the first and the last.
   private int prefix() {
     int last = keyFrom(count - 1);
     int differ =

@@ -7,11 +7,10 @@ import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Checked blocks of all shards, and pages of their indexes and filters, bounded in bytes, by
-/// S3-FIFO (Yang and others 2023): new ones pass through a small queue, and only those that are
-/// asked for again, there or soon after they have left, get into the large one. So a scan of
-/// everything pushes out nothing that is used. Pages stay longer than blocks: see
-/// [CacheSlots#afterUse].
+/// The cache of verified blocks, index pages and filter pages of all shards, bounded in bytes. It
+/// evicts by S3-FIFO (Yang and others 2023): new entries pass through a small queue, and reach the
+/// large one only if they are read again, there or soon after eviction. So a full scan evicts
+/// nothing that is in use. Pages stay longer than blocks: see [CacheSlots#afterUse].
 public final class BlockCache {
   private static final int SMALL_SHARE = 10;
   private static final int USES_TO_STAY = 2;
@@ -34,7 +33,7 @@ public final class BlockCache {
     return smallBytes + largeBytes;
   }
 
-  /// Of data blocks, as the misses are.
+  /// Returns the number of cache hits. Hits and misses count data blocks only.
   public long hits() {
     return hits.sum();
   }
@@ -51,7 +50,7 @@ public final class BlockCache {
     misses.increment();
   }
 
-  /// A block that would push out a quarter of the others is not worth them.
+  /// Whether an entry is small enough to be cached: at most a quarter of the cache's capacity.
   boolean wants(Cached cached) {
     return cached.bytes() <= bytesMax / 4;
   }
@@ -66,20 +65,20 @@ public final class BlockCache {
     }
   }
 
-  /// Whether blocks can come without pushing out others.
+  /// Whether blocks can be added without evicting others.
   synchronized boolean hasRoom() {
     return smallBytes + largeBytes < bytesMax / 16 * 15;
   }
 
-  /// Adds one that is known to be asked for.
+  /// Adds an entry that is known to be in demand straight to the large queue.
   synchronized void addUsed(Cached cached) {
     large.add(cached);
     largeBytes += cached.bytes();
     shrink();
   }
 
-  /// So many bytes have left with their table. They are swept out of the queues by the sixteenth of
-  /// the cache, because that looks at every block.
+  /// Records that a closed table has removed this many bytes. Their entries are swept out of the
+  /// queues only once they add up to 1/16 of the cache, because a sweep visits every block.
   synchronized void dropped(long bytes) {
     droppedBytes += bytes;
     if (droppedBytes > bytesMax / 16) {

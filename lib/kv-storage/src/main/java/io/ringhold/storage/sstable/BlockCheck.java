@@ -22,7 +22,7 @@ final class BlockCheck {
     this.end = end;
   }
 
-  /// @param rows where the first row is
+  /// Validates all rows of the block. `rows` is the offset of the first row.
   void run(int rows) {
     int at = rows;
     for (int i = 0; i < block.count(); i++) {

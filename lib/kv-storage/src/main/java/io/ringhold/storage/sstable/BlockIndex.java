@@ -22,9 +22,9 @@ final class BlockIndex extends CacheSlots<IndexPage> {
   private final PageReader heads;
   private final PageReader rows;
 
-  /// Of the checked bytes before `end`. It keeps none of them.
+  /// Builds the index from the verified bytes before `end`, without keeping a reference to them.
   ///
-  /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when they are no index
+  /// @throws IllegalArgumentException or [IndexOutOfBoundsException] if they are not a valid index
   BlockIndex(PartReader parts, Footer footer, byte[] bytes, int end, BlockCache cache) {
     super(cache, parts.id(), footer.indexAt(), Math.ceilDiv(Block.count(bytes), IndexPage.BLOCKS));
     var whole = new Block(bytes, end);
@@ -45,7 +45,7 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     rows = new PageReader(parts, at, bytes, pages, i -> whole.row(i * IndexPage.BLOCKS), end);
   }
 
-  /// The blocks lie side by side, from the beginning of the file to the end of the data.
+  /// Checks that the indexed blocks cover the file's data section in order and without gaps.
   private static void checkPlaces(Block whole, long dataBytes) {
     var place = new Entry();
     var noKey = new byte[0];
@@ -75,7 +75,7 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     return pageKeys.count();
   }
 
-  /// The page with the block in which a key is or would be.
+  /// Returns the number of the index page for the block that would hold the key.
   int pageOf(byte[] key) {
     return pageKeys.floor(key);
   }
@@ -94,10 +94,10 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     return page.bytes();
   }
 
-  /// Checks nothing: these bytes were checked as a part of the whole index.
+  /// Decodes an index page without validation, because the whole index was validated at opening.
   private IndexPage decode(int number, byte[] headBytes, byte[] rowBytes) {
     int count = headBytes.length / Long.BYTES;
-    // A row is longer than a head and a tail.
+    // The suffixes fit, because each row is longer than its head and tail together.
     var suffixes = new byte[rowBytes.length];
     var starts = new int[count + 1];
     var offsets = new long[count + 1];
@@ -117,7 +117,7 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     return new IndexPage(number, prefix, used, starts, offsets, cache, table);
   }
 
-  /// Takes its pages and their blocks out of the cache, see [CacheSlots#clear].
+  /// Removes the index pages and their blocks from the cache, and returns their size.
   @Override
   long clear() {
     long bytes = 0;

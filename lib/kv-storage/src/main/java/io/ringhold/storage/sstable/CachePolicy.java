@@ -2,10 +2,10 @@ package io.ringhold.storage.sstable;
 
 /// Says whether a read fills the block cache, and whether it counts as a use.
 enum CachePolicy {
-  /// A get or a scan: it counts as a use, and what is missing comes in on trial.
+  /// For gets and scans: a hit counts as a use, and a miss is added to the cache's small queue.
   ASKED,
-  /// For whoever reads everything once: the cache stays as it is.
+  /// For a single pass over a table, as in a compaction: the read does not change the cache.
   ONCE,
-  /// Ahead of readers who are known to ask for it: it comes in without a trial.
+  /// For cache warming: the block is known to be in demand, so it goes straight to the large queue.
   AHEAD
 }

@@ -7,20 +7,20 @@ import org.jspecify.annotations.Nullable;
 /// Holds the [BlockCache] entries of neighbouring blocks or pages in an array, by their number, so
 /// that a lookup is one array read.
 ///
-/// Each object on the way of a get costs it a miss in the processor's cache. So owners extend this,
-/// and the slots hold the values themselves.
+/// Each indirection costs a get a miss in the processor's cache. So owners extend this class, and
+/// the slots hold the values themselves.
 abstract class CacheSlots<T> {
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
   private static final int USES_MAX = 3;
 
-  /// What a value costs beside its bytes.
+  /// The estimated memory that a cache entry takes in addition to its bytes.
   private static final int OVERHEAD_BYTES = 120;
 
   private final BlockCache cache;
   private final long identity;
   private final @Nullable Object[] slots;
 
-  /// Counts the readers of each, up to [#USES_MAX], roughly.
+  /// The approximate number of uses of each slot, capped at [#USES_MAX].
   private final byte[] uses;
 
   /// A block or page in the cache. It is replaced in its slot by null when it leaves.
@@ -61,7 +61,7 @@ abstract class CacheSlots<T> {
     }
   }
 
-  /// @param at where the first of them begins in the table's file
+  /// @param at the offset in the table's file of the first block or page
   CacheSlots(BlockCache cache, TableId table, long at, int count) {
     this.cache = cache;
     identity = (table.high() ^ table.low()) + at;
@@ -81,19 +81,19 @@ abstract class CacheSlots<T> {
   }
 
   final void used(int number) {
-    // Read before written: the line is shared by all readers.
+    // Write only if the count changes, because all readers share this cache line.
     if (uses[number] < USES_MAX) {
       uses[number] = afterUse(uses[number]);
     }
   }
 
-  /// One use of a page counts as many. A page that is missed costs reads besides that of the block,
-  /// and takes little room.
+  /// Returns a slot's use count after one more use. For a page that is the maximum at once, because
+  /// a page is small and a miss costs extra reads.
   byte afterUse(byte before) {
     return USES_MAX;
   }
 
-  /// Without being counted as a reader.
+  /// Returns the cached value of a slot, or null, without counting a use.
   @Nullable T peek(int number) {
     return get(number, CachePolicy.ONCE);
   }
@@ -111,9 +111,7 @@ abstract class CacheSlots<T> {
     }
   }
 
-  /// The table is closed.
-  ///
-  /// @return the bytes for [BlockCache#dropped]
+  /// Empties all slots when the table closes, and returns their size for [BlockCache#dropped].
   long clear() {
     long bytes = 0;
     for (int number = 0; number < slots.length; number++) {

@@ -11,7 +11,7 @@ public final class CacheWarmer implements Closeable {
   private final Table table;
   private final BlockCache cache;
 
-  /// Blocks that are not in the cache yet, where readers had one.
+  /// The blocks that replace cached ones, but for which the cache had no room during [#prepare].
   private final BitSet wanted = new BitSet();
 
   public CacheWarmer(Table table, BlockCache cache) {
@@ -24,7 +24,7 @@ public final class CacheWarmer implements Closeable {
     return table;
   }
 
-  /// Takes what is free of the cache, as long as the tables in whose place it will be are read.
+  /// Finds the new table's blocks whose keys are cached from `before`, and loads those that fit.
   public void prepare(List<Table> before) throws IOException {
     var opened = table.opened();
     for (int number = 0; number < opened.index().pages(); number++) {
@@ -46,7 +46,7 @@ public final class CacheWarmer implements Closeable {
     }
   }
 
-  /// Takes the room that they have left.
+  /// Loads the blocks that [#prepare] had no room for, after the old tables have been replaced.
   public void finish() throws IOException {
     var opened = table.opened();
     for (int block = wanted.nextSetBit(0); block >= 0; block = wanted.nextSetBit(block + 1)) {

@@ -38,7 +38,7 @@ record Footer(TableId id, long dataBytes, long filterBytes, int indexBytes, int 
     return propertiesAt() + propertiesBytes;
   }
 
-  /// Whether the lengths add up; none of them is negative, or too long for an array.
+  /// Whether the lengths of the parts are valid, and add up to the footer's offset `at`.
   private boolean isOf(long at) {
     return dataBytes >= 0
         && dataBytes <= at
@@ -56,7 +56,7 @@ record Footer(TableId id, long dataBytes, long filterBytes, int indexBytes, int 
     return out.seal(id.high(), id.low(), footerAt()).toArray();
   }
 
-  /// @param at where the footer starts in its file
+  /// Decodes and verifies a footer. `at` is the offset at which it starts in its file.
   static Footer read(Path file, byte[] bytes, long at) throws IOException {
     if (LittleEndian.getLong(bytes, 0) != MAGIC) {
       throw new CorruptFileException(file, at, "no table footer");

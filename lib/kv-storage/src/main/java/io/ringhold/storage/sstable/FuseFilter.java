@@ -19,12 +19,12 @@ final class FuseFilter {
   private final Shape shape;
   private final byte[] fingerprints;
 
-  /// The header: it says where the places of a key are.
+  /// The filter's header, from which the three fingerprint positions of a key are computed.
   record Shape(long seed, int segmentLength, int segments) {
-    /// Reads what [FuseFilter#write] wrote, from the bytes before `end`.
+    /// Reads the header of the filter that [FuseFilter#write] wrote to the bytes before `end`.
     ///
-    /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when these are not the bytes
-    ///   of a filter: then some place would lie outside
+    /// @throws IllegalArgumentException or [IndexOutOfBoundsException] if it does not fit their
+    ///     length
     static Shape read(byte[] bytes, int end) {
       int segmentLength = LittleEndian.getInt(bytes, 8);
       int segments = LittleEndian.getInt(bytes, 12);
@@ -58,14 +58,12 @@ final class FuseFilter {
     this.fingerprints = fingerprints;
   }
 
-  /// Roughly what the filter of so many keys takes.
+  /// Returns the estimated size of a filter for this many keys.
   static long bytes(int keys) {
     return HEADER_BYTES + keys * 9L / 8;
   }
 
-  /// Builds the filter of the first `count` hashes.
-  ///
-  /// @return null when it did not work out, which does not happen in practice
+  /// Builds the filter of the first `count` hashes. Returns null if all seeds fail, which is rare.
   static @Nullable FuseFilter of(long[] hashes, int count) {
     long[] distinct = Arrays.copyOf(hashes, count);
     Arrays.sort(distinct);
@@ -91,8 +89,8 @@ final class FuseFilter {
     return null;
   }
 
-  /// Peels off keys that are alone at one of their places, one after the other, and then gives each
-  /// that place, the last one first.
+  /// Computes the fingerprints: peels off keys that are alone at one of their positions, then
+  /// assigns those positions in reverse order. Returns false if some keys cannot be peeled.
   private boolean fill(long[] hashes, int count) {
     int places = fingerprints.length;
     var keysAt = new int[places];

@@ -7,14 +7,14 @@ package io.ringhold.storage.sstable;
 final class IndexPage extends SortedKeys {
   static final int BLOCKS = 64;
 
-  /// The headers of its objects and arrays.
+  /// The estimated memory of the object and array headers of one page.
   private static final int OVERHEAD_BYTES = 220;
 
   final CacheSlots<Block> blocks;
   private final int number;
   private final long[] offsets;
 
-  /// @param suffixes see [SortedKeys]; no block before its own has such a key
+  /// @param suffixes see [SortedKeys]; each key is greater than all keys of the earlier blocks
   /// @param offsets where each block begins in the file, and where the last one ends
   IndexPage(
       int number,

@@ -3,7 +3,7 @@ package io.ringhold.storage.sstable;
 import org.jspecify.annotations.Nullable;
 
 /// A double buffer in which a table cursor assembles its current key, and keeps the previous one.
-/// What a half begins with stays there while its keys come from one block.
+/// The block's prefix is copied into each half only once per block.
 final class KeyBuffer {
   private static final byte[] NONE = new byte[0];
   private static final int SPARE = 16;
@@ -11,12 +11,12 @@ final class KeyBuffer {
   private byte[] halves = NONE;
   private @Nullable Block block;
 
-  /// How many halves do not begin with its prefix yet.
+  /// The number of halves into which the current block's prefix has yet to be copied.
   private int foreign;
 
   private int at;
 
-  /// Makes room for a key of so many bytes that begins with the block's prefix, which is there.
+  /// Switches to the other half, and gives it the block's prefix and room for a key of this size.
   void turn(Block block, int bytes) {
     if (2 * bytes > halves.length) {
       halves = new byte[2 * (bytes + SPARE)];
@@ -37,7 +37,7 @@ final class KeyBuffer {
     return halves;
   }
 
-  /// Where the key begins.
+  /// Returns the offset of the current key in [#bytes].
   int at() {
     return at;
   }

@@ -15,7 +15,7 @@ import java.util.Arrays;
 final class Lz4 {
   private static final int MATCH_MIN = 4;
 
-  /// The format wants the last five bytes to be literals, and no match to begin in the last twelve.
+  /// The format requires five literals at the end, and no match to begin in the last twelve bytes.
   private static final int LITERALS_LAST = 5;
 
   private static final int NO_MATCH_LAST = 12;
@@ -23,7 +23,7 @@ final class Lz4 {
   private static final int HASH_BITS = 12;
   private static final int SKIP_SHIFT = 6;
 
-  /// Up to so many bytes are copied as so many: a call for them would take longer.
+  /// The longest copy that is done by moving a fixed 16 bytes, which is faster than `arraycopy`.
   private static final int SHORT_MAX = 16;
 
   private final int[] places = new int[1 << HASH_BITS];
@@ -43,7 +43,7 @@ final class Lz4 {
     while (at < searchEnd) {
       int word = LittleEndian.getInt(in, at);
       int slot = (word * 0x9e3779b1) >>> (Integer.SIZE - HASH_BITS);
-      // Places are kept from 1 on: 0 is nowhere.
+      // Positions are stored plus one, so that 0 means an empty slot.
       int before = places[slot] - 1;
       places[slot] = at + 1;
       if (before < 0 || at - before > DISTANCE_MAX || LittleEndian.getInt(in, before) != word) {
@@ -79,7 +79,7 @@ final class Lz4 {
     return matched < 0 ? end - at : matched;
   }
 
-  /// Literals and a copy.
+  /// Writes one LZ4 sequence of literals and a match. Returns false if it may not fit the output.
   private boolean sequence(byte[] in, int from, int literals, int distance, int matched) {
     if (length + 8L + literals + literals / 255 + matched / 255 > limit) {
       return false;
@@ -116,10 +116,9 @@ final class Lz4 {
     }
   }
 
-  /// Decompresses what [#compress] made.
+  /// Decompresses what [#compress] made, to fill the whole of `into`.
   ///
-  /// @param into is filled
-  /// @return false when the bytes are not what a compression to so many bytes could have made
+  /// @return false if the input is malformed, or does not have exactly that many bytes
   static boolean decompress(byte[] in, int from, int end, byte[] into) {
     int at = from;
     int filled = 0;
@@ -175,8 +174,8 @@ final class Lz4 {
     return false;
   }
 
-  /// Between places that do not overlap. A few bytes are copied together with some behind them,
-  /// where nothing is yet.
+  /// Copies between ranges that do not overlap. A short copy may overwrite up to 16 bytes, whose
+  /// surplus lands in output that is not filled yet.
   private static void copy(byte[] from, int first, byte[] into, int at, int length) {
     if (length <= SHORT_MAX && first <= from.length - SHORT_MAX && at <= into.length - SHORT_MAX) {
       LittleEndian.putLong(into, at, LittleEndian.getLong(from, first));
@@ -186,7 +185,7 @@ final class Lz4 {
     }
   }
 
-  /// What is copied overlaps with where it goes, so it repeats.
+  /// Copies a match that overlaps its own output, and so repeats the last `distance` bytes.
   private static void repeat(byte[] into, int from, int distance, int length) {
     int end = from + length;
     if (distance == 1) {

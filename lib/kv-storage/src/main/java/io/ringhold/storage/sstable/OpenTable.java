@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads keys and blocks from an open SSTable file. Opening checks its filter and index as a whole;
 /// from then on they are read in pages, through the cache.
 final class OpenTable implements Closeable {
-  /// After this many, a get expects its key, and reads no pages of the filter before its block.
+  /// After this many uncached gets in a row found their key, a get skips uncached filter pages.
   private static final int FOUND_IN_A_ROW_MAX = 4;
 
   private final PartReader parts;
@@ -40,7 +40,7 @@ final class OpenTable implements Closeable {
     this.cache = cache;
   }
 
-  /// Opens a table and checks that it is the one the manifest speaks of.
+  /// Opens a table, and checks that its size, id and properties match the manifest's `info`.
   static OpenTable open(FileSystem files, Path path, TableInfo info, BlockCache cache)
       throws IOException {
     var file = files.open(path);
@@ -52,7 +52,7 @@ final class OpenTable implements Closeable {
     }
   }
 
-  /// What a table says of itself.
+  /// Reads a table's metadata from the file itself, without a manifest. Its number is given as 0.
   static TableInfo describe(FileSystem files, Path path) throws IOException {
     try (var file = files.open(path)) {
       long footerAt = file.size() - Footer.BYTES;
@@ -117,15 +117,13 @@ final class OpenTable implements Closeable {
     return filter == null ? PagedFilter.Answer.MAYBE : filter.askCache(hash);
   }
 
-  /// See [Table#get].
-  ///
-  /// @param answer of [#askCache]
+  /// Looks for a key as [Table#get] does. `answer` is what [#askCache] returned for its hash.
   boolean get(byte[] key, long hash, PagedFilter.Answer answer, Entry found) throws IOException {
     int number = index.pageOf(key);
     if (filter == null || answer != PagedFilter.Answer.NOT_CACHED) {
       return getFromBlock(number, key, hash, found);
     }
-    // A hot key would else need three pages of the filter beside its block.
+    // Try the cached block first, or a hot key would also need three pages of the filter.
     if (getIfCached(number, key, hash, found)) {
       return true;
     }
@@ -194,7 +192,7 @@ final class OpenTable implements Closeable {
     return block;
   }
 
-  /// Whether a key belongs there. If the ends of each block do, the table is sorted as a whole.
+  /// Whether the index maps the key to this block. If so for all blocks' ends, the table is sorted.
   private boolean isAt(IndexPage page, int slot, byte[] key) {
     return info.covers(key) && index.pageOf(key) == page.number() && page.floor(key) == slot;
   }

@@ -6,16 +6,16 @@ import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 
 /// Reads single pages of an SSTable's index or filter, which has only one checksum in the file.
-/// Each page gets its own, in memory, from bytes that have just passed that of the whole.
+/// Each page gets its own checksum in memory, computed just after the whole part was verified.
 final class PageReader {
   private final PartReader parts;
   private final long partAt;
   private final int[] starts;
   private final int[] checksums;
 
-  /// @param checked the part, as it is in the file
-  /// @param start where a page begins in it
-  /// @param end where the last one ends
+  /// @param checked the verified bytes of the whole index or filter
+  /// @param start maps a page number to its offset in those bytes
+  /// @param end the offset at which the last page ends
   PageReader(
       PartReader parts, long partAt, byte[] checked, int count, IntUnaryOperator start, int end) {
     this.parts = parts;

@@ -17,7 +17,7 @@ final class PagedFilter extends CacheSlots<byte[]> {
   private final FuseFilter.Shape shape;
   private final PageReader pages;
 
-  /// Of the part at `at`, whose checked bytes are those before `end`. It keeps none of them.
+  /// Builds the filter at file offset `at` from its verified bytes before `end`, and keeps none.
   PagedFilter(PartReader parts, long at, byte[] bytes, int end, BlockCache cache) {
     super(cache, parts.id(), at, count(end));
     shape = FuseFilter.Shape.read(bytes, end);
@@ -30,7 +30,7 @@ final class PagedFilter extends CacheSlots<byte[]> {
     return Math.ceilDiv(end - FuseFilter.HEADER_BYTES, PAGE_BYTES);
   }
 
-  /// @param hash of a key, any 64 bits that are well mixed
+  /// Tests the hash of a key against the filter without I/O, using only the cached pages.
   Answer askCache(long hash) {
     long mixed = shape.mixed(hash);
     int first = shape.place(mixed, 0);
@@ -49,7 +49,7 @@ final class PagedFilter extends CacheSlots<byte[]> {
     return matches(mixed, combined) ? Answer.MAYBE : Answer.NO;
   }
 
-  /// Reads the pages that [#askCache] has missed.
+  /// Whether the table may have the key with this hash. Reads the filter pages that are not cached.
   boolean mayContain(long hash) throws IOException {
     long mixed = shape.mixed(hash);
     return matches(

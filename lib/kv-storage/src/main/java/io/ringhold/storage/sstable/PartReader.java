@@ -20,16 +20,16 @@ record PartReader(Path path, ReadFile file, TableId id) {
   static final int LZ4 = 1;
   private static final int TRAILER_BYTES = 9;
 
-  /// No byte of LZ4 stands for more.
+  /// The most output bytes that one byte of LZ4 can produce.
   private static final int EXPANSION_MAX = 255;
 
-  /// Makes something of raw bytes: of those before `end`.
+  /// Decodes the verified, uncompressed bytes of a part, which are those before `end`.
   interface Decoder<T> {
     T decode(byte[] bytes, int end);
   }
 
-  /// What a decoder makes of the part at a place; it throws [IndexOutOfBoundsException] or
-  /// [IllegalArgumentException] when that is nothing.
+  /// Reads, verifies, decompresses and decodes a part. An [IndexOutOfBoundsException] or
+  /// [IllegalArgumentException] from the decoder is reported as a corrupt file.
   <T> T read(long offset, int length, Decoder<T> decoder) throws IOException {
     if (length < TRAILER_BYTES) {
       throw new CorruptFileException(path, offset, "a part of " + length + " bytes");
@@ -55,13 +55,13 @@ record PartReader(Path path, ReadFile file, TableId id) {
     }
   }
 
-  /// The same for a part whose pieces are read again later, so that it must not be compressed.
+  /// Reads a part like [#read], but rejects a compressed one, as its pages are read singly later.
   <T> T readRaw(long offset, int length, Decoder<T> decoder) throws IOException {
     return read(
         offset,
         length,
         (bytes, end) -> {
-          // What was decompressed has no trailer.
+          // Only decompressed bytes have no trailer after `end`.
           if (end == bytes.length) {
             throw new IllegalArgumentException("a compressed index or filter");
           }
@@ -79,7 +79,7 @@ record PartReader(Path path, ReadFile file, TableId id) {
     throw new IllegalArgumentException("no LZ4 of " + rawLength + " bytes");
   }
 
-  /// @throws CorruptFileException when the file ends before
+  /// Reads exactly `length` bytes, and throws [CorruptFileException] if the file ends before that.
   static byte[] readWhole(Path path, ReadFile file, long offset, int length) throws IOException {
     try {
       return file.read(offset, length);

@@ -8,7 +8,7 @@ import java.util.List;
 /// Ascending keys, searched by the eight bytes behind what all of them share. So keys with long
 /// prefixes are told apart by numbers that lie side by side, and a search touches few cache lines.
 sealed class SortedKeys permits IndexPage {
-  /// Heads in a cache line.
+  /// The number of 8-byte heads in one cache line of the processor.
   private static final int LINE = 8;
 
   private static final int FEW = 8 * LINE;
@@ -17,10 +17,10 @@ sealed class SortedKeys permits IndexPage {
   private final byte[] suffixes;
   private final int[] starts;
 
-  /// The prefix, and what all suffixes begin with.
+  /// The bytes that all keys begin with: the prefix, and what all suffixes have in common.
   private final byte[] shared;
 
-  /// Often all of it is in the head, and then a search need not fetch the array.
+  /// The first eight bytes of `shared`. Often that is all, and a search need not fetch the array.
   private final long sharedHead;
 
   private final int sharedLength;
@@ -47,7 +47,7 @@ sealed class SortedKeys permits IndexPage {
     }
   }
 
-  /// @param prefix that all keys begin with
+  /// Creates the set from ascending keys that all begin with `prefix`.
   static SortedKeys of(byte[] prefix, List<byte[]> keys) {
     var suffixes = new ByteWriter();
     var starts = new int[keys.size() + 1];
@@ -73,7 +73,7 @@ sealed class SortedKeys permits IndexPage {
     return key;
   }
 
-  /// The last one that is not behind `key`; the first one when all are.
+  /// Returns the index of the last key that is at most `key`, or 0 if all keys are greater.
   int floor(byte[] key) {
     int byShared = compareShared(key);
     if (byShared != 0) {
@@ -120,7 +120,7 @@ sealed class SortedKeys permits IndexPage {
     return low - 1;
   }
 
-  /// 0 when the key begins with what all share.
+  /// Compares the shared prefix with the start of `key`, and returns 0 if the key begins with it.
   private int compareShared(byte[] key) {
     int length = sharedLength;
     if (length < Long.BYTES && length <= key.length) {

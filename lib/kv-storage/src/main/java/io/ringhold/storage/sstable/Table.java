@@ -34,7 +34,7 @@ public final class Table {
     this.cache = cache;
   }
 
-  /// A table by its file alone, whatever its name is, as it describes itself.
+  /// Returns the table in a file of any name, with metadata from the file instead of a manifest.
   public static Table of(FileSystem files, Path file) throws IOException {
     var directory = new TableDirectory(files, file.resolveSibling(""));
     return new Table(directory, OpenTable.describe(files, file), file, new BlockCache(0));
@@ -50,12 +50,12 @@ public final class Table {
 
   /// Looks for a key, deletes included.
   ///
-  /// @param hash of the key, [Keys#hash]
-  /// @return whether it is there, and then `found` is at it
-  /// @throws TableGoneException when the caller did not hold the table and it has been deleted
+  /// @param hash the [Keys#hash] of the key
+  /// @return whether the table has the key, whose entry `found` then points at
+  /// @throws TableGoneException when the caller did not retain the table and it has been deleted
   public boolean get(byte[] key, long hash, Entry found) throws IOException {
     var table = open;
-    // First, because it is quicker than comparing keys and mostly says no.
+    // Ask the filter first, because that is faster than comparing keys and mostly says no.
     var answer = table == null ? PagedFilter.Answer.NOT_CACHED : table.askCache(hash);
     if (answer == PagedFilter.Answer.NO || !info.covers(key)) {
       return false;
@@ -71,8 +71,8 @@ public final class Table {
     return new TableCursor(opened(), CachePolicy.ASKED, span);
   }
 
-  /// For a compaction: it reads everything once and must not push the readers' blocks out of the
-  /// cache.
+  /// Returns a cursor that does not fill the block cache, so that a compaction evicts no hot
+  /// blocks.
   public EntryCursor cursorPastCache(Span span) throws IOException {
     return new TableCursor(opened(), CachePolicy.ONCE, span);
   }
@@ -83,7 +83,7 @@ public final class Table {
     return table != null && info.covers(key) && table.isCached(key);
   }
 
-  /// Reads all of the file again, from its footer to its last block.
+  /// Reads the whole file from disk, bypassing the cache, and verifies it.
   ///
   /// @throws CorruptFileException when something in it is not what was written
   public void check() throws IOException {
@@ -97,7 +97,7 @@ public final class Table {
     }
   }
 
-  /// Whether the last version that listed it has been released.
+  /// Whether the last version that listed this table has been released.
   public boolean isGone() {
     return gone;
   }
@@ -112,7 +112,7 @@ public final class Table {
     }
   }
 
-  /// A durable edit no longer lists this table: the last holder deletes the file.
+  /// Marks the table as removed by a durable edit, so that the last release deletes its file.
   public void becomeObsolete() {
     obsolete = true;
   }

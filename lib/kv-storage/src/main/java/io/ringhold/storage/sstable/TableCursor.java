@@ -15,7 +15,7 @@ final class TableCursor extends EntryCursor {
   private int number;
   private @Nullable Block block;
 
-  /// The entry that comes next.
+  /// The index within the current block of the entry to return next.
   private int index;
 
   TableCursor(OpenTable table, CachePolicy policy, Span span) throws IOException {

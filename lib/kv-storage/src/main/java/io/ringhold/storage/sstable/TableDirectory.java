@@ -17,7 +17,7 @@ public final class TableDirectory {
     this.path = path;
   }
 
-  /// The shard closes. When this returns, nothing is deleted any more.
+  /// Marks the shard as closed. After this returns, no table file is deleted through this object.
   public synchronized void leave() {
     left = true;
   }

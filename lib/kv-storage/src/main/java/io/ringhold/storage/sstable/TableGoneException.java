@@ -3,8 +3,8 @@ package io.ringhold.storage.sstable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A table was closed, and perhaps deleted, under a reader that did not hold it: it has to look
-/// again, elsewhere.
+/// Thrown to a reader that had not retained a table when it was closed. It must retry on a new
+/// view.
 public final class TableGoneException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -40,7 +40,7 @@ public record TableInfo(long number, TableId id, long bytes, TableProperties pro
         && Arrays.compareUnsigned(key, lastKey()) <= 0;
   }
 
-  /// Whether its first and its last key are among those. They are samples of what is in it.
+  /// Whether `keys` accepts the table's first and last key, which serve as samples of its contents.
   public boolean endsIn(Predicate<Entry> keys) {
     return keys.test(entry(firstKey())) && keys.test(entry(lastKey()));
   }
@@ -64,7 +64,6 @@ public record TableInfo(long number, TableId id, long bytes, TableProperties pro
     properties.writeTo(out);
   }
 
-  /// Reads what [#writeTo] wrote.
   public static TableInfo read(ByteReader from) {
     return new TableInfo(
         from.u64(), new TableId(from.u64(), from.u64()), from.u64(), TableProperties.read(from));

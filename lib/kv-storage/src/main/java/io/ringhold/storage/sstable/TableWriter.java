@@ -17,14 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class TableWriter implements Closeable {
   private static final int WRITE_BYTES_MIN = 256 << 10;
 
-  /// What is dead leaves its level within a week, though nothing else is written there.
+  /// How long a dead entry may stay in a table before the table is compacted for that reason alone.
   private static final long DEAD_MS_MAX = Duration.ofDays(7).toMillis();
 
-  /// So many deletes in a row are those of a range: they hide much, and every scan of it reads
-  /// them.
+  /// The number of consecutive tombstones that count as a deleted range, which slows down scans.
   private static final int TOMBSTONE_RUN_MAX = 1_000;
 
-  /// After so many blocks in a row that did not compress, only one in so many is tried.
+  /// After this many blocks in a row did not compress, only one block in this many is tried.
   private static final int TRY_EVERY = 16;
 
   private final FileSystem files;
@@ -38,12 +37,12 @@ public final class TableWriter implements Closeable {
   private final BlockBuilder index = new BlockBuilder(false);
   private final BlockBuilder block = new BlockBuilder(true);
 
-  /// What is not in the file yet, and its neighbour before it is compressed.
+  /// The encoded bytes that have not been written to the file yet.
   private final ByteWriter pending = new ByteWriter();
 
   private final ByteWriter scratch = new ByteWriter();
 
-  /// Of all parts, in the file or not.
+  /// The total size of the finished parts, including those that are still buffered.
   private long written;
 
   private int rawInARow;
@@ -58,7 +57,7 @@ public final class TableWriter implements Closeable {
   private long sequenceMax;
   private byte @Nullable [] first;
 
-  /// A key that no earlier block has, and none before it in this one.
+  /// The index key of the current block: above all keys of earlier blocks, and at most its first.
   private byte[] blockFrom = new byte[0];
 
   private byte[] last = new byte[0];
@@ -82,7 +81,7 @@ public final class TableWriter implements Closeable {
     this.blockBytesMin = blockBytesMin;
   }
 
-  /// Takes the entry that a cursor is at.
+  /// Adds an entry, whose key must be greater than all keys added before.
   public void add(Entry entry) throws IOException {
     if (first == null) {
       first = entry.copyOfKey();
@@ -98,7 +97,7 @@ public final class TableWriter implements Closeable {
     }
   }
 
-  /// The shortest key behind `before` that is not behind that of the entry.
+  /// Returns the shortest prefix of the entry's key that is greater than `before`.
   private static byte[] shortestBetween(byte[] before, Entry entry) {
     byte[] key = entry.copyOfKey();
     int differ = Arrays.mismatch(before, key);
@@ -107,21 +106,21 @@ public final class TableWriter implements Closeable {
     return Arrays.copyOf(key, differ + 1);
   }
 
-  /// Bytes of the file if it ended here, roughly. Blocks can compress to less than their place in
-  /// the index takes, which is read as a whole when the table is opened.
+  /// Returns the estimated size of the file if it ended here. That includes the index, which can be
+  /// larger than the compressed blocks, and is read as a whole when the table is opened.
   public long bytes() {
     return written + block.bytes() + index.bytes() + FuseFilter.bytes(entries);
   }
 
-  /// Whether the index cannot count another block: then nothing can be added any more.
+  /// Whether the index has its maximum number of blocks, so that no more entries can be added.
   public boolean isFull() {
     return index.isFull();
   }
 
-  /// Ends the file, makes its bytes durable, and opens it once as readers will: what it is written
-  /// from is deleted soon. Its name is not durable before the directory is synced.
+  /// Completes and syncs the file, and checks that it opens, because its source is deleted soon.
+  /// Its name is not durable before the directory is synced.
   ///
-  /// @param nowMs what is dead in it has been so since then at the earliest
+  /// @param nowMs the time from which the age of the tombstones is counted
   public TableInfo finish(long nowMs) throws IOException {
     if (first == null) {
       throw new IllegalStateException("a table without entries");
@@ -184,7 +183,8 @@ public final class TableWriter implements Closeable {
     sequenceMax = Math.max(sequenceMax, entry.sequence());
   }
 
-  /// When half of it or a whole range is dead, or some of it has been for long.
+  /// Returns when half of the entries will be dead, or the first one will have been for a week.
+  /// Returns 0 if a range of keys is deleted.
   private long mergeAtMs(long nowMs) {
     int expired = (entries + 1) / 2 - tombstones;
     if (expired <= 0 || hasDeletedRange) {
@@ -204,13 +204,13 @@ public final class TableWriter implements Closeable {
     index.add(blockFrom, new ByteWriter().u64(at).u32(length).toArray());
   }
 
-  /// A try that fails costs as much as all other work on a block. So values that are compressed or
-  /// encrypted already are only sampled.
+  /// Whether to try compressing the current block. A failed try costs as much as all other work on
+  /// a block, so values that are compressed or encrypted already are only sampled.
   private boolean isWorthATry() {
     return compress && (rawInARow++ < TRY_EVERY || rawInARow % TRY_EVERY == 0);
   }
 
-  /// As it is when compression saves less than an eighth: then reading it is quicker.
+  /// Appends the block and returns its length. It stays raw if LZ4 saves less than an eighth.
   private int appendCompressed() throws IOException {
     scratch.clear();
     block.finish(scratch);
@@ -238,7 +238,7 @@ public final class TableWriter implements Closeable {
     return end(from, PartReader.RAW, part.length());
   }
 
-  /// Ends the part that begins there; it goes to the file together with its neighbours.
+  /// Adds the trailer to the buffered part that begins at `from`, and returns the part's length.
   private int end(int from, int codec, int raw) throws IOException {
     pending.u8(codec).u32(raw).seal(id.high(), id.low(), written, from);
     int length = pending.length() - from;

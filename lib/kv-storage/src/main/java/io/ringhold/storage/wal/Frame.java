@@ -12,13 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// checksum u32 | length of entries u32 | first sequence u64 | synced u64 | count u32 | entries | zeros
 /// ```
 ///
-/// filled up to a multiple of 8. The checksum is of what is behind it, seeded by the log, the
-/// segment's number and the frame's offset: what an earlier use of the file left behind is no
-/// frame.
+/// It is padded to a multiple of 8. The checksum covers the rest of the frame, and is seeded by the
+/// log id, segment number and offset, so that leftovers in a recycled file are never valid frames.
 ///
 /// @param at its offset in the segment
-/// @param synced up to this offset the segment was durable when the frame was written, and all
-///   segments before it were; 0 when not even those
+/// @param synced the offset up to which the segment was durable when the frame was written; 0 if an
+///     earlier segment was not fully durable then
 /// @param count the number of entries, each with a sequence of its own
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public record Frame(long at, long firstSequence, long synced, int count, byte[] entries) {
@@ -29,7 +28,7 @@ public record Frame(long at, long firstSequence, long synced, int count, byte[] 
     return firstSequence + count - 1;
   }
 
-  /// Whether its entries can follow those up to a sequence.
+  /// Whether the frame's sequences are valid and all come after `sequence`.
   boolean isBehind(long sequence) {
     return count >= 0 && firstSequence > sequence && lastSequence() >= sequence;
   }
@@ -49,7 +48,7 @@ public record Frame(long at, long firstSequence, long synced, int count, byte[] 
     out.u64(0).u64(0).u64(0).u32(0);
   }
 
-  /// Fills in the header, and the zeros behind the entries.
+  /// Fills in the header of a frame whose entries are written, and pads the frame with zeros.
   static void finish(
       ByteWriter out,
       LogId log,
@@ -72,8 +71,7 @@ public record Frame(long at, long firstSequence, long synced, int count, byte[] 
         bytes, 0, Checksum.of(log.high(), log.low() + segment, at, bytes, Integer.BYTES, checked));
   }
 
-  /// @param bytes the whole segment
-  /// @return null when there is none at this place
+  /// Returns the frame at offset `at` of a segment's bytes, or null if no valid frame begins there.
   static @Nullable Frame read(byte[] bytes, int at, LogId log, long segment) {
     if (bytes.length - at < HEADER_BYTES) {
       return null;

@@ -10,22 +10,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Replays all segments of a write-ahead log, in order, up to a torn tail.
 ///
-/// Segments whose writes nobody wanted to be durable may lose their ends in a power cut while later
-/// ones keep theirs. What is behind the first hole is no part of the log; when any of it says that
-/// what is missing had been durable, that is damage.
+/// In a power cut, an unsynced segment may lose its end while later segments keep theirs.
+/// Everything after the first gap is dropped. If a later frame or header says that the missing part
+/// had been durable, the log is corrupt.
 public final class LogReader {
-  /// Takes what a log holds.
   public interface Replay {
     void frame(Path segment, Frame frame) throws IOException;
   }
 
-  /// A segment that is read.
-  ///
-  /// @param end where its frames end
+  /// A segment that has been replayed. `end` is the offset at which its frames end.
   record Read(SegmentHeader header, Path path, long end, long lastSequence) {}
 
-  /// @param durable how many of the segments are known to be on the disk to their end
-  /// @param behind the files of segments that were never begun, or are behind a torn tail
+  /// @param durable how many of the first segments are known to be fully durable
+  /// @param behind the files of segments that were never begun, or that follow a torn tail
   record Contents(List<Read> segments, int durable, List<Path> behind) {}
 
   private final SegmentFiles segments;
@@ -41,7 +38,7 @@ public final class LogReader {
     this.replay = replay;
   }
 
-  /// @throws CorruptFileException when something that was durable cannot be read
+  /// Replays a log without changing it. Throws [CorruptFileException] if durable data is lost.
   public static void read(FileSystem files, Path directory, Replay replay) throws IOException {
     var _ = contents(new SegmentFiles(files, directory), replay);
   }
@@ -78,7 +75,7 @@ public final class LogReader {
     return SegmentReader.open(segments.files(), segments.path(number));
   }
 
-  /// @param next of the segment that follows; null when there is none
+  /// Replays one segment. `next` is the header of the following segment, or null if there is none.
   private void replay(SegmentReader segment, SegmentHeader header, @Nullable SegmentHeader next)
       throws IOException {
     var begun = next != null && next.number() == header.number() + 1 ? next : null;
@@ -99,7 +96,7 @@ public final class LogReader {
       durable = read.size();
     }
     boolean closed = begun == null && SegmentReader.isClosed(frames);
-    // That last frame says that all others are durable, which it is perhaps not itself.
+    // The closing frame proves that the others are durable. It may not be so itself: leave it out.
     read.add(new Read(header, segment.path(), closed ? frames.getLast().at() : end, lastSequence));
     if (closed || (begun != null && begun.durableOfBefore() >= end)) {
       durable = read.size();

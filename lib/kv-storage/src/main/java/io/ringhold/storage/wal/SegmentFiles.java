@@ -14,7 +14,7 @@ record SegmentFiles(FileSystem files, Path directory) {
   private static final Pattern NAME = Pattern.compile("([0-9]{12})\\.wal");
   private static final Pattern SPARE = Pattern.compile("[0-9]{12}\\.spare");
 
-  /// As many as are released at once when a memtable has been written, and a few more.
+  /// The most released segments kept for reuse: a few more than one flush releases.
   private static final int SPARES_MAX = 4;
 
   private static final String UNFINISHED = "unfinished.wal";
@@ -23,7 +23,7 @@ record SegmentFiles(FileSystem files, Path directory) {
     return directory.resolve(String.format(Locale.ROOT, "%012d.wal", number));
   }
 
-  /// Ascending.
+  /// Returns the numbers of the segment files, in ascending order.
   List<Long> numbers() throws IOException {
     return files.list(directory).stream()
         .map(NAME::matcher)
@@ -32,8 +32,8 @@ record SegmentFiles(FileSystem files, Path directory) {
         .toList();
   }
 
-  /// Makes the file of a number, durable in its directory. What it holds are zeros or what an
-  /// earlier segment left.
+  /// Creates a segment file and makes its name durable. It recycles a spare segment, with its old
+  /// contents, or else fills a new file with zeros.
   void create(long number, long bytes) throws IOException {
     var spare = spare(bytes);
     if (spare != null) {
@@ -42,7 +42,7 @@ record SegmentFiles(FileSystem files, Path directory) {
       // Under another name, so that a file that a full disk cut short is never taken for a segment.
       var unfinished = directory.resolve(UNFINISHED);
       files.delete(unfinished);
-      // A vain attempt would take the last free blocks from all other files on the disk.
+      // A failing attempt would take the last free blocks from all other files on the disk.
       if (files.usableBytes(directory) < bytes) {
         throw new NoSpaceException("no room for a log segment of %d bytes".formatted(bytes));
       }
@@ -52,7 +52,7 @@ record SegmentFiles(FileSystem files, Path directory) {
     files.syncDirectory(directory);
   }
 
-  /// Nobody needs what it holds any more: one of the usual size is kept to be written over.
+  /// Releases an obsolete segment: keeps it as a spare if it has the usual size, else deletes it.
   void release(long number, long usualBytes) throws IOException {
     if (size(path(number)) == usualBytes) {
       files.rename(
@@ -64,7 +64,7 @@ record SegmentFiles(FileSystem files, Path directory) {
     if (spares.size() > SPARES_MAX) {
       files.delete(spares.getFirst());
     }
-    // Or a crash might leave this one without those that followed it.
+    // Without the sync, a crash could bring this segment back without those that followed it.
     files.syncDirectory(directory);
   }
 
@@ -83,7 +83,7 @@ record SegmentFiles(FileSystem files, Path directory) {
     return null;
   }
 
-  /// The oldest first.
+  /// Returns the released segment files that are kept for reuse, oldest first.
   private List<Path> spares() throws IOException {
     return files.list(directory).stream()
         .filter(name -> SPARE.matcher(name).matches())

@@ -15,10 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// 32 number u64 | 40 end of the segment before u64 | 48 its durable part u64 | 56 zero u32 | 60 checksum u32
 /// ```
 ///
-/// @param endOfBefore where the frames of the segment before end; what is behind was never
-///   acknowledged
-/// @param durableOfBefore up to where that one was durable when this one was begun; 0 when not even
-///   all of those before it were
+/// @param endOfBefore where the previous segment's frames end; nothing later was acknowledged
+/// @param durableOfBefore the offset up to which the previous segment was durable when this one was
+///     begun; 0 if a still earlier segment was not fully durable
 record SegmentHeader(LogId log, long number, long endOfBefore, long durableOfBefore) {
   static final int BYTES = 64;
   static final int FORMAT_VERSION = 2;
@@ -33,7 +32,7 @@ record SegmentHeader(LogId log, long number, long endOfBefore, long durableOfBef
     return out.seal(log.high(), log.low() + number, 0).toArray();
   }
 
-  /// @return null when there is no whole header
+  /// Decodes a segment's header, or returns null if its magic number or checksum is wrong.
   static @Nullable SegmentHeader read(Path file, byte[] bytes) throws IOException {
     if (LittleEndian.getLong(bytes, 0) != MAGIC) {
       return null;

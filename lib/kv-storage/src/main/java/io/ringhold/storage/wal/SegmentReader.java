@@ -37,10 +37,9 @@ final class SegmentReader {
     return header;
   }
 
-  /// Whether this file was given this number and has not got its header yet, so nothing was written
-  /// behind it.
+  /// Whether the file was created for this segment number, but has neither its header nor frames.
   ///
-  /// @param before the header of the segment before; null when this is the first one
+  /// @param before the header of the previous segment; null if this is the first
   boolean hasNotBegun(long number, @Nullable SegmentHeader before) throws IOException {
     if (header != null && header.number() == number) {
       return false;
@@ -64,10 +63,10 @@ final class SegmentReader {
     return true;
   }
 
-  /// The header.
+  /// Returns the segment's header, after checking that it follows that of the previous segment.
   ///
-  /// @param before that of the segment before; null when this is the first one
-  /// @throws CorruptFileException when it does not follow that one
+  /// @param before the header of the previous segment; null if this is the first
+  /// @throws CorruptFileException if the header is missing, or has the wrong number or log id
   SegmentHeader begun(long number, @Nullable SegmentHeader before) throws IOException {
     var begun = begun();
     if (begun.number() != number) {
@@ -89,7 +88,7 @@ final class SegmentReader {
     return header;
   }
 
-  /// The frames that begin before `limit`, up to the first one that cannot be read.
+  /// Returns the frames that begin before `limit`, up to the first one that cannot be read.
   List<Frame> frames(long limit) throws IOException {
     var begun = begun();
     var frames = new ArrayList<Frame>();
@@ -109,17 +108,17 @@ final class SegmentReader {
     return frames.isEmpty() ? SegmentHeader.BYTES : frames.getLast().end();
   }
 
-  /// Whether the last frame is the one that a log gets when it is closed.
+  /// Whether the last frame is the empty end mark that a clean close of the log writes.
   static boolean isClosed(List<Frame> frames) {
     return !frames.isEmpty()
         && frames.getLast().count() == 0
         && frames.getLast().synced() == frames.getLast().at();
   }
 
-  /// Accepts what cannot be read at `end` as a torn tail.
+  /// Checks that the unreadable bytes at `end` are a torn tail, which was never durable.
   ///
-  /// @param durable up to here the segment was durable when the next one was begun
-  /// @throws CorruptFileException when it was durable
+  /// @param durable the offset up to which the segment was durable when the next one was begun
+  /// @throws CorruptFileException if a later frame or `durable` shows that the bytes were durable
   void checkTail(long end, long durable) throws IOException {
     var witness = frameSyncedBehind(end, end);
     if (witness != null) {
@@ -132,12 +131,12 @@ final class SegmentReader {
     }
   }
 
-  /// Whether there was a sync between its header and one of its frames.
+  /// Whether any frame of this segment was written while all earlier segments were durable.
   boolean hasFrameBehindSync() throws IOException {
     return frameSyncedBehind(SegmentHeader.BYTES, 0) != null;
   }
 
-  /// The first frame at `from` or later that says that its segment was durable to behind `at`.
+  /// Returns the first frame from `from` on that says the segment was durable past `at`, or null.
   private @Nullable Frame frameSyncedBehind(long from, long at) throws IOException {
     var begun = begun();
     var frame = firstFrameBehind((int) from, begun.log(), begun.number());
@@ -149,7 +148,7 @@ final class SegmentReader {
 
   private @Nullable Frame firstFrameBehind(int from, LogId log, long number) {
     for (int at = from; at <= bytes.length - Frame.HEADER_BYTES; at += Frame.ALIGNMENT) {
-      // Most of a file that was written once is zeros behind its end.
+      // Skip zeros quickly: they fill the unused rest of a file that was never recycled.
       if (LittleEndian.getLong(bytes, at) != 0) {
         var frame = Frame.read(bytes, at, log, number);
         if (frame != null) {

@@ -13,24 +13,23 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Appends frames to segment files of a fixed size that were filled with zeros before: a sync of
-/// such a file is quicker than that of one that grows. For one thread at a time.
+/// Appends frames to segment files of a fixed size that were filled with zeros before, because a
+/// file that does not grow syncs faster. It is not thread-safe.
 ///
-/// After an error of a write or a sync nobody knows what the disk holds: the log refuses everything
-/// and has to be opened anew. A full disk is no such error, because it is met only between two
-/// segments.
+/// After a failed write or sync the contents of the disk are unknown, so the log refuses everything
+/// until it is reopened. A full disk is no such error, because it is met only between two segments.
 public final class WriteAheadLog implements Closeable {
-  /// Adds the entries of a frame to what is there already.
+  /// Appends the entries of a frame to the buffer, which has room for the header already.
   public interface Entries {
     void writeTo(ByteWriter out);
   }
 
-  /// A segment that nothing is written to any more.
+  /// A finished segment, to which nothing is written any more.
   private record Whole(long number, long lastSequence) {}
 
   private record Unsynced(long number, AppendFile file) {}
 
-  /// Larger frames leave no array behind.
+  /// The largest frame whose buffer is kept for the next frame.
   private static final int FRAME_BYTES_KEPT = 2 << 20;
 
   private final SegmentFiles segments;
@@ -38,7 +37,7 @@ public final class WriteAheadLog implements Closeable {
   private final LogId log;
   private final Deque<Whole> whole = new ArrayDeque<>();
 
-  /// The last ones of the whole segments.
+  /// The finished segments that are not fully synced yet, oldest first.
   private final Deque<Unsynced> unsynced = new ArrayDeque<>();
 
   private ByteWriter frame = new ByteWriter();
@@ -47,7 +46,7 @@ public final class WriteAheadLog implements Closeable {
   private long room;
   private long written;
 
-  /// Of the open segment; 0 when one before it is not.
+  /// The offset up to which the open segment is durable; 0 while an earlier segment is unsynced.
   private long synced;
 
   private long lastSequence;
@@ -103,9 +102,9 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// A killed process left it to the operating system, which a power cut may still stop. A sync
-  /// alone would not do: when one has failed before, the system may show bytes and call them clean
-  /// that are not on the disk. So they are written once more, to where they are.
+  /// Makes a segment durable that a killed process may have left in the page cache. It rewrites the
+  /// bytes in place, because after an earlier failed sync the system may treat pages as clean that
+  /// are not on the disk, and a new sync would skip them.
   private static void makeDurable(FileSystem files, Path segment, int end) throws IOException {
     byte[] bytes;
     try (var opened = files.open(segment)) {
@@ -114,11 +113,11 @@ public final class WriteAheadLog implements Closeable {
     files.writeOver(segment, bytes).close();
   }
 
-  /// Adds a frame; it is durable after the next [#sync].
+  /// Appends a frame, which is durable after the next [#sync].
   ///
-  /// @param firstSequence one more than the last one of the frame before
+  /// @param firstSequence one more than the last sequence of the previous frame
   /// @throws NoSpaceException when there is no room for another segment: then nothing was written,
-  ///   and a later try may succeed
+  ///     and a later try may succeed
   public void append(long firstSequence, int count, Entries entries) throws IOException {
     Frame.begin(frame);
     entries.writeTo(frame);
@@ -147,7 +146,7 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// Everything up to this sequence is in tables.
+  /// Releases the finished segments that end at or before this sequence, which must be in tables.
   public void release(long sequence) throws IOException {
     while (!whole.isEmpty() && whole.getFirst().lastSequence() <= sequence) {
       long released = whole.getFirst().number();
@@ -159,7 +158,7 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// Deletes the released segments that were kept to be written over.
+  /// Deletes the released segments that were kept for reuse.
   public void deleteSpares() throws IOException {
     segments.deleteSpares();
   }
@@ -171,7 +170,7 @@ public final class WriteAheadLog implements Closeable {
     long bytes = Math.max(segmentBytes, SegmentHeader.BYTES + frameBytes);
     segments.create(number + 1, bytes);
     var header = new SegmentHeader(log, number + 1, written, synced);
-    // Until all of this is done: a log that is between two segments must not be closed as a whole.
+    // Stays set until the switch is complete, so that a log between two segments gets no end mark.
     failed = true;
     var before = open;
     open = begun(segments.path(number + 1), header);
@@ -217,7 +216,7 @@ public final class WriteAheadLog implements Closeable {
     return new IOException("the write-ahead log has failed before");
   }
 
-  /// Not for want of room, whatever the disk says: the zeros had taken it.
+  /// Marks the log as failed. The result never means a full disk, as segments are preallocated.
   private IOException failed(Throwable e) {
     failed = true;
     return new IOException("the write-ahead log has failed: " + e.getMessage(), e);

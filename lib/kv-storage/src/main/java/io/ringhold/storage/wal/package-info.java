@@ -1,4 +1,4 @@
-/// The write-ahead log of a store that has no other: what was promised, until it is in tables.
+/// The write-ahead log of a standalone store, which keeps its writes until they are in tables.
 @NullMarked
 package io.ringhold.storage.wal;
 
