@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// Fetches what one other replica has, round after round, by descending where the Merkle trees
 /// differ. After a round this replica has everything that the other had when the round began.
 final class AntiEntropyPull {
-  /// With one at a time, a round would take a round trip for each of thousands of leaves.
+  /// The most requests in flight. One at a time would cost a round trip for each differing leaf.
   private static final int REQUESTS_AT_ONCE = 32;
 
-  /// Limits the bytes under way, because the requests of clients share the connection.
+  /// The limit on the bytes in flight, because the requests of clients share the connection.
   private static final long BYTES_AT_ONCE = 256 << 10;
 
   /// A round that had no room for a key is repeated only after this many steps, or when there is
@@ -34,7 +34,7 @@ final class AntiEntropyPull {
   /// The estimated size of the next page with its request: that of the largest recent one.
   private long pageBytes = BYTES_AT_ONCE;
 
-  /// The last key of this round for which there was no room. With one, the round is not complete.
+  /// The last key that this round skipped for lack of room. While set, the round is incomplete.
   private @Nullable Skipped skipped;
 
   private int stepsToWait;
@@ -50,7 +50,7 @@ final class AntiEntropyPull {
     this.contents = contents;
   }
 
-  /// What the peer said at the beginning of the last complete round.
+  /// Returns the peer's status from the start of the last complete round, or null before the first.
   Reply.@Nullable Status completed() {
     return completed;
   }
@@ -63,7 +63,7 @@ final class AntiEntropyPull {
     hasNewRound = false;
   }
 
-  /// Begins a round, or repeats the requests that have failed. Each reply leads to the next ones.
+  /// Begins a round, or repeats the failed requests of the current one. Replies trigger the rest.
   void step() {
     hasFailed = false;
     if (awaited == 0 && differences.isEmpty()) {
@@ -79,7 +79,7 @@ final class AntiEntropyPull {
     }
   }
 
-  /// A page of an old epoch is as dangerous as a request of one.
+  /// Ignores all further replies, because data from an old epoch must not be merged.
   void stop() {
     isStopped = true;
   }

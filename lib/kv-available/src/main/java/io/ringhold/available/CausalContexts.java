@@ -18,7 +18,7 @@ public final class CausalContexts {
   private static final String HMAC = "HmacSHA256";
   private static final int SIGNATURE_BYTES = 16;
 
-  /// It has hashed the secret. It is only cloned, so threads can share it.
+  /// An HMAC that is initialized with the secret. It is only cloned, so threads can share it.
   private final Mac keyed;
 
   /// @param secret random, made with the keyspace, and the same on all nodes
@@ -40,7 +40,7 @@ public final class CausalContexts {
         .array();
   }
 
-  /// Empty unless the context was sealed for this key of this keyspace.
+  /// Returns the version vector in a context, or empty unless signed for this key and keyspace.
   public Optional<VersionVector> open(Bytes key, byte[] context) {
     if (context.length < SIGNATURE_BYTES) {
       return Optional.empty();

@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 
 /// A client's write to one key of an AVAILABLE keyspace, such as a put or an increment.
 public sealed interface Change {
-  /// What the client had read, from [CausalContexts#open].
+  /// Returns the versions that the client had read before this write, from [CausalContexts#open].
   default VersionVector context() {
     return VersionVector.EMPTY;
   }
@@ -23,12 +23,12 @@ public sealed interface Change {
   /// writes, so this may do that too.
   record Restore(Bytes value) implements Change {}
 
-  /// Whether it only takes values away.
+  /// Whether the change is a delete or a remove, which adds no value.
   default boolean removes() {
     return this instanceof Delete || this instanceof Remove;
   }
 
-  /// Of its value or element.
+  /// Returns the size of the change's value or element, or 0 if it has none.
   default int bytes() {
     return switch (this) {
       case Put(var value, _) -> value.length();

@@ -19,7 +19,7 @@ import java.util.function.IntUnaryOperator;
 public final class Gossip {
   public static final int TICK_MS = 250;
 
-  /// With 30 % of all messages lost, two probes in a million fail.
+  /// The ticks until an unanswered probe fails. At 30 % message loss, two in a million fail.
   private static final int PROBE_TICKS = 7;
 
   private static final int RELAYS = 5;
@@ -76,7 +76,7 @@ public final class Gossip {
     probes.keySet().retainAll(others.keySet());
   }
 
-  /// A stranger counts as alive.
+  /// Returns what this node believes about a member. An unknown name counts as alive.
   public State state(String name) {
     if (!(others.get(name) instanceof Member member) || !member.rumour.suspected()) {
       return State.ALIVE;

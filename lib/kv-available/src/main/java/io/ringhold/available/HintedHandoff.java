@@ -36,7 +36,7 @@ public final class HintedHandoff {
     return bytes;
   }
 
-  /// How many were given up: for lack of room, for their age, or with their epoch.
+  /// Returns the number of hints dropped for lack of room, for their age, or after a new epoch.
   public long dropped() {
     return dropped;
   }
@@ -52,7 +52,7 @@ public final class HintedHandoff {
   }
 
   void handOff(ReplicaSetClient group, long nowMs) {
-    // The distance, so that a clock that was put back does not keep hints for ever.
+    // The absolute difference, so that a clock that was put back does not keep hints for ever.
     Predicate<Hint> stale =
         hint -> hint.epoch() < group.set().epoch() || Math.abs(nowMs - hint.writtenMs()) > ageMaxMs;
     waiting.forEach((replica, queue) -> {
@@ -68,7 +68,7 @@ public final class HintedHandoff {
     waiting.values().removeIf(Deque::isEmpty);
   }
 
-  /// One at a time, so that a replica is not flooded when it comes back.
+  /// Sends a replica its hints one at a time, so that it is not flooded when it comes back.
   private void deliver(ReplicaTransport peers, Actor replica, Deque<Hint> queue) {
     if (queue.peek() instanceof Hint hint && beingAsked.add(replica)) {
       peers.ask(

@@ -24,17 +24,17 @@ final class MerkleTree {
     hashes = new long[firstLeaf + leaves];
   }
 
-  /// By the low bits of the hash: the high ones chose the shard, and are alike for all its keys.
+  /// Returns a key's leaf, from the low bits of its hash, because the high bits choose the shard.
   int leafOf(Bytes key) {
     return (int) Murmur3.hash64(key.array(), 0, key.length()) & (leaves - 1);
   }
 
-  /// The number of the leaf that a node is; negative for an inner node.
+  /// Returns the leaf number of a node, or a negative number for an inner node.
   int leafAt(int node) {
     return node - firstLeaf;
   }
 
-  /// Adds a digest, or takes it out again.
+  /// XORs a digest into a leaf and its ancestors, which adds the digest or removes it again.
   void toggle(int leaf, long digest) {
     for (int node = firstLeaf + leaf; node > 0; node = (node - 1) / FAN_OUT) {
       hashes[node] ^= digest;
@@ -55,7 +55,7 @@ final class MerkleTree {
     return Arrays.stream(hashes, first, first + FAN_OUT).boxed().toList();
   }
 
-  /// Shows each child of a node that has another hash in their tree, with that hash.
+  /// Visits each child of a node whose hash differs from the peer's, and passes the peer's hash.
   void forEachDiffering(int node, List<Long> theirs, BiConsumer<Integer, Long> visitor) {
     int first = FAN_OUT * node + 1;
     IntStream.range(first, first + FAN_OUT)

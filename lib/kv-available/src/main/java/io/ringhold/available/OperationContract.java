@@ -78,7 +78,7 @@ public enum OperationContract {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /// The whole contract as a table.
+  /// Returns the whole contract as a Markdown table.
   public static String markdown() {
     var table = new StringBuilder("| verb | STRONG | AVAILABLE |\n|---|---|---|\n");
     for (var verb : values()) {

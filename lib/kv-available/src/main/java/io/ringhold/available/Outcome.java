@@ -2,7 +2,7 @@ package io.ringhold.available;
 
 /// The result of a quorum read or write, as the [QuorumCoordinator] reports it to the client.
 public sealed interface Outcome {
-  /// @param siblings after a write, too: its context covers concurrent values, so they are shown
+  /// @param siblings the key's values, also after a write, because the new context covers them all
   record Done(Siblings siblings) implements Outcome {}
 
   /// Nothing was changed, and nothing will be.

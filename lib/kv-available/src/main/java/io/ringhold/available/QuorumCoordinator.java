@@ -25,13 +25,13 @@ public final class QuorumCoordinator {
     new QuorumRead(group, key, quorums.r(), () -> repairs++, then).begin();
   }
 
-  /// Answers with keys in the order of the range, or empty if fewer than R replicas answer. A scan
-  /// repairs nothing.
+  /// Reads one page of a scan in the range's order. The result is empty if fewer than R replicas
+  /// answer. A scan does no read repair.
   public void scan(Request.GetRange page, Quorums quorums, Consumer<Optional<Reply.Page>> then) {
     new QuorumScan(group, page, quorums.r(), then).begin();
   }
 
-  /// How many times a read has found a replica behind, and sent it what it lacked.
+  /// Returns how many read repairs this coordinator has sent to stale replicas.
   public long repairs() {
     return repairs;
   }

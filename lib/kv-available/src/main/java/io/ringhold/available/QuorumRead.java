@@ -17,7 +17,7 @@ final class QuorumRead {
   private final Runnable onRepair;
   private final Consumer<Outcome> then;
 
-  /// Of the replicas whose siblings are in `merged`.
+  /// The digest of each replica whose siblings are in `merged`, and that counts for the quorum.
   private final Map<Actor, Long> counted = new TreeMap<>();
 
   /// Digests that match none of the values which have arrived.
@@ -67,7 +67,7 @@ final class QuorumRead {
       if (unmatched.get(replica) instanceof Reply.Digest(long hash, var vector)
           && byDigest.get(hash) instanceof List<Sibling> same) {
         unmatched.remove(replica);
-        // With its own vector: that tells "deleted and collected" from "never heard of it".
+        // Use the replica's own vector, which tells a collected delete from a write it never got.
         count(replica, hash, new Siblings(vector, same));
       }
     }

@@ -28,7 +28,7 @@ final class QuorumWrite {
   private final Consumer<Outcome> then;
   private final Deque<Actor> untried;
 
-  /// With their tickets.
+  /// The replicas that answered that they are catching up, each with the ticket that it gave.
   private final SequencedMap<Actor, Long> catchingUp = new LinkedHashMap<>();
 
   private final List<Actor> stored = new ArrayList<>();
@@ -90,7 +90,7 @@ final class QuorumWrite {
         });
   }
 
-  /// Gives the issuer what the others have of the key, and then asks for the dot.
+  /// Copies the other replicas' siblings of the key to the issuer, and then asks it for the dot.
   private void catchUp(Actor issuer, long ticket, Deque<Actor> others) {
     if (others.isEmpty()) {
       issue(issuer, ticket);

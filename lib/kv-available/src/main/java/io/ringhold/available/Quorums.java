@@ -11,7 +11,7 @@ public record Quorums(int n, int r, int w) {
     }
   }
 
-  /// Why these are no quorums; empty if they are.
+  /// Returns an error message if R or W is not between 1 and N, and otherwise empty.
   public static Optional<String> problem(int n, int r, int w) {
     return r < 1 || r > n || w < 1 || w > n
         ? Optional.of(

@@ -10,7 +10,7 @@ import java.util.Comparator;
 public record Range(KeyRange keys, boolean reverse) {
   static final Range ALL = new Range(KeyRange.all(), false);
 
-  /// What is left of it when a key comes next.
+  /// Returns the rest of the range from this key on, inclusive, in the direction of the scan.
   public Range startingAt(Bytes key) {
     return new Range(
         reverse ? new KeyRange(keys.from(), key.next()) : new KeyRange(key, keys.to()), reverse);

@@ -20,7 +20,7 @@ public final class Replica {
               .formatted(SIBLINGS_MAX, KEY_BYTES_MAX),
           "read the key and write with its context, or use more keys");
 
-  /// A key must fit into a message between nodes, which has at most 16 MiB.
+  /// The size limit of a restored key, which must fit into a message between nodes (16 MiB).
   private static final long RESTORED_KEY_BYTES_MAX = 15 << 20;
 
   private static final Refusal TOO_LARGE_TO_RESTORE =
@@ -62,7 +62,7 @@ public final class Replica {
   }
 
   public Reply answer(long epoch, Request request) {
-    // Before all else, so that only one copy of a request can be told "not applied".
+    // Spend the ticket first, so that only one copy of a request can be told "not applied".
     if (request instanceof Request.Issue issue && !tickets.remove(issue.ticket())) {
       return new Reply.Unknown();
     }
@@ -94,13 +94,13 @@ public final class Replica {
     antiEntropy.step();
   }
 
-  /// Whether it has completed a round with every other replica since this last returned true.
+  /// Whether an anti-entropy round with each peer has completed since this last returned true.
   public boolean takeRound() {
     return antiEntropy.takeRound();
   }
 
-  /// True until it has pulled from every other replica once. Till then it cannot know whether its
-  /// disk was set back, and lacks writes of its own.
+  /// Whether the replica has yet to pull from every other replica once. Until then it cannot know
+  /// whether its disk was restored from an older copy, and lacks some of its own writes.
   public boolean isCatchingUp() {
     return contents.isCatchingUp();
   }
@@ -115,22 +115,22 @@ public final class Replica {
     return theirs.live().anyMatch(value -> !known.covers(value.dot()));
   }
 
-  /// Equal on replicas that hold the same writes.
+  /// Returns the Merkle tree's root hash, which is equal on replicas with the same writes.
   public long digest() {
     return contents.tree().root();
   }
 
-  /// From now on it ignores the replies that it waits for.
+  /// Stops anti-entropy, so that the replies to its pending requests are ignored.
   public void stop() {
     antiEntropy.stop();
   }
 
-  /// Whether every member has all writes of earlier epochs, so that a change can be finished.
+  /// Whether every member has all writes of earlier epochs, so that a membership change can finish.
   public boolean isSettled() {
     return antiEntropy.isSettled();
   }
 
-  /// @param set is on disk already: after a restart the replica must not be in an older epoch
+  /// Switches to a newer replica set, which must be on disk so that a restart cannot undo this.
   public void adopt(ReplicaSet set) {
     if (set.epoch() > group.set().epoch()) {
       group = new ReplicaSetClient(group.policy(), withMember(self, set), group.peers());
@@ -168,7 +168,7 @@ public final class Replica {
     return new Reply.State(after);
   }
 
-  /// Merges are never refused, so a key can be over a limit. It must be allowed to shrink.
+  /// Whether a write grows a key above a limit. A key that merges have taken above one may shrink.
   private static boolean growsBeyondLimits(Siblings before, Siblings after) {
     return after.live().count() > Math.max(SIBLINGS_MAX, before.live().count())
         || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes());

@@ -28,10 +28,10 @@ final class ReplicaData {
 
   private static final long KEY_COST_BYTES = 4 << 10;
 
-  /// While a replica is down nothing can be collected, and sweeps must stay short.
+  /// The least cost of a leaf that keeps tombstones, so sweeps stay short while a replica is down.
   private static final long FRUITLESS_LEAF_COST_BYTES = SWEEP_BYTES / 16;
 
-  /// More than one thread can give, so the counter of a life stays behind the clock.
+  /// The dots reserved per millisecond. One thread issues fewer, so the counter trails the clock.
   private static final long DOTS_PER_MS = 1_000;
 
   private final Actor self;
@@ -72,7 +72,7 @@ final class ReplicaData {
     return isCatchingUp;
   }
 
-  /// It has pulled from all others, so it has each of its own writes that any of them had.
+  /// Ends catching up after a pull from all others, and skips the own dots that they have seen.
   void caughtUp(Collection<Reply.Status> others) {
     others.forEach(status -> skipTo(status.seen().listed(self)));
     isCatchingUp = false;
@@ -130,7 +130,7 @@ final class ReplicaData {
     return new Request.GetPage(leaf, from, digests);
   }
 
-  /// It also answers for keys that only the asker has: `seen` may say that they were superseded.
+  /// Returns a leaf's differing keys, even those only the asker has, which `seen` may supersede.
   Reply.Page page(Request.GetPage request) {
     var keys = new TreeSet<>(keys(request.leaf(), request.from()));
     keys.addAll(request.digests().keySet());
@@ -163,7 +163,7 @@ final class ReplicaData {
     return new Reply.Page(keys, bytes[0] < 0 ? keys.pollLastEntry().getKey() : null);
   }
 
-  /// Collects what it may in the next leaves that have tombstones.
+  /// Removes the confirmed tombstones from the next leaves that have any, within a budget of bytes.
   void sweep(Predicate<Dot> confirmed) {
     long cost = 0;
     for (int left = leavesToSweep.cardinality(); left > 0 && cost < SWEEP_BYTES; left--) {
@@ -171,7 +171,7 @@ final class ReplicaData {
     }
   }
 
-  /// Returns its cost, in bytes.
+  /// Removes the confirmed tombstones from the next marked leaf, and returns the cost in bytes.
   private long sweepNextLeaf(Predicate<Dot> confirmed) {
     int next = leavesToSweep.nextSetBit(sweptLeaf + 1);
     sweptLeaf = next >= 0 ? next : leavesToSweep.nextSetBit(0);

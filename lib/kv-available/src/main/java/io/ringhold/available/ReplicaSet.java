@@ -25,7 +25,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return new ReplicaSet(epoch, actors, actors);
   }
 
-  /// Begins a change, or adds stores to the running one.
+  /// Returns a set that begins a move to these stores, or adds stores to the running move.
   public ReplicaSet moveTo(long nextEpoch, Collection<String> stores) {
     var wanted =
         stores.stream().map(store -> actorOn(store).orElse(new Actor(store, nextEpoch))).toList();
@@ -35,12 +35,12 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return next(nextEpoch, from, wanted);
   }
 
-  /// Ends the change, once a replica has said that this epoch [is settled][Replica#isSettled].
+  /// Returns the set that ends the move, once a replica [is settled][Replica#isSettled] in it.
   public ReplicaSet finish(long nextEpoch) {
     return next(nextEpoch, to, to);
   }
 
-  /// Gives up a disk that is lost or damaged, and with it the writes that only it has.
+  /// Returns the set without a lost or damaged disk, giving up the writes that only that disk has.
   public ReplicaSet without(long nextEpoch, String store) {
     Predicate<Actor> stays = actor -> !actor.store().equals(store);
     return next(
@@ -59,7 +59,8 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return members().stream().filter(actor -> actor.store().equals(store)).findFirst();
   }
 
-  /// While N is lowered, more of the old replicas are needed: older writes had the larger quorum.
+  /// Whether the replicas that answered are a quorum of both the old and the new set. While N is
+  /// lowered, more of the old replicas are needed, because older writes had the larger quorum.
   public boolean isQuorum(Collection<Actor> answered, int needed) {
     int ofTheOld = Math.min(from.size(), needed + Math.max(0, from.size() - to.size()));
     return count(to, answered) >= needed && count(from, answered) >= ofTheOld;
@@ -73,7 +74,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return count;
   }
 
-  /// Several steps can share one epoch, if nobody sees the sets in between.
+  /// Returns the next replica set. Steps can share an epoch if nobody sees the sets in between.
   private ReplicaSet next(long nextEpoch, List<Actor> nextFrom, List<Actor> nextTo) {
     if (nextEpoch < epoch) {
       throw new IllegalArgumentException("epoch " + nextEpoch + " does not follow " + epoch);

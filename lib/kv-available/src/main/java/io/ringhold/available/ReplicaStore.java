@@ -10,26 +10,26 @@ import org.jspecify.annotations.Nullable;
 public interface ReplicaStore {
   @Nullable Siblings get(Bytes key);
 
-  /// @param leaf of the Merkle tree; always the same for a key
+  /// Stores a key's siblings, and lists the key under its Merkle tree leaf, which never changes.
   void put(int leaf, Bytes key, Siblings siblings);
 
-  /// For a key that is stored, so that its leaf lists it already.
+  /// Replaces the siblings of a key that is stored already, and so is listed under its leaf.
   void overwrite(Bytes key, Siblings siblings);
 
   void remove(int leaf, Bytes key);
 
-  /// A copy, in ascending order.
+  /// Returns a copy of the keys of a Merkle tree leaf, in ascending order.
   List<Bytes> keys(int leaf);
 
-  /// Shows the keys of a range in its order, until the visitor returns false.
+  /// Visits the keys of a range in its order, until the visitor returns false.
   void scan(Range range, BiPredicate<Bytes, Siblings> visitor);
 
-  /// 0 on a new disk.
+  /// Returns the saved counter of this replica's dots, or 0 on a new disk.
   long counter();
 
   void saveCounter(long counter);
 
-  /// [VersionVector#EMPTY] on a new disk.
+  /// Returns the saved vector of the writes seen for all keys; [VersionVector#EMPTY] on a new disk.
   VersionVector seen();
 
   void saveSeen(VersionVector seen);

@@ -16,9 +16,9 @@ public sealed interface Reply {
 
   record Digest(long hash, VersionVector vector) implements Reply {}
 
-  /// @param counter it has all its own writes up to this one
+  /// @param counter the replica has all its own writes up to this counter
   /// @param seen the writes, to any key, that it has or knows to be superseded
-  /// @param root of its Merkle tree
+  /// @param root the root hash of its Merkle tree
   record Status(long counter, VersionVector seen, long root) implements Reply {}
 
   record Hashes(List<Long> children) implements Reply {}
@@ -26,16 +26,16 @@ public sealed interface Reply {
   /// @param next the key with which the next page begins; null on the last
   record Page(Map<Bytes, Siblings> keys, @Nullable Bytes next) implements Reply {}
 
-  /// Not carried out.
+  /// The request was refused, and was not carried out.
   record Refused(Refusal refusal) implements Reply {}
 
-  /// Not carried out: the asker or the replica must learn the newer [ReplicaSet].
+  /// The request was not carried out, because one side must first learn the newer [ReplicaSet].
   record WrongEpoch(long epoch) implements Reply {}
 
   /// The request may have been carried out, or may yet be.
   record Unknown() implements Reply {}
 
-  /// About what it takes in memory and on the wire.
+  /// Returns the estimated size of the reply in memory and on the wire.
   default long bytes() {
     return 256
         + switch (this) {

@@ -5,37 +5,35 @@ import java.util.Map;
 
 /// An RPC request to an AVAILABLE [Replica]. It may be lost, come late, or come twice.
 public sealed interface Request {
-  /// For a [Reply.Ticket].
-  ///
-  /// @param removes see [Change#removes]
+  /// Asks for a [Reply.Ticket], which allows one [Issue]. `removes` is [Change#removes].
   record Reserve(boolean removes) implements Request {}
 
-  /// Gives a change its dot. It is the only request that must not be carried out twice, so it
-  /// spends a ticket. For a [Reply.State].
+  /// Applies a change under a new dot, and is answered by a [Reply.State]. It is the only request
+  /// that must not be carried out twice, so it spends a ticket.
   record Issue(long ticket, Bytes key, Change change, long nowMs) implements Request {}
 
-  /// A write that has its dot, a hint, or a read repair. For a [Reply.Merged].
+  /// Merges the siblings of a write, hint or read repair into a key. The reply is [Reply.Merged].
   record Merge(Bytes key, Siblings siblings) implements Request {}
 
-  /// For a [Reply.State].
+  /// Asks for the siblings of a key, as a [Reply.State].
   record Get(Bytes key) implements Request {}
 
-  /// For a [Reply.Digest].
+  /// Asks for the hash and version vector of a key's siblings, as a [Reply.Digest].
   record GetDigest(Bytes key) implements Request {}
 
-  /// Begins a round of anti-entropy. For a [Reply.Status].
+  /// Asks for the replica's [Reply.Status], to begin a round of anti-entropy.
   record GetStatus() implements Request {}
 
-  /// For the [Reply.Hashes] of the children of a node of the Merkle tree.
+  /// Asks for the [Reply.Hashes] of the children of a node of the Merkle tree.
   record GetHashes(int node) implements Request {}
 
-  /// For a [Reply.Page] of the keys of a leaf, from one on, whose digests differ from the asker's.
+  /// Asks for a [Reply.Page] of a leaf's keys, starting at `from`, whose digests differ from these.
   record GetPage(int leaf, Bytes from, Map<Bytes, Long> digests) implements Request {}
 
-  /// For a [Reply.Page] with the first keys of a range, deleted ones included.
+  /// Asks for a [Reply.Page] with the first keys of a range, deleted ones included.
   record GetRange(Range range, int keysMax) implements Request {}
 
-  /// About what it takes in memory and on the wire.
+  /// Returns the estimated size of the request in memory and on the wire.
   default long bytes() {
     return 64
         + switch (this) {

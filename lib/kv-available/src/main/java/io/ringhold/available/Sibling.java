@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Sibling {
   Dot dot();
 
-  /// By the coordinator's clock. Only last write wins looks at it.
+  /// Returns the write's time by the coordinator's clock. Only last write wins decides by it.
   long timeMs();
 
   /// A value, an element of a set, or the sum of one actor's increments.

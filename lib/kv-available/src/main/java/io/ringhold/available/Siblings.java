@@ -48,13 +48,13 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return all.stream().filter(Sibling.Value.class::isInstance).map(Sibling.Value.class::cast);
   }
 
-  /// Whether it is a tombstone that says no more than the vector does: all that it removes has
-  /// arrived. Any later write can take its place.
+  /// Whether the sibling is a tombstone that adds nothing to the vector, because all writes that it
+  /// removes have arrived. Any later write can take its place.
   boolean isSpent(Sibling sibling) {
     return sibling instanceof Sibling.Tombstone tombstone && vector.covers(tombstone.observed());
   }
 
-  /// Keeps what both have, and what one has and the other has not heard of.
+  /// Merges two states of a key: keeps the siblings in both, and those that the other has not seen.
   Siblings merge(Siblings other) {
     var kept = new ArrayList<Sibling>();
     for (var mine : all) {
@@ -77,8 +77,8 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return kept.removeIf(gone) ? new Siblings(vector, kept) : this;
   }
 
-  /// A hash of the dots, which name the values; 0 for none. Vectors are left out, because those of
-  /// equal replicas differ.
+  /// Returns a hash of the key and the dots, which identify the values, or 0 without siblings. It
+  /// leaves out the vector, which can differ between replicas with the same data.
   long digest(Bytes key) {
     long hash = all.isEmpty() ? 0 : Murmur3.hash64(key.array(), 0, key.length());
     for (var sibling : all) {
@@ -91,7 +91,7 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return hash;
   }
 
-  /// What it counts for in limits: its payload, and an estimate for each dot.
+  /// Returns the size that counts against limits: the payloads, and an estimate for each dot.
   public long bytes() {
     long bytes = 0;
     for (var sibling : all) {

@@ -24,7 +24,7 @@ public final class SiblingsCodec {
   private static final byte DELETE = 1;
   private static final byte REMOVE = 2;
 
-  /// Joining vectors takes quadratic time.
+  /// The most actors in a decoded vector, limited because joining vectors takes quadratic time.
   private static final int ACTORS_MAX = 1024;
 
   private SiblingsCodec() {}
@@ -43,7 +43,7 @@ public final class SiblingsCodec {
     return out.putInt(checksum(key, out.array(), out.position())).array();
   }
 
-  /// As siblings without any, of the empty key.
+  /// Encodes a vector on its own, in the format of an empty key without siblings.
   public static byte[] encode(VersionVector vector) {
     return encode(Bytes.EMPTY, new Siblings(vector, List.of()));
   }
@@ -52,7 +52,7 @@ public final class SiblingsCodec {
     return decode(Bytes.EMPTY, bytes).vector();
   }
 
-  /// Allocates no more than a small multiple of what it is given.
+  /// Decodes the siblings of a key, allocating at most a small multiple of the input's size.
   ///
   /// @throws IllegalArgumentException when the bytes are damaged, or belong to another key
   public static Siblings decode(Bytes key, byte[] bytes) {

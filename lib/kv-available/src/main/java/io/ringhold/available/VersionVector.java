@@ -53,13 +53,14 @@ public record VersionVector(long epoch, List<Dot> newest) {
     return new VersionVector(Math.max(epoch, other.epoch), joined);
   }
 
-  /// 0 unless the actor is listed.
+  /// Returns the counter that the vector lists for an actor, or 0 if the actor is not listed.
   long listed(Actor actor) {
     long counter = counter(actor);
     return counter == Long.MAX_VALUE ? 0 : Math.max(0, counter);
   }
 
-  /// -1 for an unknown actor: one that is listed with 0 must stay listed, or it would be retired.
+  /// Returns an actor's highest covered counter: [Long#MAX_VALUE] if it has retired, and -1 if it
+  /// is unknown. That is not 0, because an actor listed with 0 must stay listed or it would retire.
   private long counter(Actor actor) {
     for (var dot : newest) {
       if (dot.actor().compareTo(actor) == 0) {

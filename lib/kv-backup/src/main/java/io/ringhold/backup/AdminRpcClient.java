@@ -59,7 +59,7 @@ final class AdminRpcClient implements AutoCloseable {
           Status.Code.UNAUTHENTICATED,
           Status.Code.UNIMPLEMENTED);
 
-  /// No frame is larger than what a connection may have unsent, which is 64 KiB by default.
+  /// Raises a connection's limit of unsent bytes from 64 KiB, because it also caps the frame size.
   private static final WriteBufferWaterMark UNSENT_BYTES =
       new WriteBufferWaterMark(1 << 20, 2 << 20);
 
@@ -79,7 +79,7 @@ final class AdminRpcClient implements AutoCloseable {
     this(options, options.endpoints(), "");
   }
 
-  /// @param addresses of the nodes to ask, in place of the endpoints
+  /// @param addresses the nodes to ask, in place of the endpoints
   /// @param clusterId empty for the cluster that answers [#cluster] first
   AdminRpcClient(KvClientOptions options, Collection<String> addresses, String clusterId) {
     this.options = options;
@@ -96,7 +96,7 @@ final class AdminRpcClient implements AutoCloseable {
         .withInterceptors(new ConnectTimeout(connection(address), options.attemptTimeout()));
   }
 
-  /// For calls that must not block. They need a deadline, because they may wait for a connection.
+  /// Returns a channel for asynchronous calls. They need a deadline, as they may wait to connect.
   Channel channel(String address) {
     var headers = new Metadata();
     headers.put(CLUSTER_ID, clusterId);
@@ -108,7 +108,7 @@ final class AdminRpcClient implements AutoCloseable {
     return channels.computeIfAbsent(address, this::connect);
   }
 
-  /// An older node ignores the header, so a learned address must tell its id before it gets a call.
+  /// Checks that a discovered address is in our cluster, since older nodes ignore the id header.
   private void confirm(String address) {
     if (options.endpoints().contains(address) || confirmed.contains(address)) {
       return;
@@ -177,7 +177,7 @@ final class AdminRpcClient implements AutoCloseable {
     return errorInfo(e).filter(info -> info.getReason().equals("WRONG_CLUSTER")).isPresent();
   }
 
-  /// Empty if the error does not come from a node.
+  /// Returns the error details that a node has attached, or empty if the error is not a node's.
   private static Optional<ErrorInfo> errorInfo(StatusRuntimeException e) {
     try {
       for (Any detail :
@@ -192,7 +192,7 @@ final class AdminRpcClient implements AutoCloseable {
     }
   }
 
-  /// Returns the words of the node, or plain ones in place of those of gRPC and Netty.
+  /// Returns the node's error message, or a plain one in place of a message of gRPC or Netty.
   static String reason(StatusRuntimeException e) {
     String said =
         requireNonNullElse(
@@ -230,7 +230,7 @@ final class AdminRpcClient implements AutoCloseable {
     }
   }
 
-  /// @throws BackupException when a retry would be in vain
+  /// Converts a failed call to an [IOException], or throws [BackupException] if no retry can help.
   static IOException failure(String address, StatusRuntimeException e) {
     String message = "node %s: %s".formatted(address, reason(e));
     if (FINAL.contains(e.getStatus().getCode()) && !asksForRetry(e)) {
@@ -241,7 +241,7 @@ final class AdminRpcClient implements AutoCloseable {
         : new IOException(message, e);
   }
 
-  /// A node does so when the login of a stream has ended. The token file may have a newer one.
+  /// Whether the node asks for a retry, as when a stream's token has expired and may be renewed.
   private static boolean asksForRetry(StatusRuntimeException e) {
     return StatusProto.fromStatusAndTrailers(e.getStatus(), e.getTrailers())
         .getDetailsList()
@@ -264,7 +264,7 @@ final class AdminRpcClient implements AutoCloseable {
     return cluster;
   }
 
-  /// The shards as this node knows them.
+  /// Returns the hash ranges of all shards, as this node knows them.
   static List<ShardArc> arcs(AdminGrpc.AdminBlockingStub node) {
     ClusterMapResponse map =
         KvGrpc.newBlockingStub(node.getChannel())

@@ -20,7 +20,7 @@ import java.util.Map;
 record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Map<Bytes, Integer> fullKeys) {
   private static final int ATTEMPTS = 3;
 
-  /// @param operations of one key: a delete, or a put for each of its values
+  /// Applies the operations of one key: a delete, or a put for each of its values.
   void apply(List<Operation> operations) {
     byte[] key = operations.getFirst().key();
     List<byte[]> values =
@@ -44,8 +44,8 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Map<Bytes, Int
     }
   }
 
-  /// Always writes the values. A read may find a value although only one replica has it, or another
-  /// has deleted it.
+  /// Writes the values of a key even if a read finds them, because only one replica may have a
+  /// value, or another may have deleted it.
   ///
   /// With the context, repeated values do not pile up, and a request that arrives late does not
   /// supersede the values after it.
@@ -72,8 +72,8 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Map<Bytes, Int
     }
   }
 
-  /// Reads all replicas, because only one may have the increment of an interrupted restore. After a
-  /// failure the restore stops: a retry now could overtake the first increment.
+  /// Increments a counter to the wanted value. It reads all replicas, since only one may have the
+  /// increment of an interrupted restore. It does not retry: a retry could overtake the first try.
   private void setCount(byte[] key, long wanted) {
     Siblings now = keys.withQuorums(keyspace.getAvailable().getQuorums().getN(), 0).get(key);
     if (now.values().isEmpty() || now.count() != wanted) {

@@ -40,12 +40,12 @@ public final class Backup {
   private static final Duration PAGE_TIMEOUT_MAX = Duration.ofSeconds(20);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
-  /// The shards record their changes while the checkpoints are made.
+  /// The base time for which shards are asked to keep recording changes during a backup.
   private static final Duration RECORD = Duration.ofSeconds(30);
 
   private static final Duration RECORD_PER_SHARD = Duration.ofSeconds(5);
 
-  /// Otherwise a table that differs from its replica could pass from backup to backup unnoticed.
+  /// How often digests cover all data, so that a bad table is not reused for ever unnoticed.
   private static final Duration WHOLE_DIGESTS_EVERY = Duration.ofDays(7);
 
   private final AdminRpcClient nodes;
@@ -65,8 +65,8 @@ public final class Backup {
             + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt()));
   }
 
-  /// The backup has every write that was answered before this call. For an AVAILABLE keyspace that
-  /// holds only with R + W > N, and only if it is not among [Repository.Summary#leftOut].
+  /// Makes a backup with every write that was acknowledged before this call. For an AVAILABLE
+  /// keyspace that holds only with R + W > N, and if it is not in [Repository.Summary#leftOut].
   public static Repository.Summary create(
       KvClientOptions cluster, Repository repository, BackupRate rate, Consumer<String> progress)
       throws IOException, InterruptedException {
@@ -132,12 +132,12 @@ public final class Backup {
     return commit(manifest.build());
   }
 
-  /// A new one after each scan, which the nodes count as a slow operation of a client.
+  /// Returns a new throttle, needed after each scan because nodes count that as a slow client.
   private BackupThrottle throttle(ClusterResponse cluster) throws InterruptedException {
     return new BackupThrottle(rate, new ClientLatencyProbe(nodes, cluster));
   }
 
-  /// A keyspace that was dropped meanwhile may still have existed at the backup's moment.
+  /// Throws if one of these keyspaces was dropped, since it may have existed at the backup's time.
   private void requireNoneDropped(List<Keyspace> before) throws IOException {
     for (Keyspace keyspace : before) {
       if (manifest.getKeyspacesList().stream().noneMatch(now -> now.getId() == keyspace.getId())) {
@@ -146,7 +146,7 @@ public final class Backup {
     }
   }
 
-  /// An AVAILABLE keyspace that was created meanwhile has no scan. The next attempt makes one.
+  /// Throws if an AVAILABLE keyspace is newer than the scans, so that the next attempt scans it.
   private void requireNoNewAvailable(List<Keyspace> before) throws IOException {
     for (Keyspace keyspace : manifest.getKeyspacesList()) {
       if (keyspace.hasAvailable()
@@ -156,7 +156,7 @@ public final class Backup {
     }
   }
 
-  /// Failed scans are repeated here, because each new run of the command would add a backup.
+  /// Copies all AVAILABLE keyspaces. It retries failed scans, since a new run would add a backup.
   private void scanAvailableKeyspaces(ClusterResponse cluster)
       throws IOException, InterruptedException {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
@@ -175,8 +175,8 @@ public final class Backup {
         manifest.clone().setTakenAtMs(atMs).build().toByteArray());
   }
 
-  /// No single replica of an AVAILABLE keyspace has all writes, so this reads as a client does.
-  /// Empty if too few replicas answer: that must not prevent the backup of all other keyspaces.
+  /// Copies an AVAILABLE keyspace by a client's scan, because no single replica has all writes.
+  /// Returns empty if too few replicas answer, so that the other keyspaces are still backed up.
   private Optional<AvailableScan> scan(Keyspace keyspace, BackupThrottle throttle)
       throws IOException, InterruptedException {
     var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());

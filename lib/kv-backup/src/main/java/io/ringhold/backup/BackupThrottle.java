@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The adaptive rate works and rests in turns. It compares the clients' latency in the two, so it
 /// need not know what latency is normal, and follows a load that changes.
 final class BackupThrottle {
-  /// A step holds one table, so this bounds the memory.
+  /// The most steps that run at once. Each holds one table, so this bounds the memory.
   static final int STEPS_AT_ONCE = 8;
 
   /// The part of their throughput that clients may lose on average.
@@ -20,7 +20,7 @@ final class BackupThrottle {
   private static final long REST_NANOS_MIN = Duration.ofMillis(100).toNanos();
   private static final long REST_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
-  /// Operations of clients, and the sum of their latencies.
+  /// A number of client operations, and the sum of their latencies.
   record Served(long operations, double nanos) {
     static final Served NONE = new Served(0, 0);
 
@@ -28,7 +28,7 @@ final class BackupThrottle {
       return new Served(operations + other.operations, nanos + other.nanos);
     }
 
-    /// Clients cannot lose more time than they spend waiting.
+    /// Whether clients waited for enough of this period that they could lose more than is allowed.
     boolean mattersIn(long periodNanos) {
       return nanos > LOSS_MAX * periodNanos;
     }
@@ -38,9 +38,9 @@ final class BackupThrottle {
     }
   }
 
-  /// The clients and the time. Tests have their own.
+  /// The throttle's source of client latencies and of time, which tests replace.
   interface Probe {
-    /// Since the last call.
+    /// Returns the client operations that the cluster has served since the previous call.
     Served served() throws InterruptedException;
 
     default long nanos() {
@@ -61,16 +61,16 @@ final class BackupThrottle {
   private final Probe probe;
   private final Semaphore permits = new Semaphore(STEPS_AT_ONCE);
 
-  /// No step begins while another thread holds it.
+  /// The lock that a step must pass to begin. Holding it during a rest pauses the backup.
   private final ReentrantLock admission = new ReentrantLock(true);
 
   private long turnBeganAt;
   private long paidUntil;
 
-  /// In the last rest. Clients that the work stalls finish nothing, and look like no clients.
+  /// Whether clients were active in the last rest. During work, stalled clients look like none.
   private boolean hadClients;
 
-  /// The part of their throughput that clients lose while the backup works. At first a guess.
+  /// The estimated fraction of their throughput that clients lose while the backup works.
   private double loss = 0.25;
 
   BackupThrottle(BackupRate rate, Probe probe) throws InterruptedException {
@@ -83,12 +83,12 @@ final class BackupThrottle {
     paidUntil = turnBeganAt;
   }
 
-  /// For bytes that stay on the nodes. They have a fixed rate for themselves, but share the rests.
+  /// Returns the throttle for digests: a separate one at a fixed rate, or else this adaptive one.
   BackupThrottle forDigests() throws InterruptedException {
     return rate instanceof BackupRate.Fixed ? new BackupThrottle(rate, probe) : this;
   }
 
-  /// @param knownBytes count at once, so that steps at a fixed rate do not all begin together
+  /// Runs a step when the rate allows. `knownBytes` are charged first, which spaces out the steps.
   void run(long knownBytes, Step step) throws IOException, InterruptedException {
     probe.sleep(Math.max(0, pay(probe.nanos(), knownBytes) - probe.nanos()));
     enter();
@@ -100,7 +100,7 @@ final class BackupThrottle {
     }
   }
 
-  /// Returns when the bytes before these are paid for.
+  /// Charges bytes to the rate limit, and returns the time at which their reading may begin.
   private synchronized long pay(long at, long bytes) {
     long begin = Math.max(paidUntil, at);
     if (rate instanceof BackupRate.Fixed(long bytesPerSecond) && bytesPerSecond > 0) {

@@ -24,8 +24,8 @@ public interface Bucket extends AutoCloseable {
 
   void put(String name, byte[] content) throws IOException;
 
-  /// Does nothing if the object exists. Of two calls at the same time only one writes, unless the
-  /// store has no means for that.
+  /// Writes an object unless it exists. Of two concurrent calls only one writes, unless the store
+  /// has no conditional writes.
   void putIfAbsent(String name, byte[] content) throws IOException;
 
   Optional<byte[]> get(String name) throws IOException;
@@ -33,7 +33,7 @@ public interface Bucket extends AutoCloseable {
   /// The full names of the objects in a folder such as `tables/`, sorted.
   List<String> list(String folder) throws IOException;
 
-  /// Does nothing if there is no such object.
+  /// Deletes an object, or does nothing if it does not exist.
   void delete(String name) throws IOException;
 
   @Override

@@ -19,24 +19,21 @@ import java.util.stream.Stream;
 /// The batches of a partition begin in the order of their items. After the first failure no further
 /// batch begins. One thread adds and finishes.
 public final class BulkWriter<T> implements AutoCloseable {
-  /// Of the items in all partitions. In a pod `kv` has 128 MiB of memory, and a value can have 1
-  /// MiB.
+  /// The limit on the buffered bytes of all partitions. In a pod, `kv` has only 128 MiB of memory.
   private static final int BYTES_MAX = 16 << 20;
 
-  /// Small batches cost the cluster almost as much as full ones, so a partition waits for more
-  /// items.
+  /// How long a partition waits to fill a batch, since small ones cost almost as much as full ones.
   private static final Duration LINGER = Duration.ofMillis(100);
 
   /// The limits of each partition.
   ///
-  /// @param atOnce batches that are under way. With one, a later item never overtakes an earlier
-  ///   one
-  /// @param waiting full batches that wait behind those
-  /// @param itemsMax of a batch
-  /// @param bytesMax of a batch, unless one item alone has more
+  /// @param atOnce the most batches in flight. With one, items are stored in order
+  /// @param waiting the most full batches that are queued behind those
+  /// @param itemsMax the most items in a batch
+  /// @param bytesMax the most bytes in a batch, unless one item alone has more
   public record Limits(int atOnce, int waiting, int itemsMax, int bytesMax) {}
 
-  /// Is called by several threads at once.
+  /// Stores one batch of items. Several threads call it at once.
   public interface Store<T> {
     void store(List<T> batch) throws InterruptedException;
   }
@@ -64,7 +61,7 @@ public final class BulkWriter<T> implements AutoCloseable {
   private State state = State.OPEN;
   private long heldBytes;
 
-  /// @param failed is told at once of what `store` throws
+  /// @param failed is called at once with anything that `store` throws
   public BulkWriter(int partitions, Limits limits, Store<T> store, Consumer<Throwable> failed) {
     this.limits = limits;
     this.store = store;
@@ -77,7 +74,7 @@ public final class BulkWriter<T> implements AutoCloseable {
     }
   }
 
-  /// Waits for a place in the partition. Returns false after a failure, when nothing more is taken.
+  /// Adds an item, blocking while the partition is full. Returns false once the writer has stopped.
   public boolean add(int partition, T item, long bytes) throws InterruptedException {
     lock.lock();
     try {
@@ -95,7 +92,7 @@ public final class BulkWriter<T> implements AutoCloseable {
     }
   }
 
-  /// Waits until all that was added is stored, or given up.
+  /// Waits until all added items are stored, or dropped after a failure.
   public void finish() throws InterruptedException {
     become(State.FINISHING);
     threads.shutdown();
@@ -130,7 +127,7 @@ public final class BulkWriter<T> implements AutoCloseable {
           || queuedBytes >= batches * limits.bytesMax();
     }
 
-    /// When memory is short, to wait for more items would only hold up the one who adds them.
+    /// Whether to send a batch without lingering, because it is full or memory is short.
     private boolean isDue() {
       return has(1) || heldBytes > BYTES_MAX / 2;
     }
@@ -155,7 +152,7 @@ public final class BulkWriter<T> implements AutoCloseable {
       }
     }
 
-    /// At least one item, and those that come soon after it; none at the end.
+    /// Waits for an item, and returns it with those that follow soon; an empty batch at the end.
     private Batch<T> next(long storedBytes) throws InterruptedException {
       lock.lock();
       try {

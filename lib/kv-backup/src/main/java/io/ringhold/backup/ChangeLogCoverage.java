@@ -20,7 +20,7 @@ final class ChangeLogCoverage {
 
   private final Arc whole;
 
-  /// Each piece of the arc ends where the next one starts.
+  /// The progress of each piece of the arc, by its first hash. A piece ends where the next starts.
   private final NavigableMap<Long, Reached> pieces = new TreeMap<>(Long::compareUnsigned);
 
   ChangeLogCoverage(Arc whole, long version) {
@@ -60,7 +60,7 @@ final class ChangeLogCoverage {
     return missing;
   }
 
-  /// False if a gap lies before this page.
+  /// Whether all changes up to the end of this page were taken, which a gap before it prevents.
   boolean hasTaken(HistoryPage page) {
     Arc arc = arc(page.getArc());
     return pieces.entrySet().stream()
@@ -76,7 +76,7 @@ final class ChangeLogCoverage {
     return requireNonNull(pieces.floorEntry(hash)).getValue();
   }
 
-  /// All changes before this time were taken.
+  /// Returns the time before which all changes of the shard have been taken.
   long completeAtMs() {
     return pieces.values().stream().mapToLong(Reached::completeAtMs).min().orElseThrow();
   }

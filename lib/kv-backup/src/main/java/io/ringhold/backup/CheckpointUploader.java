@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /// Copies missing checkpoint files to the repository and fetches digests, from all nodes at once.
 final class CheckpointUploader {
-  /// One file is read while another is encrypted, and a third is stored.
+  /// The files copied from a node at once: one is read, another encrypted, and a third stored.
   static final int FILES_PER_NODE = 3;
 
   private static final int CALL_MINUTES_MAX = 10;
@@ -54,7 +54,7 @@ final class CheckpointUploader {
     this.progress = progress;
   }
 
-  /// Adds the digests and the uploaded bytes to the manifest.
+  /// Uploads the missing files, and adds the digests and the uploaded size to the manifest.
   void run(AdminRpcClient nodes, List<HeldCheckpoint> shards, Manifest.Builder manifest)
       throws IOException, InterruptedException {
     Set<String> stored = repository.objects();
@@ -96,7 +96,7 @@ final class CheckpointUploader {
     };
   }
 
-  /// On platform threads: an fsync would hold the carrier of a virtual one.
+  /// Runs the workers on platform threads, because an fsync would block a virtual thread's carrier.
   private static void runUntilOneFails(List<Callable<Boolean>> workers)
       throws IOException, InterruptedException {
     try (var threads = Executors.newCachedThreadPool()) {

@@ -30,7 +30,7 @@ final class ClientLatencyProbe implements BackupThrottle.Probe {
             .toList();
   }
 
-  /// No step begins meanwhile, so a node that is too busy to answer slows the backup, too.
+  /// Polls all nodes. No step begins meanwhile, so a node too busy to answer slows the backup, too.
   @Override
   public BackupThrottle.Served served() throws InterruptedException {
     List<Future<StatusResponse>> answers = addresses.stream().map(this::ask).toList();

@@ -27,7 +27,7 @@ record ConnectTimeout(ManagedChannel channel, Duration timeout) implements Clien
     return next.newCall(method, options);
   }
 
-  /// Also returns when the attempt to connect has failed, because the call then says why.
+  /// Waits until the channel has connected, or has failed to, in which case the call reports why.
   private void awaitConnection() throws InterruptedException {
     long endNanos = System.nanoTime() + timeout.toNanos();
     for (var state = channel.getState(true);

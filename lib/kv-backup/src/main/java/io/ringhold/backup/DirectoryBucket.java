@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /// A [Bucket] in a directory, with one file for each object.
 record DirectoryBucket(Path root) implements Bucket {
-  /// For each thread, the JDK keeps a native buffer as large as its largest write.
+  /// The size of one write, limited because the JDK keeps a native buffer that large per thread.
   private static final int WRITE_BYTES = 256 << 10;
 
   @Override
@@ -31,7 +31,7 @@ record DirectoryBucket(Path root) implements Bucket {
     write(name, content, DirectoryBucket::moveIfAbsent);
   }
 
-  /// A link is the only step that fails atomically if the name is taken.
+  /// Moves a file unless the target exists, by a hard link, which fails atomically in that case.
   private static void moveIfAbsent(Path from, Path to) throws IOException {
     try {
       Files.createLink(to, from);

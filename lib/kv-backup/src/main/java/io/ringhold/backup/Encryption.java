@@ -30,7 +30,7 @@ final class Encryption {
     key = new SecretKeySpec(Hashing.sha256().hashString(secret.strip(), UTF_8).asBytes(), "AES");
   }
 
-  /// A buffer for so many bytes, which can be encrypted without a copy.
+  /// Returns a buffer for this many plain bytes, with room around it to encrypt them in place.
   static ByteBuffer room(int bytes) {
     return ByteBuffer.allocate(HEADER_BYTES + bytes + TAG_BYTES).slice(HEADER_BYTES, bytes);
   }
@@ -39,7 +39,7 @@ final class Encryption {
     return encrypt(name, room(plain.length).put(plain));
   }
 
-  /// @param plain a filled [#room], which is overwritten
+  /// Encrypts an object in place. `plain` is a filled buffer from [#room], and is overwritten.
   @SuppressWarnings("ByteBufferBackingArray") // all of it is meant
   byte[] encrypt(String name, ByteBuffer plain) {
     byte[] header = new byte[HEADER_BYTES];
@@ -56,7 +56,7 @@ final class Encryption {
     }
   }
 
-  /// Empty if the object is damaged, or the key is wrong.
+  /// Returns the plain bytes of an object, or empty if it is damaged or the key is wrong.
   Optional<byte[]> decrypt(String name, byte[] sealed) {
     if (sealed.length < HEADER_BYTES + TAG_BYTES || sealed[0] != FORMAT) {
       return Optional.empty();

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 record HeldCheckpoint(
     String node, String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {
 
-  /// Replicas share no tables, so this tries the one of the previous backup first. Of the others it
-  /// tries the preferred leader last.
+  /// Opens a checkpoint on a replica of the shard. It tries the previous backup's replica first,
+  /// because replicas share no tables, and of the others it tries the preferred leader last.
   static HeldCheckpoint open(
       AdminRpcClient nodes,
       ClusterResponse cluster,
@@ -83,7 +83,7 @@ record HeldCheckpoint(
         .orElse(0);
   }
 
-  /// Whether it is of this shard, or of the one that this was split off from.
+  /// Whether an earlier checkpoint is of this shard, or of the shard that it was split off from.
   private static boolean covers(ShardCheckpoint old, ShardArc arc) {
     return ChangeLogCoverage.arc(old.getArc()).covers(ChangeLogCoverage.arc(arc));
   }

@@ -22,16 +22,16 @@ import java.util.stream.Stream;
 final class HistoryReader {
   private static final int SEGMENT_BYTES = 16 << 20;
 
-  /// So that all pages are read within the deadline of one call.
+  /// The time limit for reading one segment, so that all pages arrive within one call's deadline.
   private static final Duration READING_MAX = Duration.ofSeconds(3);
 
   private final AdminRpcClient nodes;
   private final long recordMs;
 
-  /// A shard that was split off continues from the version of the arc that contained it.
+  /// The last version read, by the start of each arc. A split-off shard inherits its parent's.
   private final NavigableMap<Long, Long> versionByStart = new TreeMap<>(Long::compareUnsigned);
 
-  /// Begins now, unless it is given positions.
+  /// Creates a reader that begins at the present, unless [#continueAfter] gives it positions.
   ///
   /// @param recordMs how long the shards keep recording after each read; 0 for their maximum
   HistoryReader(AdminRpcClient nodes, long recordMs) {
@@ -47,7 +47,7 @@ final class HistoryReader {
     segment.getPagesList().forEach(page -> continueAfter(page.getArc(), page.getVersion()));
   }
 
-  /// Does not advance: call [#continueAfter] when the segment is stored.
+  /// Reads the next segment without advancing. Call [#continueAfter] once the segment is stored.
   Segment.Builder read(long archivedAtMs) throws IOException, InterruptedException {
     return nodes.ask(node -> {
       List<ShardArc> arcs = AdminRpcClient.arcs(node);
@@ -88,12 +88,12 @@ final class HistoryReader {
     return pages;
   }
 
-  /// All changes before this time are in this segment or an earlier one.
+  /// Returns the time before which all changes are in this segment or an earlier one.
   static long completeAtMs(Segment segment) {
     return lastPages(segment).mapToLong(HistoryPage::getCompleteAtMs).min().orElseThrow();
   }
 
-  /// No change in the segment is newer.
+  /// Returns the latest time in the segment: that of a change, or up to which a page is complete.
   static long newestAtMs(Segment segment) {
     return segment.getPagesList().stream()
         .flatMap(page ->

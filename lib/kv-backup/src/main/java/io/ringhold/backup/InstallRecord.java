@@ -10,14 +10,14 @@ import java.util.Optional;
 /// Records that a restore has installed the SSTables of a hash range. It is a key of the
 /// [RestoreMarker]'s keyspace in those same tables, so the cluster has both or neither.
 ///
-/// @param targets a hash of the keyspaces' ids: it is void once one is dropped and made anew
+/// @param targets a hash of the keyspace ids, which voids the record if a keyspace is recreated
 record InstallRecord(Arc arc, long targets, long keys) {
-  /// The search for [#key] takes about a million tries in so narrow an arc.
+  /// The smallest share of the ring that is installed. Its [#key] takes a million tries to find.
   static final double SHARE_MIN = 0x1p-20;
 
   private static final int BYTES = 4 * Long.BYTES;
 
-  /// A key that lies in the arc.
+  /// Returns a key for this record whose hash lies in the arc.
   byte[] key() {
     for (long number = 0; ; number++) {
       byte[] key = ("installed-" + number).getBytes(UTF_8);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// overtake each other. An AVAILABLE keyspace has no batches, so it gets a few single keys at a
 /// time.
 final class KeyspaceWriter implements AutoCloseable {
-  /// Only one batch waits, because the times to live in it do not run down meanwhile.
+  /// The batch limits for a STRONG keyspace. Only one batch waits, as waiting extends its TTLs.
   private static final BulkWriter.Limits STRONG = new BulkWriter.Limits(4, 1, 1_000, 512 << 10);
 
   private static final BulkWriter.Limits AVAILABLE = new BulkWriter.Limits(4, 1, 32, 512 << 10);
@@ -32,7 +32,7 @@ final class KeyspaceWriter implements AutoCloseable {
   private final KvClient client;
   private final Keyspace keyspace;
 
-  /// Each shard has a partition of the writer. After a split the client divides its batches.
+  /// Maps keys to the writer's partitions, one per shard. After a split the client divides batches.
   private final Sharding sharding;
 
   private final LongConsumer progress;
@@ -56,7 +56,7 @@ final class KeyspaceWriter implements AutoCloseable {
             e -> failure.compareAndSet(null, e));
   }
 
-  /// The values of one key must follow each other. They stay in one batch.
+  /// Queues an operation. Those of one key must be added consecutively, and stay in one batch.
   void add(Operation operation) throws InterruptedException {
     if (!ofKey.isEmpty() && !Arrays.equals(ofKey.getLast().key(), operation.key())) {
       endKey();
@@ -75,7 +75,7 @@ final class KeyspaceWriter implements AutoCloseable {
     return reported;
   }
 
-  /// See [AvailableWriter]. It is complete after [#finish].
+  /// Returns, after [#finish], the keys whose values did not all fit, with how many were written.
   Map<Bytes, Integer> fullKeys() {
     return Map.copyOf(fullKeys);
   }

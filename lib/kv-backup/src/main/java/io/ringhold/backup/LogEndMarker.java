@@ -10,19 +10,19 @@ import java.util.List;
 record LogEndMarker(Repository repository) {
   static final String NAME = "log-end";
 
-  /// Only after the segment is stored.
+  /// Records that the log reaches this time. Call it only after the segment is stored.
   void note(long untilMs) throws IOException {
     repository.write(NAME, ByteBuffer.allocate(Long.BYTES).putLong(untilMs).array());
   }
 
-  /// 0 if the object is missing or damaged.
+  /// Returns the recorded end time of the log, or 0 if the marker is missing or damaged.
   long notedMs() throws IOException {
     return repository.readIfWhole(NAME).map(note -> ByteBuffer.wrap(note).getLong()).orElse(0L);
   }
 
-  /// The last moment of the log or of the newest backup.
+  /// Returns the last time that can be restored: the end of the log, or the newest backup if later.
   ///
-  /// @throws BackupException if the repository had a later one, or may have had
+  /// @throws BackupException if the repository has lost a later part of the log, or may have
   long lastMomentMs(long backupAtMs) throws IOException {
     long notedMs = notedMs(); // before the list, because a shipper may be running
     List<SegmentName> log = repository.log();

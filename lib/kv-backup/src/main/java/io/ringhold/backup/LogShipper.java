@@ -27,23 +27,22 @@ public final class LogShipper implements AutoCloseable {
   private final String clusterId;
   private final String writer = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
 
-  /// Null until the log has a segment that the next one can continue.
+  /// The reader of the cluster's changes. It is null until the log has a segment to continue.
   private @Nullable HistoryReader reader;
 
   private SegmentName last = new SegmentName(0, 0, 0, writer);
   private long notedMs;
 
-  /// The nodes publish this time, and an alert fires when it is old. It is not later than the last
-  /// upload, because a shard whose time is ahead would otherwise hide that the uploads have
-  /// stopped.
+  /// The time up to which the log is archived. The nodes publish it for an alert. It is capped at
+  /// the last upload, so that a shard whose time is ahead cannot hide that uploads have stopped.
   private long archivedAtMs;
 
   /// @param until the repository has all changes up to this time
-  /// @param more the next call has changes to ship at once
+  /// @param more whether more changes are waiting, so that the next call should follow at once
   public record Shipped(Instant until, long changes, boolean more) {}
 
-  /// Continues where the log ends. Without a log it begins at the last backup, finished or not, or
-  /// else now.
+  /// Creates a shipper that continues where the log ends. Without a log it begins at the last
+  /// backup, finished or not, or else at the present.
   public LogShipper(KvClientOptions cluster, Repository repository, Consumer<String> warnings)
       throws IOException, InterruptedException {
     this.repository = repository;
@@ -59,7 +58,7 @@ public final class LogShipper implements AutoCloseable {
     }
   }
 
-  /// Ships one segment. After an [IOException], call it again.
+  /// Reads one segment of changes and stores it. After an [IOException], call it again.
   public Shipped ship() throws IOException, InterruptedException {
     Segment.Builder read = read();
     ClusterResponse cluster = nodes.cluster();
@@ -100,8 +99,8 @@ public final class LogShipper implements AutoCloseable {
       return next;
     }
     boolean hasGap = reader != null;
-    // Before the look at the backups: one that has no checkpoints by then stores all changes up to
-    // this position itself.
+    // Read this position before listing the backups: a backup that has no checkpoints by then
+    // stores all changes up to this position itself.
     Segment.Builder now = new HistoryReader(nodes, 0).read(0);
     for (Manifest backup : backupsAfterTheLog()) {
       var fromBackup = new HistoryReader(nodes, 0);
@@ -127,7 +126,7 @@ public final class LogShipper implements AutoCloseable {
     return now;
   }
 
-  /// Null if the cluster no longer has the changes.
+  /// Reads the next segment, or returns null if the cluster no longer has its changes.
   private Segment.@Nullable Builder readOn(HistoryReader from)
       throws IOException, InterruptedException {
     try {
@@ -137,7 +136,7 @@ public final class LogShipper implements AutoCloseable {
     }
   }
 
-  /// The last complete backup and the running ones, oldest first.
+  /// Returns the last complete backup and the running ones, if newer than the log; oldest first.
   private List<Manifest> backupsAfterTheLog() throws IOException {
     // In this order, a backup that finishes meanwhile is not missed.
     List<Manifest> running = repository.manifests(Repository.RUNNING);

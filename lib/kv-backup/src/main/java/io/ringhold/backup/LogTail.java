@@ -23,8 +23,8 @@ record LogTail(Repository repository) {
         && name.newestAtMs() - segment.getKeyspacesAtMs() > CLOCKS_DIFFER_MAX.toMillis();
   }
 
-  /// The segment at which a restore of the newest data ends. Empty if it can end at the last
-  /// moment.
+  /// Returns the segment at which a restore of the newest data ends, or empty if it can end by
+  /// time.
   ///
   /// @throws BackupException if either end may lose something, so that a person has to choose
   Optional<SegmentName> defaultEnd(Manifest backup, long lastMomentMs) throws IOException {
@@ -65,7 +65,7 @@ record LogTail(Repository repository) {
     return false;
   }
 
-  /// The segments that a backup has read itself can reach further than the log.
+  /// Whether the backup's own segments, which can reach beyond the log, may split a transaction.
   private boolean maySplitFrom(long fromMs, Manifest backup) throws IOException {
     boolean endsAtFullPage = false;
     for (String name : backup.getSegmentsList()) {

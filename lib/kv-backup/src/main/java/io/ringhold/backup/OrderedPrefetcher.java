@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 /// Processes the next few items of a list in parallel, and returns the results in list order. A
 /// failure is thrown only when its result is taken.
 final class OrderedPrefetcher<T, R> implements AutoCloseable {
-  /// Each is there twice while it is decrypted, and `kv` has 512 MiB.
+  /// The most tables in memory at once. Each is there twice while decrypted, and `kv` has 512 MiB.
   static final int TABLES_IN_MEMORY_MAX = 4;
 
   static final int SHARDS_AT_ONCE =
@@ -28,7 +28,7 @@ final class OrderedPrefetcher<T, R> implements AutoCloseable {
     R on(T item) throws IOException, InterruptedException;
   }
 
-  /// Not virtual: work that only computes would keep all others from their turn.
+  /// The workers. They are platform threads, as virtual ones that only compute would starve others.
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   private final Queue<Future<R>> begun = new ArrayDeque<>();

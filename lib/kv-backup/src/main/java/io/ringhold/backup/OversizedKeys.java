@@ -19,7 +19,7 @@ final class OversizedKeys {
   private final Replay replay;
   private final AdminRpcClient nodes;
 
-  /// Names each key for which the cluster has refused a value, and says why.
+  /// A message for each key of which the cluster has refused a value, with the reason.
   private final List<String> refused = new ArrayList<>();
 
   OversizedKeys(Replay replay, AdminRpcClient nodes) {
@@ -27,9 +27,9 @@ final class OversizedKeys {
     this.nodes = nodes;
   }
 
-  /// Reads the saved keyspace once more, so that no values have to wait in memory.
+  /// Writes the values that did not fit. It rereads the saved keyspace, to keep none in memory.
   ///
-  /// @param saved with the id that it has in the backup, and the name that it gets
+  /// @param saved the keyspace, with its id in the backup and its name in the target
   /// @param fullKeys see [AvailableWriter]
   void complete(Keyspace saved, Map<Bytes, Integer> fullKeys)
       throws IOException, InterruptedException {
@@ -52,7 +52,7 @@ final class OversizedKeys {
         });
   }
 
-  /// A repeated call does no harm, because equal values are shown once.
+  /// Adds one value to a key beyond the usual limits. It can be repeated: equal values show once.
   ///
   /// @return false if the cluster refuses the value, as an older release does
   private boolean add(String keyspace, Operation.Put put) throws InterruptedException {

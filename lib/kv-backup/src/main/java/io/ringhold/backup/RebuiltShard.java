@@ -22,7 +22,7 @@ import java.util.Set;
 
 /// One shard of a backup in the scratch engine: its checkpoint, with changes applied to it.
 final class RebuiltShard {
-  /// The ids of keyspaces are positive. The shard's history follows them.
+  /// The range of user keys, which begin with a positive keyspace id. The shard's history follows.
   private static final KeyRange DATA =
       new KeyRange(Bytes.EMPTY, Bytes.wrap(new byte[] {(byte) 0x80}));
 
@@ -82,16 +82,15 @@ final class RebuiltShard {
     return store.lastSequence();
   }
 
-  /// The entries of a range at a moment. Some are not to be restored: see [#restores].
+  /// Returns a cursor over a range as of `atMs`. It includes keys that [#restores] rejects.
   Cursor scan(KeyRange range, long atMs) {
     try (Snapshot snapshot = store.snapshot()) {
       return snapshot.scan(range, Direction.FORWARD, atMs);
     }
   }
 
-  /// Nobody would renew a restored lease. And after a split, tables also have keys of other shards.
-  ///
-  /// @param part of the shard's arc
+  /// Whether a key is to be restored: its hash lies in `part` of the shard's arc, and it has no
+  /// lease, which nobody would renew. After a split, tables also have keys of other shards.
   boolean restores(Bytes key, Arc part) {
     return isIn(part, key)
         && (leased.isEmpty() || !leased.contains(ByteString.copyFrom(key.array())));

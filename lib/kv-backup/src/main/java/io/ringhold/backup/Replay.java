@@ -53,10 +53,10 @@ public final class Replay implements AutoCloseable {
   final ShardRebuilder rebuilder;
   private final Restore.Selection selection;
 
-  /// Those that existed at the moment, by name.
+  /// The keyspaces that existed at the restore point, by name.
   final Map<String, Keyspace> keyspaces = new TreeMap<>();
 
-  /// Which moment to rebuild. With none of these, it is the last one that the repository has.
+  /// The point in time to rebuild. If all fields are null, it is the last one in the repository.
   ///
   /// @param backup null for the last backup before `at`
   /// @param at null for the moment of `backup`
@@ -96,14 +96,14 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// Checks everything, and can restore any selection.
+  /// Creates a replay of all data, which is fully verified and can restore any selection.
   public static Replay of(
       Repository repository, Moment moment, Path scratchParent, Consumer<String> progress)
       throws IOException {
     return of(repository, moment, Restore.Selection.ALL, scratchParent, progress);
   }
 
-  /// Reads only the tables that a selection needs, and can restore no other.
+  /// Creates a replay that reads only the tables of one selection, and can restore no other.
   ///
   /// @param scratchParent needs room for a wave of shards, and for the log since the backup
   /// @param progress is called by several threads
@@ -140,13 +140,13 @@ public final class Replay implements AutoCloseable {
     return names(keyspace -> Repository.lacks(backup, keyspace));
   }
 
-  /// Whether one of those existed when the backup was taken.
+  /// Whether a keyspace in [#leftOut] already existed when the backup was taken.
   public boolean isIncomplete() {
     return !Collections.disjoint(leftOut(), Repository.Summary.of(backup).leftOut());
   }
 
-  /// The keyspaces `restoring-...` that existed at the moment. With one, some keys were missing or
-  /// were about to be replaced. Its name has the id of the backup that was being restored.
+  /// Returns the `restoring-...` keyspaces at the restore point. Each names the backup of a restore
+  /// that was under way then, so some keys were missing or about to be replaced.
   public List<String> unfinishedRestores() {
     return names(RestoreMarker::is);
   }
@@ -169,7 +169,7 @@ public final class Replay implements AutoCloseable {
     return lacksMisdatedWrites;
   }
 
-  /// This can be true only if [Moment#segment] was given.
+  /// Whether a transaction may be restored only in part, which requires a [Moment#segment].
   public boolean maySplitTransactions() {
     return point.maySplitTransactions();
   }
@@ -213,7 +213,7 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// After this, restoring these keyspaces reads nothing from the repository.
+  /// Downloads all data of these keyspaces, so that restoring them needs the repository no more.
   void fetchAll(List<Keyspace> selected) throws IOException {
     rebuilder.join();
     for (Keyspace keyspace : selected) {
@@ -244,7 +244,7 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// Returns the keyspaces that the log lists after the moment.
+  /// Fetches the log up to the restore point, and returns the keyspaces that it lists after that.
   private List<Keyspace> readLog() throws IOException {
     Set<Keyspace> afterwards = new LinkedHashSet<>();
     List<SegmentName> log = repository.log().stream().filter(point::mayNeed).toList();
@@ -291,8 +291,8 @@ public final class Replay implements AutoCloseable {
     keyspaces.put(keyspace.getName(), keyspace);
   }
 
-  /// The log lists this keyspace only after the moment. Keys prove that it already existed. An
-  /// AVAILABLE keyspace has no keys here; we add it so that it is reported as left out.
+  /// Whether a keyspace that the log lists only after the restore point existed by then, as keys
+  /// prove. An AVAILABLE one has no keys here, and counts so that it is reported as left out.
   private boolean wasCreatedInTime(Keyspace later, boolean hasKeys) {
     Keyspace known = keyspaces.get(later.getName());
     if (known != null && known.getId() == later.getId()) {
@@ -353,7 +353,7 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// Without what has expired by now. Move it with [ShardSlice#next].
+  /// Returns a cursor over the unexpired keys with a prefix. Advance it with [ShardSlice#next].
   Cursor scan(ShardSlice slice, Keyspace keyspace, String prefix) {
     return slice.shard().scan(range(keyspace, prefix), Math.max(atMs, repository.clock.millis()));
   }

@@ -32,7 +32,7 @@ public final class Repository implements AutoCloseable {
   static final String LOG = "log/";
   private static final String CLUSTER = "cluster";
 
-  /// After its folder, a name has the id of a table or of a backup.
+  /// Matches the names of our own objects: a folder, and then the id of a table or of a backup.
   private static final Pattern OURS =
       Pattern.compile("\\w+/([-0-9a-f]{36}|\\d{8}-\\d{6}-\\p{XDigit}{4}(\\.[-.\\w]+)?)");
 
@@ -40,7 +40,7 @@ public final class Repository implements AutoCloseable {
   final InstantSource clock;
   private final Encryption encryption;
 
-  /// @param uploadedBytes without the tables that the repository already had
+  /// @param uploadedBytes the size without the tables that the repository already had
   /// @param leftOut the AVAILABLE keyspaces that could not be read
   /// @param unfinishedRestores see [Replay#unfinishedRestores]
   public record Summary(
@@ -91,7 +91,7 @@ public final class Repository implements AutoCloseable {
     }
   }
 
-  /// The versions of two clusters have nothing to do with each other, so their logs must not mix.
+  /// Claims the repository for a cluster, or throws if another has it, as their logs must not mix.
   /// Writers repeat this: a store without conditional writes lets a claim overwrite another.
   void claimFor(String clusterId) throws IOException {
     byte[] id = clusterId.getBytes(UTF_8);
@@ -156,7 +156,7 @@ public final class Repository implements AutoCloseable {
     return bucket.list(BACKUPS).contains(BACKUPS + id);
   }
 
-  /// The name of the manifest of a backup that exists.
+  /// Returns the object name of a backup's manifest, or throws if there is no such backup.
   String existing(String id) throws IOException {
     if (!hasBackup(id)) {
       throw new BackupException("%s has no backup '%s'; see: kv backup list".formatted(bucket, id));
@@ -215,7 +215,7 @@ public final class Repository implements AutoCloseable {
     bucket.put(name, encryption.encrypt(name, content));
   }
 
-  /// @param content a filled [Encryption#room]
+  /// Encrypts and stores an object. `content` is a filled buffer from [Encryption#room].
   void write(String name, ByteBuffer content) throws IOException {
     bucket.put(name, encryption.encrypt(name, content));
   }
@@ -224,7 +224,7 @@ public final class Repository implements AutoCloseable {
     return find(name).orElseThrow(() -> unusable(name, "missing"));
   }
 
-  /// For an object that the caller can do without.
+  /// Returns the decrypted content of an object, or empty if it is missing or damaged.
   Optional<byte[]> readIfWhole(String name) throws IOException {
     return bucket.get(name).flatMap(sealed -> encryption.decrypt(name, sealed));
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes a [Replay] into a cluster of any size: with the [TableInstaller] where it can, otherwise
 /// as a client does. The keys get new versions. A [RestoreMarker] exists until it has finished.
 public final class Restore {
-  /// The limit of a cluster, without the keyspaces of [RestoreMarker]s.
+  /// The most keyspaces that a cluster can have, not counting those of [RestoreMarker]s.
   private static final int KEYSPACES_MAX = 1_000;
 
   private static final int AVAILABLE_KEYSPACES_MAX = 16;
@@ -44,7 +44,7 @@ public final class Restore {
   private final Consumer<String> warnings;
   private final RestoreMarker marker;
 
-  /// An interrupted restore may be finished with --replace, although it began without.
+  /// The marker that an interrupted run with the opposite `--replace` setting may have left.
   private final RestoreMarker otherMarker;
 
   private final OversizedKeys oversized;
@@ -90,7 +90,7 @@ public final class Restore {
                 selection.keyspace(), selection.into(), selection.prefix(), !selection.replaces()));
   }
 
-  /// Returns how many keys it has written. Each sibling counts as a key.
+  /// Runs a restore, and returns the number of keys written. Each sibling counts as a key.
   ///
   /// @param progress is called by several threads, and so is `warnings`
   public static long run(
@@ -142,7 +142,7 @@ public final class Restore {
     return written;
   }
 
-  /// Returns false if the repository cannot be written: the right to read is enough to restore.
+  /// Marks the backup as in use, and returns false if it cannot: a restore needs only read access.
   private boolean protectBackup(String clusterId) throws IOException, InterruptedException {
     try {
       marker.write(replay.repository, clusterId);
@@ -176,7 +176,7 @@ public final class Restore {
     }
   }
 
-  /// Refuses a restore that would harm the keys of the cluster.
+  /// Checks the target cluster, and refuses a restore that would harm its keys.
   private void prepare(List<Keyspace> keyspaces) throws IOException, InterruptedException {
     Map<String, Keyspace> existing = catalog.keyspaces();
     requirePlaces(keyspaces, existing.values());
@@ -290,7 +290,7 @@ public final class Restore {
         : "STRONG";
   }
 
-  /// With the ids that they have in the backup, and the names that they get.
+  /// Returns the keyspaces to restore, with their ids in the backup and their names in the target.
   private List<Keyspace> selected() {
     if (selection.keyspace() == null) {
       return replay.keyspaces.values().stream()
@@ -326,8 +326,8 @@ public final class Restore {
     }
   }
 
-  /// An AVAILABLE keyspace goes back to the backup, whatever the moment. What was written between
-  /// the two exists only in the cluster.
+  /// Refuses to replace an AVAILABLE keyspace that has keys if the restore point is after the
+  /// backup. The keyspace has no log, so the writes between the two would be lost.
   private void requireNoUnloggedWrites(Keyspace target) {
     if (target.hasAvailable() && replay.at().isAfter(replay.backupAt())) {
       requireEmpty(
@@ -337,7 +337,7 @@ public final class Restore {
     }
   }
 
-  /// Nothing is deleted for keys that would then be refused.
+  /// Checks the saved keys against the target's limits, before anything is deleted for them.
   private void requireWithinLimits(Map<Keyspace, Replay.Puts> limitChecks)
       throws IOException, InterruptedException {
     Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
@@ -382,8 +382,8 @@ public final class Restore {
             progress.accept("keyspace %s: %,d keys %s".formatted(target.getName(), count, done)));
   }
 
-  /// Deletes what the copy would not overwrite. With last write wins, a delete that arrives late
-  /// could otherwise remove a restored value.
+  /// Deletes the target's keys that the restore will not overwrite. The others are left, because
+  /// with last write wins a delete that arrives late could remove a restored value.
   private void clear(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
     try (var writer = writer(target, "deleted");
         Scan scan = current(target.getName())) {
@@ -421,7 +421,7 @@ public final class Restore {
     }
   }
 
-  /// @param targets of the saved keyspaces
+  /// Writes the slices' keys as a client does. `targets` maps saved keyspaces to their targets.
   private void copy(List<ShardSlice> slices, Map<Keyspace, Keyspace> targets)
       throws InterruptedException {
     if (slices.isEmpty()) {

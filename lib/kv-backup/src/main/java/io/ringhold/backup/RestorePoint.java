@@ -44,7 +44,7 @@ record RestorePoint(
         backup, end == null ? lastMs : uploadedAtMs(repository, end, backup), end, false);
   }
 
-  /// By the time of the shards, values that are still alive would count as expired.
+  /// Returns when a segment was uploaded. By the shards' time, live values could count as expired.
   private static long uploadedAtMs(Repository repository, SegmentName end, Manifest backup)
       throws IOException {
     return Math.max(repository.segment(end).getKeyspacesAtMs(), backup.getTakenAtMs() + 1);
@@ -65,7 +65,7 @@ record RestorePoint(
                     .formatted(before == null ? "" : " from before " + before, repository.bucket)));
   }
 
-  /// Changes with a later time are left out.
+  /// Returns the time of the last changes to restore, or [Long#MAX_VALUE] if a segment is the end.
   long untilMs() {
     return segment == null ? atMs : Long.MAX_VALUE;
   }

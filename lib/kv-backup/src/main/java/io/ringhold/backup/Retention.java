@@ -28,14 +28,14 @@ public final class Retention {
   private static final String PRUNING = "pruning/";
   private static final Pattern MARKER = Pattern.compile(PRUNING + "(\\d{1,15})-.*");
 
-  /// A marker counts for twice as long as its writer deletes, which allows for different clocks.
+  /// The longest that one run deletes. Its marker counts twice as long, to allow for clock skew.
   private static final Duration DELETING_MAX = Duration.ofMinutes(10);
 
   /// How long the tables of an unfinished backup are kept for the next attempt.
   private static final Duration UNFINISHED_MAX = Duration.ofDays(2);
 
-  /// Not all stores can delete many objects with one request. At 50 ms for each, these delete the
-  /// log of a day, 17,000 objects, in half a minute.
+  /// The number of parallel deletes, since not all stores can delete many objects per request. At
+  /// 50 ms each, they delete a day's log of 17,000 objects in half a minute.
   private static final int DELETES_AT_ONCE = 32;
 
   private Retention() {}
@@ -80,8 +80,8 @@ public final class Retention {
         .formatted(id, id);
   }
 
-  /// @param force whether to delete backups that an unfinished restore needs
-  /// @throws BackupException if such a restore needs one of them, without `force`
+  /// Deletes the backups with these ids. Unless `force` is set, it throws a [BackupException] if an
+  /// unfinished restore needs one of them.
   public static void delete(
       Repository repository, List<String> ids, boolean force, Consumer<String> warnings)
       throws IOException, InterruptedException {
@@ -141,8 +141,8 @@ public final class Retention {
 
   private record Unneeded(Set<String> objects, List<String> log) {}
 
-  /// A backup writes its marker, its objects and its manifest, and then deletes the marker. This
-  /// order of reads misses none of its objects.
+  /// Returns the objects that no backup needs. A backup writes its marker, objects and manifest,
+  /// and then deletes the marker, so this order of reads takes none of its objects for unneeded.
   private static Unneeded unneeded(Repository repository, long nowMs) throws IOException {
     Set<String> unneeded = repository.objects();
     unneeded.addAll(RestoreMarker.expiredObjects(repository));
@@ -168,7 +168,7 @@ public final class Retention {
             .toList());
   }
 
-  /// Returns how many objects are left.
+  /// Deletes objects until `endMs`, and returns how many are left.
   private static int deleteUntil(long endMs, Collection<String> names, Repository repository)
       throws IOException, InterruptedException {
     var left = new ConcurrentLinkedQueue<>(names);

@@ -35,14 +35,14 @@ final class S3Bucket implements Bucket {
   private static final Duration ATTEMPT_MAX = Duration.ofMinutes(2);
   private static final int ATTEMPTS = 5;
 
-  /// The size of an object is unknown before its download, so each gets the time of a very large
-  /// one. A download that stalls ends much earlier, after [#SILENCE_MAX].
+  /// The time limit of any download, sized for a very large object because the size is unknown. A
+  /// download that stalls ends much earlier, after [#SILENCE_MAX].
   private static final Duration DOWNLOAD_MAX = transferTime(256 << 20);
 
-  /// In the SDK's message, each source of credentials stands in front of its failure.
+  /// Matches the name of a credentials source, which precedes its failure in the SDK's message.
   private static final Pattern SOURCE = Pattern.compile("(?: : \\[|, )\\w+Provider\\(.*?\\): ");
 
-  /// How the sources fail that nobody has set up.
+  /// Matches the failure messages of credentials sources that are simply not configured.
   private static final Pattern UNUSED =
       Pattern.compile(
           "from system settings|AWS_WEB_IDENTITY_TOKEN_FILE or|neither AWS_CONTAINER|for profile 'default'");
@@ -69,7 +69,7 @@ final class S3Bucket implements Bucket {
     var client =
         S3Client.builder()
             .region(Region.of(environment.getOrDefault("AWS_REGION", "us-east-1")))
-            // With it, the JDK's client would drop the text of an error.
+            // With Expect: 100-continue, the JDK's client would drop the text of an error.
             .serviceConfiguration(service -> service.expectContinueEnabled(false))
             .httpClientBuilder(http)
             // Many stores do not know Amazon's newer checksums. Our encryption detects damage.
@@ -125,12 +125,12 @@ final class S3Bucket implements Bucket {
     }
   }
 
-  /// Several tables share a link that may be slow.
+  /// Returns the time limit for a transfer of this size, which may share a slow link with others.
   private static Duration transferTime(int bytes) {
     return ATTEMPT_MAX.plusMinutes(bytes >> 20);
   }
 
-  /// A bucket with Object Lock refuses an upload without a checksum. All stores know this one.
+  /// Uploads an object with an MD5 checksum, which all stores know and which Object Lock needs.
   private PutObjectResponse upload(String name, byte[] content, @Nullable String ifNoneMatch) {
     Duration timeout = transferTime(content.length);
     return s3.putObject(

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// One shard of a backup, ready to be rebuilt any number of times. The scratch directory has its
 /// manifest and its share of the log. Its tables stay in the repository.
 final class SavedShard {
-  /// One is on its way while another is decrypted, unless other shards need the memory.
+  /// The tables that one shard fetches at once: its share of those that may be in memory.
   private static final int TABLES_AT_ONCE =
       OrderedPrefetcher.TABLES_IN_MEMORY_MAX / OrderedPrefetcher.SHARDS_AT_ONCE;
 
@@ -43,7 +43,7 @@ final class SavedShard {
   private long changedBytes;
   private boolean isDigestDue = true;
 
-  /// @param index among the checkpoints of the backup
+  /// @param index the shard's position among the checkpoints of the backup
   SavedShard(Repository repository, Manifest backup, int index, ScratchEngine scratch)
       throws IOException {
     this.repository = repository;
@@ -77,7 +77,7 @@ final class SavedShard {
     return ChangeLogCoverage.arc(checkpoint.getArc());
   }
 
-  /// The scratch space that it takes when it is rebuilt, roughly.
+  /// Returns the estimated scratch space that the shard takes when it is rebuilt.
   long bytes() {
     return changedBytes + tables.stream().mapToLong(ShardCheckpoint.File::getBytes).sum();
   }
@@ -116,7 +116,7 @@ final class SavedShard {
     changedBytes += taken.size();
   }
 
-  /// The digest is of all keys, so it cannot be compared if this spares a table.
+  /// Skips the tables outside of the ranges. If any is skipped, the digest cannot be verified.
   void keepOnly(List<KeyRange> ranges) throws IOException {
     Set<String> kept = new CheckpointEdits(new DiskFileSystem(), manifest).keepOnly(ranges);
     if (tables.removeIf(table -> !kept.contains(table.getName()))) {
@@ -124,7 +124,7 @@ final class SavedShard {
     }
   }
 
-  /// Compares the digest only the first time: later it reads the same authenticated objects.
+  /// Downloads the tables and applies the changes. Only the first rebuild verifies the digest.
   RebuiltShard rebuild(Consumer<String> progress) throws IOException {
     Path directory = Files.createDirectory(local("download"));
     try (Stream<Path> files = Files.list(manifest)) {

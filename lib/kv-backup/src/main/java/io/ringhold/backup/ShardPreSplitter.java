@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 record ShardPreSplitter(AdminRpcClient nodes, Consumer<String> progress) {
   private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
-  /// A split waits for elections, so it may take longer than a request.
+  /// The time allowed for a split beyond the request deadline, because it waits for elections.
   private static final Duration SPLIT_TIME = Duration.ofMinutes(1);
 
   void add(List<SavedShard> saved) throws IOException, InterruptedException {

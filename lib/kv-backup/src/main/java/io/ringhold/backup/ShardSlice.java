@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// The keys of a [RebuiltShard] that lie in one part of its hash range.
 record ShardSlice(RebuiltShard shard, Arc arc) {
-  /// Empty if the arcs do not meet.
+  /// Returns the part of this slice that lies in another arc, or empty if they do not overlap.
   Optional<ShardSlice> within(Arc other) {
     long start = other.contains(arc.start()) ? arc.start() : other.start();
     long end = other.contains(arc.end() - 1) ? arc.end() : other.end();

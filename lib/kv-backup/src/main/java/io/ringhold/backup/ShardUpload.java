@@ -30,25 +30,25 @@ import java.util.zip.CRC32C;
 /// Sends restored SSTables to all replicas of a shard at once, while the caller builds the next. A
 /// replica that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
-  /// A larger array would bypass the young generation of a node's heap.
+  /// The size of a chunk of a file. A larger array would bypass the young generation on the node.
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /// A call costs a new node as much as a MiB of its bytes. But the pieces of all shards must fit
-  /// into the memory that a small node has for calls.
+  /// The bytes sent in one call. A call costs a new node as much as a MiB of data, but the pieces
+  /// of all shards must fit into the memory that a small node has for calls.
   private static final int PIECE_BYTES = 31 / OrderedPrefetcher.SHARDS_AT_ONCE * CHUNK_BYTES;
 
-  /// A node syncs one while the next arrives.
+  /// The files in flight at once, so that a node syncs one while the next arrives.
   private static final int FILES_AT_ONCE = 2;
 
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// All pieces on their way share the network. The pings of a connection find a dead node sooner.
+  /// The deadline of a call: long, as all pieces share the network. Pings find a dead node sooner.
   private static final long CALL_SECONDS_MAX = 120;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
-  /// For each file, by the names of the nodes.
+  /// The uploads in flight: for each file, a future for each node name.
   private final Queue<Map<String, Future<?>>> sending = new ArrayDeque<>();
 
   private final Map<String, AdminGrpc.AdminBlockingStub> replicas;
@@ -56,7 +56,7 @@ final class ShardUpload implements AutoCloseable {
   private final UploadShardRequest blank;
   private final Consumer<String> warnings;
 
-  /// @param replicas by the names of their nodes
+  /// @param replicas the stub of each replica, by the name of its node
   ShardUpload(
       Map<String, AdminGrpc.AdminBlockingStub> replicas,
       int shard,
@@ -68,7 +68,7 @@ final class ShardUpload implements AutoCloseable {
     blank = UploadShardRequest.newBuilder().setShard(shard).setVersion(version).build();
   }
 
-  /// Deletes the file.
+  /// Begins to upload a file to all replicas, and deletes the local copy.
   void send(Path file) throws IOException {
     awaitAllBut(FILES_AT_ONCE - 1);
     byte[] content = Files.readAllBytes(file);
@@ -95,7 +95,7 @@ final class ShardUpload implements AutoCloseable {
     return piece.build();
   }
 
-  /// Returns the nodes that have all files on their disks.
+  /// Waits for all uploads, and returns the nodes that have all files on their disks.
   Set<String> finish() throws IOException {
     awaitAllBut(0);
     begin(List.of(blank));

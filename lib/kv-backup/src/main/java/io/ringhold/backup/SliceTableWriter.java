@@ -13,17 +13,17 @@ import java.util.SortedMap;
 /// Writes a [ShardSlice] as SSTables for the target cluster of a restore, with its keyspace ids.
 ///
 /// @param saved the STRONG keyspaces of the backup, by the ids of their targets
-/// @param markerId of the keyspace that gets the [InstallRecord]
+/// @param markerId the id of the keyspace that gets the [InstallRecord]
 record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int markerId) {
-  /// See [InstallRecord#targets].
+  /// Returns the hash of the saved and target keyspace ids, for [InstallRecord#targets].
   long targets() {
     Hasher hash = Hashing.sha256().newHasher();
     saved.forEach((id, keyspace) -> hash.putInt(id).putInt(keyspace.getId()));
     return hash.hash().asLong();
   }
 
-  /// @param reserved is added to each version. So they are above all that the target has given out,
-  ///   and its next ones are above all of the backup
+  /// Writes the slice's tables. `reserved` is added to each version, so that it is above all that
+  /// the target has given out, and the target's next versions are above all of the backup.
   void write(ShardSlice slice, long reserved, CheckpointWriter out) throws IOException {
     long keys = 0;
     for (var keyspace : saved.headMap(markerId).entrySet()) {

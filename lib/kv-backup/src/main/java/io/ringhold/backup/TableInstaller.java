@@ -40,20 +40,20 @@ record TableInstaller(
     Consumer<String> warnings) {
   private static final int FEATURE_LEVEL = 10;
 
-  /// Less is written sooner than the shards elect their leaders after an install.
+  /// The smallest backup worth installing. Less is written faster than shards elect new leaders.
   private static final long BYTES_MIN = 4 << 20;
 
   private static final int ATTEMPTS = 4;
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
-  /// What one shard of the cluster gets from one of the backup.
+  /// The keys that one shard of the target cluster gets from one shard of the backup.
   private record Part(ShardSlice slice, ShardArc target) {
     boolean isSliver() {
       return slice.arc().share() < InstallRecord.SHARE_MIN;
     }
   }
 
-  /// @param problem in case that the part's record does not turn up
+  /// @param problem the error to report if the part's [InstallRecord] does not appear
   private record Attempt(Part part, boolean refused, String problem) {}
 
   static boolean suits(Replay replay, AdminRpcClient nodes, Consumer<String> warnings)
@@ -75,7 +75,7 @@ record TableInstaller(
     return installs;
   }
 
-  /// Returns the slices that cannot be installed: their keys have to be written.
+  /// Installs a wave's slices, and returns those that cannot be, whose keys have to be written.
   List<ShardSlice> install(List<ShardSlice> wave) throws IOException, InterruptedException {
     Map<Part, Attempt> last = new HashMap<>();
     for (int round = 0; ; round++) {
@@ -106,7 +106,7 @@ record TableInstaller(
             .formatted(part.target().getShard()));
   }
 
-  /// Of this run and of those before it.
+  /// Returns the number of keys that this run and earlier runs of the restore have installed.
   long installedKeys() {
     return records().stream().mapToLong(InstallRecord::keys).sum();
   }
@@ -138,7 +138,7 @@ record TableInstaller(
     });
   }
 
-  /// Waits for the election that follows an install.
+  /// Reads the install records from the cluster, retrying during the election after an install.
   private List<InstallRecord> records() {
     for (int attempt = 1; ; attempt++) {
       List<InstallRecord> records = new ArrayList<>();
@@ -185,7 +185,7 @@ record TableInstaller(
     }
   }
 
-  /// By the names of the shard's nodes, the preferred leader first.
+  /// Returns the gRPC address of each of a shard's nodes by name, the preferred leader first.
   private static Map<String, String> addresses(ClusterResponse cluster, int shard) {
     Map<String, String> addresses = new LinkedHashMap<>();
     for (String node : cluster.getShards(shard).getNodesList()) {

@@ -51,7 +51,7 @@ record TargetCatalog(AdminRpcClient nodes) {
     throw new IOException("keyspace %s was dropped meanwhile".formatted(name));
   }
 
-  /// In a cluster with fewer than N nodes, N, R and W are lowered to the number of nodes.
+  /// Returns the request to create a keyspace. N, R and W are capped at the number of active nodes.
   private static CreateKeyspaceRequest creation(Keyspace like, ClusterResponse cluster) {
     var request =
         CreateKeyspaceRequest.newBuilder().setName(like.getName()).setEpoch(cluster.getEpoch());
@@ -106,7 +106,7 @@ record TargetCatalog(AdminRpcClient nodes) {
         .build();
   }
 
-  /// Leaves the roles and users alone that the cluster has already. A backup has no passwords.
+  /// Creates the saved roles and users that the cluster lacks. A backup has no passwords.
   void addMissing(AccessResponse saved) throws IOException, InterruptedException {
     AccessResponse existing = nodes.ask(admin -> admin.access(AccessRequest.getDefaultInstance()));
     for (Role role : saved.getRolesList()) {
@@ -136,7 +136,7 @@ record TargetCatalog(AdminRpcClient nodes) {
     }
   }
 
-  /// The log may have dropped a keyspace since the roles were saved.
+  /// Returns a role without its grants on keyspaces that the cluster does not have.
   private static Role withoutDropped(Role role, ClusterResponse cluster) {
     var grants =
         role.getGrantsList().stream()

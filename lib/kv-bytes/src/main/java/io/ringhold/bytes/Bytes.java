@@ -14,7 +14,7 @@ public final class Bytes implements Comparable<Bytes> {
     this.bytes = bytes;
   }
 
-  /// Without a copy: the caller gives the array up and never writes to it again.
+  /// Wraps an array without copying it. The caller must never write to the array again.
   public static Bytes wrap(byte[] bytes) {
     return new Bytes(bytes);
   }
@@ -27,18 +27,18 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length;
   }
 
-  /// The byte at a position, 0 to 255.
+  /// Returns the byte at a position as an unsigned number, from 0 to 255.
   public int at(int index) {
     return bytes[index] & 0xff;
   }
 
-  /// A copy.
+  /// Returns a copy of the bytes.
   public byte[] toArray() {
     return bytes.clone();
   }
 
-  /// The wrapped array itself, for reading only: whoever writes to it breaks every map and table
-  /// this string is in.
+  /// Returns the wrapped array without a copy. Writing to it would corrupt every map and table that
+  /// holds this string.
   public byte[] array() {
     return bytes;
   }
@@ -62,7 +62,7 @@ public final class Bytes implements Comparable<Bytes> {
     return new Bytes(Arrays.copyOfRange(bytes, from, to));
   }
 
-  /// The smallest string behind all that start with this one, or null when there is none.
+  /// Returns the smallest string above all that start with this one, or null if there is none.
   public @Nullable Bytes successorOfPrefix() {
     int last = length() - 1;
     while (last >= 0 && at(last) == 0xff) {
@@ -82,7 +82,7 @@ public final class Bytes implements Comparable<Bytes> {
     return text.indexOf(0xfffd) < 0 || utf8(text).equals(this) ? text : null;
   }
 
-  /// The first key after this one.
+  /// Returns the smallest string that is greater than this one: the same bytes, followed by a zero.
   public Bytes next() {
     return new Bytes(Arrays.copyOf(array(), length() + 1));
   }
@@ -102,7 +102,7 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(bytes);
   }
 
-  /// Printable ASCII as it is, everything else as `\xNN`; cut after 64 bytes.
+  /// Returns the first 64 bytes as text: printable ASCII as it is, everything else as `\xNN`.
   @Override
   public String toString() {
     var text = new StringBuilder();

@@ -3,9 +3,8 @@ package io.ringhold.ring;
 /// A contiguous range of the ring of key hashes, such as the one that a shard owns.
 ///
 /// @param start its first hash, as an unsigned number
-/// @param end the first hash behind it; 0 for the end of the ring
+/// @param end the first hash after it; 0 for the end of the ring
 public record Arc(long start, long end) {
-  /// The whole ring.
   public static final Arc ALL = new Arc(0, 0);
 
   public boolean contains(long hash) {
@@ -19,23 +18,23 @@ public record Arc(long start, long end) {
         && (end == 0 || (other.end != 0 && Long.compareUnsigned(other.end, end) <= 0));
   }
 
-  /// Its share of the ring: 1 for all of it.
+  /// Returns the fraction of the ring that this arc covers, from 0 to 1.
   public double share() {
     double length = (end - start) >>> 1;
     return this.equals(ALL) ? 1 : length / 0x1p63;
   }
 
-  /// Where the rest begins when the first of so many equal parts are taken away.
+  /// Divides the arc into `of` equal parts, and returns the first hash after the first `parts`.
   public long behind(int parts, int of) {
     return start + parts * Long.divideUnsigned(end - start - 1, of) + 1;
   }
 
-  /// What is left of it in front of a hash.
+  /// Returns the part of this arc before a hash.
   public Arc before(long border) {
     return new Arc(start, border);
   }
 
-  /// What is left of it from a hash on.
+  /// Returns the part of this arc from a hash on, inclusive.
   public Arc from(long border) {
     return new Arc(border, end);
   }

@@ -8,10 +8,10 @@ import java.util.List;
 public record Burden(long bytes, long load, int replicas, int leaders) {
   static final Burden NONE = new Burden(0, 0, 0, 0);
 
-  /// Of all shards.
+  /// Returns the totals of all shards that have a replica on a node.
   ///
   /// @param placement see [Placement#replicas]
-  /// @param weights by shard
+  /// @param weights the weight of each shard, indexed by shard number
   public static Burden on(String node, List<List<String>> placement, List<ShardWeight> weights) {
     Burden all = NONE;
     for (int shard = 0; shard < placement.size(); shard++) {

@@ -8,10 +8,10 @@ import java.util.List;
 
 /// The nodes of a cluster on a circle of 64-bit hashes, each at [#VIRTUAL_NODES] places.
 ///
-/// Consistent hashing after Karger et al. (STOC 1997): a node that comes or goes changes only what
-/// stood in front of its own places.
+/// Consistent hashing after Karger et al. (STOC 1997): a node that joins or leaves changes only the
+/// ranges that end at its own places.
 final class HashRing {
-  /// With 150 places a node, arcs of nodes differ by about 8 % (1 / sqrt(150)).
+  /// The places of each node on the ring. The nodes' shares then differ by about 8 % (1/sqrt(150)).
   static final int VIRTUAL_NODES = 150;
 
   // A place carries the number of its node in its low bits, so that sorting the places sorts the
@@ -22,7 +22,7 @@ final class HashRing {
   private final int nodes;
   private final long[] places;
 
-  /// A ring of these nodes, whatever their order.
+  /// Creates the ring of these nodes. Their order in the list does not matter.
   HashRing(List<Node> unsorted) {
     if (unsorted.size() > NODE_MASK) {
       throw new IllegalArgumentException("a ring takes at most " + NODE_MASK + " nodes");
@@ -37,8 +37,8 @@ final class HashRing {
     Arrays.sort(places);
   }
 
-  /// Every node once, in the order in which a walk upwards from `hash` first meets them, by their
-  /// numbers in the order of their names.
+  /// Returns all nodes in the order in which a walk up the ring from `hash` first meets them. Each
+  /// is given as its index in the order of names.
   char[] walk(long hash) {
     int found = Arrays.binarySearch(places, ordered(hash) & ~NODE_MASK);
     int start = found < 0 ? -found - 1 : found;

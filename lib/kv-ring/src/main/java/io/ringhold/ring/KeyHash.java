@@ -18,7 +18,7 @@ public final class KeyHash {
 
   /// Whether all keys of a range share a prefix that has a whole `{tag}`.
   ///
-  /// @param end the first key behind the range; empty if it has no end
+  /// @param end the exclusive end of the range; empty if it has no end
   public static boolean shareTag(byte[] start, byte[] end) {
     int close = endOfTag(start, indexOf(start, '{', 0));
     if (close < 0 || end.length == 0) {
@@ -29,7 +29,7 @@ public final class KeyHash {
     return Arrays.compareUnsigned(end, behindTag) <= 0;
   }
 
-  /// The index of the `}`, or -1 for a key without a tag.
+  /// Returns the index of the `}` that closes the key's tag, or -1 if the key has no tag.
   private static int endOfTag(byte[] key, int open) {
     int close = open < 0 ? -1 : indexOf(key, '}', open + 1);
     return close > open + 1 ? close : -1;

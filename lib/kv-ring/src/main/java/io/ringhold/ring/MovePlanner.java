@@ -17,18 +17,17 @@ import org.jspecify.annotations.Nullable;
 public final class MovePlanner {
   private MovePlanner() {}
 
-  /// The moves, in the order in which they should begin. Moves of one shard follow each other;
-  /// those of different shards may run side by side.
+  /// Returns the moves in the order in which they should begin. Moves of one shard follow each
+  /// other; those of different shards may run in parallel.
   ///
-  /// Replicas are added before others are replaced, and removed last, so that no shard has fewer on
-  /// the way than it has at the poorer end. A replica is replaced within its zone where it can be,
-  /// so that no zone holds more of a shard on the way than at the end where it holds more. Shards
-  /// that lack replicas, or have some on nodes that are not there, come first; then each shard's
-  /// first move before any shard's second one.
+  /// Replicas are added first, then replaced, and removed last, so a shard never has fewer than in
+  /// the smaller of the two placements. A replica is replaced within its zone if possible, so a
+  /// zone never holds more of a shard than in either placement. Shards that lack replicas, or have
+  /// some on absent nodes, come first; then each shard's first move before any shard's second one.
   ///
-  /// @param nodes those that are there
+  /// @param nodes the nodes that are present
   /// @throws IllegalArgumentException if the placements do not have the same shards, or the target
-  ///   names a node that is not there
+  ///     names an absent node
   public static List<Move> moves(Placement current, Placement target, Collection<Node> nodes) {
     int shards = current.replicas().size();
     if (shards != target.replicas().size()) {
@@ -61,8 +60,8 @@ public final class MovePlanner {
     }
   }
 
-  // How many replicas its shard lacks before the move, and how many moves of its shard come before
-  // it.
+  // A move, with the number of replicas that its shard lacks before it, and its index among the
+  // moves of that shard.
   private record Turn(Move move, int missing, int number) {
     static final Comparator<Turn> ORDER =
         Comparator.comparingInt(Turn::missing)

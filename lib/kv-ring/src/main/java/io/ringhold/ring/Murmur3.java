@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 /// MurmurHash3 x64 128 (Austin Appleby, public domain), seed 0, of which the first 64 bits are
 /// kept.
 ///
-/// Which shard a key belongs to hangs on these bits, so they never change.
+/// These bits decide the shard of each key, so they must never change.
 public final class Murmur3 {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -16,7 +16,7 @@ public final class Murmur3 {
 
   private Murmur3() {}
 
-  /// The hash of the bytes from `from` (inclusive) to `to` (exclusive).
+  /// Returns the hash of the bytes from `from` (inclusive) to `to` (exclusive).
   public static long hash64(byte[] key, int from, int to) {
     int length = to - from;
     int tail = from + (length & ~15);

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Assigns replicas to nodes: those that can stay do, shards with too few replicas are filled, then
-/// nodes with many give to nodes with few.
+/// Assigns replicas to nodes: it keeps those that can stay, adds the missing ones, and then moves
+/// replicas from nodes with many to nodes with few.
 ///
-/// The ring proposes, the loads decide (in the spirit of consistent hashing with bounded loads,
-/// Mirrokni et al., SODA 2018): a replica goes to the first node on its shard's walk that has room.
-/// No zone ever holds more replicas of a shard than it must. Nodes and zones are numbered, and each
-/// node knows its shards, so that a thousand nodes take no longer than a person waits.
+/// As in consistent hashing with bounded loads (Mirrokni et al., SODA 2018), a replica goes to the
+/// first node on its shard's walk around the ring that has room. No zone ever holds more replicas
+/// of a shard than it must. Nodes and zones are numbered, and each node has a set of its shards, so
+/// that planning stays fast with a thousand nodes.
 final class PlacementBuilder {
   private final List<Node> nodes;
   private final int[] zones;
@@ -73,7 +73,7 @@ final class PlacementBuilder {
     }
   }
 
-  /// Gives every shard as many replicas as it shall have.
+  /// Adds replicas to every shard until it has the replication factor.
   void fill() {
     int wanted = replicas.size() * replication;
     int average = wanted / nodes.size();
@@ -85,8 +85,8 @@ final class PlacementBuilder {
     }
   }
 
-  // Up to the rounded down average first, so that little is left to level; nobody below it: the
-  // least loaded node.
+  // Picks the first node below the rounded down average, so that little is left to even out. If
+  // there is none, it picks the least loaded node.
   private int firstWithRoom(int shard, int average) {
     int least = -1;
     for (char node : walk(shard)) {
@@ -102,14 +102,12 @@ final class PlacementBuilder {
     return least;
   }
 
-  /// Moves replicas from nodes with many to nodes with few until no single move makes loads more
-  /// equal.
-  ///
-  /// Each move lowers the sum of the squared loads, so this ends.
+  /// Moves replicas from nodes with many to nodes with few until no move makes the loads more
+  /// equal. Each move lowers the sum of the squared loads, so the loop ends.
   void level() {
     var byLoad = new ArrayList<>(IntStream.range(0, nodes.size()).boxed().toList());
     do {
-      // Nearly in order already: this costs one comparison a node.
+      // The list is nearly sorted already, so this costs about one comparison per node.
       byLoad.sort(Comparator.<Integer>comparingInt(node -> loads[node]).thenComparing(n -> n));
     } while (moveOne(byLoad));
   }
@@ -131,7 +129,7 @@ final class PlacementBuilder {
     return false;
   }
 
-  // Among the shards that may move, the one on whose walk the new node comes first.
+  // Returns the movable shard on whose walk the new node comes earliest, or -1.
   private int movable(int from, int to) {
     BitSet loose = held[from];
     int best = -1;
@@ -175,13 +173,13 @@ final class PlacementBuilder {
     return walk;
   }
 
-  /// Where on the ring a shard's walk begins: the shards stand at equal distances, whatever arcs of
-  /// keys belong to them.
+  /// Returns the hash at which a shard's walk around the ring begins. These are evenly spaced,
+  /// whatever arcs of keys the shards own.
   private static long placeOf(int shard, int shards) {
     return Long.divideUnsigned(-1L, 2L * shards) * (2L * shard + 1);
   }
 
-  // How many other nodes come before it on the walk; `enough` when there are at least so many.
+  // Returns how many nodes come before this one on the shard's walk, but at most `enough`.
   private int rank(int shard, int node, int enough) {
     char[] walk = walk(shard);
     int rank = 0;

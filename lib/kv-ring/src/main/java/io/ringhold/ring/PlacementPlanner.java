@@ -13,13 +13,13 @@ import java.util.List;
 public final class PlacementPlanner {
   private PlacementPlanner() {}
 
-  /// A first placement.
+  /// Returns the initial placement of a new cluster.
   public static Placement plan(List<Node> nodes, int shards, int replication) {
     return replan(new Placement(0, unplaced(shards)), nodes, replication);
   }
 
-  /// The even placement after nodes have come or gone. It leaves every replica where it is that can
-  /// stay there; if nothing moves, the answer is `previous` itself.
+  /// Returns a balanced placement after nodes have joined or left. It keeps every replica that can
+  /// stay, and returns `previous` itself if nothing changes.
   public static Placement replan(Placement previous, List<Node> nodes, int replication) {
     Zones.requireEnough(nodes, replication);
     if (nodes.stream().map(Node::name).distinct().count() < nodes.size()) {

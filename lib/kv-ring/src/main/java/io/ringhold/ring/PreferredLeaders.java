@@ -41,7 +41,7 @@ final class PreferredLeaders {
     }
   }
 
-  /// The same replicas, the preferred leader of each shard first and the others in their order.
+  /// Returns the same replicas, with each shard's preferred leader moved to the front.
   static List<List<String>> first(List<List<String>> replicas) {
     var choice = new PreferredLeaders(replicas);
     choice.even();

@@ -18,8 +18,8 @@ public final class Sharding {
   private final long[] starts; // by shard
   private final boolean wasSplit;
 
-  // The starts again, in their order, and whose they are. Hashes are unsigned; flipping the sign
-  // lets signed comparison order them.
+  // The sorted starts, and the shard of each. Hashes are unsigned; flipping the sign lets signed
+  // comparison order them.
   private final long[] ordered;
   private final int[] owners;
 
@@ -36,7 +36,7 @@ public final class Sharding {
         IntStream.of(owners).mapToLong(shard -> starts[shard] ^ Long.MIN_VALUE).toArray();
   }
 
-  /// Equal arcs, in the order of their shards.
+  /// Returns the sharding of a new cluster: equal arcs, in the order of the shard numbers.
   public static Sharding equal(int shards) {
     if (shards < 1) {
       throw new IllegalArgumentException("a cluster has at least 1 shard, not " + shards);
@@ -54,9 +54,9 @@ public final class Sharding {
         false);
   }
 
-  /// What became of equal arcs when shards were split.
+  /// Returns the sharding of a cluster in which shards have been split.
   ///
-  /// @param starts of the shards' arcs, by shard, as unsigned numbers
+  /// @param starts the first hash of each shard's arc, indexed by shard, as unsigned numbers
   /// @throws IllegalArgumentException when two are equal, or none is 0, where the ring begins
   public static Sharding of(List<Long> starts) {
     var sharding = new Sharding(starts.stream().mapToLong(start -> start).toArray(), true);
@@ -75,12 +75,10 @@ public final class Sharding {
     return starts.length;
   }
 
-  /// The shard of a key.
   public int shardOf(byte[] key) {
     return shardAt(KeyHash.of(key));
   }
 
-  /// The shard whose arc contains a hash.
   public int shardAt(long hash) {
     int found = Arrays.binarySearch(ordered, hash ^ Long.MIN_VALUE);
     return owners[found < 0 ? -found - 2 : found];
@@ -91,7 +89,7 @@ public final class Sharding {
     return new Arc(starts[shard], next == ordered.length ? 0 : starts[owners[next]]);
   }
 
-  /// The same with one shard more, which takes the end of another one's arc, from a border on.
+  /// Returns a sharding with one more shard, which takes over the arc of `shard` from `border` on.
   public Sharding split(int shard, long border) {
     if (!arcOf(shard).contains(border)) {
       throw new IllegalArgumentException("the border does not lie in shard " + shard);
@@ -101,7 +99,7 @@ public final class Sharding {
     return of(next);
   }
 
-  /// Where the arcs begin, by shard, as unsigned numbers.
+  /// Returns the first hash of each shard's arc, indexed by shard, as unsigned numbers.
   public List<Long> starts() {
     return LongStream.of(starts).boxed().toList();
   }

@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
 /// one shard or two. That lowers the sum of the squared excesses in this measure, and adds no
 /// excess in the other one. So the steps end, and no change of the load makes bytes uneven again.
 public final class WeightPlanner {
-  /// Less than these above the mean is not worth a copy, however small the mean is.
+  /// The least excess over the mean, in bytes, that is worth moving a replica for.
   private static final long BYTES_SLACK_MIN = 1L << 30;
 
   private static final long LOAD_SLACK_MIN = 1_000;
@@ -41,11 +41,11 @@ public final class WeightPlanner {
     nodes.forEach(node -> burdens.put(node, Burden.on(node.name(), replicas, weights)));
   }
 
-  /// A more even placement, or the same one. A shard changes at most once: either another node
-  /// stands in the place of one replica, or another replica is first.
+  /// Returns a better balanced placement, or the same one. A shard changes at most once: either one
+  /// replica moves to another node, or another replica becomes the preferred leader.
   ///
-  /// @param replicas as [PlacementPlanner] has placed them on these nodes
-  /// @param weights by shard
+  /// @param replicas the placement that [PlacementPlanner] has made for these nodes
+  /// @param weights the weight of each shard, indexed by shard number
   /// @param room the bytes that each node can take
   public static List<List<String>> even(
       List<List<String>> replicas,
@@ -71,7 +71,7 @@ public final class WeightPlanner {
       return of(burden) > mean + slack;
     }
 
-    /// Stays short of the limit, so that the next measurement does not call for the way back.
+    /// Whether a node may change like this. It may grow to just below the limit, to avoid flapping.
     boolean allows(Burden before, Burden after) {
       return of(after) <= Math.max(of(before), mean + slack * 3 / 4);
     }
@@ -102,7 +102,7 @@ public final class WeightPlanner {
     return step.isPresent();
   }
 
-  /// The step with the fewest copies, and of those the one that leaves the two nodes most even.
+  /// Returns the step with the fewest copies, and of those the one that evens the two nodes most.
   private Optional<Step> best(Node heavy, Measure uneven, Measure other) {
     Comparator<Step> order =
         Comparator.comparingInt(Step::copies)
@@ -160,7 +160,7 @@ public final class WeightPlanner {
         && Zones.staySpread(replicas.get(shard), from, to, nodes);
   }
 
-  /// Each of the two keeps its counts, or hands over the one that it has more.
+  /// Whether replica and leader counts stay even: each is unchanged, or its surplus of one moves.
   private boolean keepsCounts(Step step) {
     Burden more = on(step.heavy()).minus(on(step.light()));
     return keeps(step.given().replicas(), more.replicas())
@@ -171,8 +171,8 @@ public final class WeightPlanner {
     return given == 0 || (given == more && Math.abs(given) == 1);
   }
 
-  /// Measurements waver, so each margin is one that chance does not explain: the step relieves the
-  /// node noticeably, does not only shift the excess, and exchanges no shards that are much alike.
+  /// Whether a step is worth making, by margins above the noise of measurements: it relieves the
+  /// node noticeably, does not just shift the excess, and exchanges no nearly equal shards.
   private boolean pays(Step step, Measure uneven) {
     long before = uneven.of(on(step.heavy()));
     long given = uneven.of(step.given());
@@ -182,7 +182,7 @@ public final class WeightPlanner {
             >= step.trades().stream().mapToLong(trade -> Math.abs(uneven.of(trade.given()))).sum();
   }
 
-  /// With unequal zones a step can open a way to even out counts that was closed before.
+  /// Whether [PlacementPlanner] would keep this placement, which unequal zones can prevent.
   private boolean isLeftAlone(List<List<String>> next) {
     return PlacementPlanner.replan(new Placement(0, next), nodes, next.get(0).size())
         .replicas()
@@ -195,7 +195,7 @@ public final class WeightPlanner {
     burdens.put(step.light(), lightAfter(step));
     for (Trade trade : step.trades()) {
       traded.set(trade.shard());
-      // What a node gives away makes no room: it may leave only after the others have come.
+      // A replica that leaves frees no room here: it may go only after the new ones have come.
       Node taker = trade.given().replicas() > 0 ? step.light() : step.heavy();
       room.merge(taker.name(), -Math.abs(trade.given().bytes()), Long::sum);
     }

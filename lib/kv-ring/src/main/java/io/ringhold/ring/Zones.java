@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 public final class Zones {
   private Zones() {}
 
-  /// The fewest replicas of one shard that some zone must take: 1 when there are enough zones.
+  /// Returns the most replicas of one shard that a zone has to hold: 1 when there are enough zones.
   ///
-  /// It rises when zones have become too few; a caller may want to refuse what makes it rise.
+  /// A caller may want to refuse a change of the nodes that raises this number.
   ///
   /// @throws IllegalArgumentException if there are fewer nodes than replicas wanted
   public static int replicasMax(Collection<Node> nodes, int replication) {

@@ -46,7 +46,7 @@ public final class JsonText {
     OBJECT
   }
 
-  /// The message never contains the text, which may be secret.
+  /// Thrown for JSON that is invalid or too large. The message omits the text, which may be secret.
   public static final class InvalidException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -61,7 +61,7 @@ public final class JsonText {
     this.bytes = bytes;
   }
 
-  /// @throws InvalidException unless the bytes are exactly one JSON value
+  /// Wraps the bytes, or throws [InvalidException] unless they are exactly one JSON value.
   public static JsonText parse(Bytes bytes) {
     try (JsonParser parser = FACTORY.createParser(bytes.array())) {
       if (parser.nextToken() != null
@@ -94,7 +94,7 @@ public final class JsonText {
     }
   }
 
-  /// @param value null, a string, number, boolean or JsonText, or a list or map of these
+  /// Serializes null, a string, number, boolean or JsonText, or a list or map of these.
   public static JsonText of(@Nullable Object value) {
     var out = new ByteArrayOutputStream();
     try (JsonGenerator json = FACTORY.createGenerator(out)) {
@@ -142,7 +142,7 @@ public final class JsonText {
     };
   }
 
-  /// The content of a string.
+  /// Returns the unescaped content of this value, which must be a JSON string.
   public String string() {
     try (JsonParser parser = FACTORY.createParser(bytes.array())) {
       return parser.nextTextValue();
@@ -151,17 +151,17 @@ public final class JsonText {
     }
   }
 
-  /// A new map; empty unless this is an object.
+  /// Returns a new map of this object's members, which is empty if this is not an object.
   public Map<String, JsonText> members() {
     return membersOf(bytes);
   }
 
-  /// Empty unless the bytes are a JSON object.
+  /// Returns the members of the JSON object in the bytes, or an empty map if they are no object.
   public static Map<String, JsonText> membersOf(Bytes bytes) {
     return children(bytes, JsonToken.START_OBJECT);
   }
 
-  /// Empty unless this is an array.
+  /// Returns the elements of this array, or an empty list if this is not an array.
   public List<JsonText> elements() {
     return List.copyOf(children(bytes, JsonToken.START_ARRAY).values());
   }
@@ -184,7 +184,7 @@ public final class JsonText {
     return Optional.ofNullable(found);
   }
 
-  /// The elements of an array are named by their indexes.
+  /// Returns the members of an object by name, or the elements of an array by their index.
   private static Map<String, JsonText> children(Bytes bytes, JsonToken start) {
     Map<String, JsonText> children = new LinkedHashMap<>();
     try (JsonParser parser = FACTORY.createParser(bytes.array())) {

@@ -5,7 +5,7 @@ import java.util.Map;
 /// JSON Merge Patch (RFC 7396): `{"a": 1, "b": null}` sets `a`, removes `b`, and keeps all other
 /// members.
 public final class MergePatch {
-  /// Each level holds a copy of what is below it.
+  /// The deepest nesting of a patch, limited because each level holds a copy of what is below it.
   private static final int DEPTH_MAX = 8;
 
   private static final JsonText NOTHING = JsonText.of(null);

@@ -10,12 +10,12 @@ import java.math.MathContext;
 /// products and quotients of fractions are rounded: they would grow with each `SET score = score *
 /// 0.9`.
 final class Arithmetic {
-  /// JSON with a longer number could not be read again.
+  /// The most characters of a number, because JSON with a longer one could not be read again.
   private static final int CHARACTERS_MAX = 1_000;
 
   private static final MathContext PRODUCT = new MathContext(100, HALF_EVEN);
 
-  /// `1000.0` reads better than `1E+3`.
+  /// The most trailing zeros that are written out, as in `1000.0`, instead of using an exponent.
   private static final int PLAIN_ZEROS_MAX = 20;
 
   private Arithmetic() {}
@@ -68,7 +68,7 @@ final class Arithmetic {
     return x.add(y);
   }
 
-  /// Before computing: `1e999999999 + 1` has a billion digits.
+  /// Throws if a result would be too long to compute: `1e999999999 + 1` has a billion digits.
   private static void requireNear(BigDecimal x, BigDecimal y) {
     long beforePoint = Math.max((long) x.precision() - x.scale(), (long) y.precision() - y.scale());
     if (beforePoint + Math.max(x.scale(), y.scale()) > CHARACTERS_MAX) {

@@ -11,14 +11,14 @@ final class CallBudget {
   static final int PAGE_ROWS = 1_000;
   static final int PAGE_BYTES = 1 << 20;
 
-  /// Groups and sorted rows stay in memory until the last key is read.
+  /// The most groups or sorted rows of a statement. They stay in memory until the last key is read.
   private static final int KEPT_ROWS_MAX = 10_000;
 
   private static final int KEPT_BYTES_MAX = 2 << 20;
   private static final int BYTES_AROUND_VALUE = 32;
   private static final Duration TIME = Duration.ofSeconds(2);
 
-  /// A cursor can only point between two rows. This limit ends a call within a row.
+  /// The hard time limit, which fails a call even within a row, where no cursor can point.
   private static final Duration TIME_MAX = Duration.ofSeconds(15);
 
   private static final long YIELD_AFTER_NANOS = 1_000_000;
@@ -48,7 +48,7 @@ final class CallBudget {
         || System.nanoTime() - beganNanos > TIME.toNanos();
   }
 
-  /// Also lets other requests run: nothing takes the processor from a virtual thread that computes.
+  /// Throws after [#TIME_MAX]. It also yields, because a computing virtual thread is not preempted.
   @SuppressWarnings("ThreadPriorityCheck")
   void checkTime() {
     long now = System.nanoTime();

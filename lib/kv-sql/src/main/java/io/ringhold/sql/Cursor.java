@@ -16,7 +16,7 @@ import java.util.zip.CRC32;
 /// The continuation token of an SQL statement. It holds all state, so any node can continue, and no
 /// node keeps anything. It gives no rights: each call checks them again.
 ///
-/// @param returned rows so far, for LIMIT
+/// @param returned the number of rows returned so far, for LIMIT
 /// @param kept the groups or sorted rows so far
 /// @param undecided see [RowNotices]
 record Cursor(
@@ -137,7 +137,7 @@ record Cursor(
     };
   }
 
-  /// The keys ascend and lie before the position, so no row is changed twice.
+  /// Reads the matched keys. They must ascend and lie before the position, so no row changes twice.
   private static IsolationState.Matches matches(DataInputStream in, Bytes position)
       throws IOException {
     List<Bytes> keys = new ArrayList<>();

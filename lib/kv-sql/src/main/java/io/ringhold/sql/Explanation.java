@@ -54,7 +54,7 @@ final class Explanation {
     return bounds.toString();
   }
 
-  /// A bound that ends with a zero byte is the first key after another one.
+  /// Formats a key bound as a condition. A bound that ends in a zero byte means "after that key".
   private static String bound(Bytes key, String at, String after) {
     int last = key.length() - 1;
     return key.at(last) == 0 && !(Value.ofKey(key) instanceof Value.Int)

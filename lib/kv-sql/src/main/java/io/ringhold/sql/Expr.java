@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 sealed interface Expr {
   Expr TRUE = new Constant(Value.of(true));
 
-  /// The expression and all that are within it, from left to right.
+  /// Returns the expression and all its subexpressions, from left to right.
   static Stream<Expr> parts(Expr whole) {
     List<Expr> operands =
         switch (whole) {
@@ -24,13 +24,13 @@ sealed interface Expr {
 
   enum Column implements Expr {
     KEY("key"),
-    /// The key as bytes, also if it is an integer.
+    /// The key column as raw bytes, even if the key is an integer.
     KEY_BYTES("key"),
     VALUE("value"),
     VERSION("version"),
     EXPIRES_AT("expires_at");
 
-    /// What `SELECT *` selects.
+    /// The columns that `SELECT *` selects.
     static final List<Column> STAR = List.of(KEY, VALUE, VERSION, EXPIRES_AT);
 
     private final String title;
@@ -39,7 +39,7 @@ sealed interface Expr {
       this.title = title;
     }
 
-    /// The name that a statement has for it.
+    /// Returns the column's name in SQL.
     String title() {
       return title;
     }
@@ -54,7 +54,7 @@ sealed interface Expr {
 
   record Binary(Operator operator, Expr left, Expr right) implements Expr {}
 
-  /// @param escape one character, or empty
+  /// @param escape the ESCAPE character, or empty if there is none
   record Like(Expr text, Expr pattern, Bytes escape) implements Expr {}
 
   record Call(Function function, List<Expr> arguments) implements Expr {

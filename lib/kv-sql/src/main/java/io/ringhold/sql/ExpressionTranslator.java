@@ -54,14 +54,14 @@ final class ExpressionTranslator {
     this.parameters = parameters;
   }
 
-  /// From now on aggregates are allowed. They are added to the returned list.
+  /// Allows aggregates in the expressions translated next, and returns the list that collects them.
   List<Aggregate> allowAggregates(int firstIndex) {
     firstAggregate = firstIndex;
     aggregates = new ArrayList<>();
     return aggregates;
   }
 
-  /// From now on a name can be the title of a selected column.
+  /// Lets the expressions translated next refer to a selected column by its title.
   void allowTitles(List<String> titles, List<Expression> titled) {
     this.titles = titles;
     this.titled = titled;
@@ -140,7 +140,7 @@ final class ExpressionTranslator {
     };
   }
 
-  /// JSON allows no leading zeros.
+  /// Returns a numeric literal as a constant, without the leading zeros that JSON forbids.
   private static Expr number(String sign, Expression digits) {
     String json = sign + digits.toString().replaceFirst("^0+(?=\\d)", "");
     return new Expr.Constant(Value.ofNumber(Arithmetic.requireShort(json)));
@@ -187,7 +187,7 @@ final class ExpressionTranslator {
     return binary(operator, of(both.getLeftExpression()), of(both.getRightExpression()));
   }
 
-  /// Brings a condition on the key into the form that [KeyRanges] looks for.
+  /// Builds a binary expression. It folds constants, and normalizes key conditions for [KeyRanges].
   private Expr binary(Operator operator, Expr left, Expr right) {
     // A constant text is compared with the bytes of an integer key. Programs whose statements have
     // no parameters may rely on a joined text not being one.
@@ -307,7 +307,7 @@ final class ExpressionTranslator {
     throw SqlException.invalid("a list in parentheses is needed instead of " + plain(expression));
   }
 
-  /// Without the quotes that [Tokenizer] added.
+  /// Returns the text of a parsed element without the quotes that [Tokenizer] added.
   static String plain(Object parsed) {
     return parsed.toString().replace("\"", "").replace(Tokenizer.DOT_IN_NAME, '.');
   }

@@ -10,14 +10,14 @@ sealed interface IsolationState {
 
   record Snapshot(String text) implements IsolationState {}
 
-  /// The rows that have matched so far, none of which is written yet. They are read and judged
-  /// again before they are, so a forged key changes no row that the statement does not name.
+  /// The keys of the rows that have matched so far, none of which is written yet. The rows are read
+  /// and checked again before the write, so a forged key changes no row that does not match.
   ///
-  /// @param bytes of their keys and values, as they were read
+  /// @param bytes the size of their keys and values, as they were read
   record Matches(List<Bytes> keys, long bytes) implements IsolationState {
     static final Matches NONE = new Matches(List.of(), 0);
 
-    /// In Base64, more would not fit into a request.
+    /// The most bytes of keys in a cursor. In Base64, more would not fit into a request.
     private static final int KEY_BYTES_MAX = 2 << 20;
 
     boolean fitsIntoCursor() {

@@ -11,7 +11,7 @@ final class LikePattern {
   private static final int ANY_CHARACTER = -2;
   private static final int END = -3;
 
-  /// Bytes and wildcards, and then `END`.
+  /// The compiled pattern: literal bytes and wildcard codes, followed by `END`.
   private final int[] parts;
 
   /// @param escape the character that makes the next one literal; empty if there is none
@@ -39,7 +39,7 @@ final class LikePattern {
     parts[count] = END;
   }
 
-  /// What every text that matches begins with.
+  /// Returns the literal prefix with which every matching text begins.
   Bytes prefix() {
     var prefix = new ByteArrayOutputStream();
     IntStream.of(parts).takeWhile(part -> part >= 0).forEach(prefix::write);

@@ -42,7 +42,7 @@ sealed interface Mistake {
 
   /// A comparison has a text on one side and a number on the other.
   ///
-  /// @param name of the first member or column in it, or empty if it has none
+  /// @param name the first member or column in the comparison, or empty if it has none
   record MixedTypes(String name) implements Mistake {
     static MixedTypes in(Expr comparison) {
       return new MixedTypes(
@@ -68,8 +68,8 @@ sealed interface Mistake {
     }
   }
 
-  /// All that the statement may have, with the missing members first. Every node must list them in
-  /// the same order, because a cursor refers to their positions.
+  /// Returns all mistakes that the statement could have, missing members first. Every node must
+  /// list them in the same order, because a cursor refers to their positions.
   static List<Mistake> possibleIn(Statement statement) {
     List<Expr> parts = readBy(statement).flatMap(Expr::parts).toList();
     List<Expr.Member> members =

@@ -18,7 +18,7 @@ enum NonAtomicReason {
     this.cause = cause;
   }
 
-  /// Empty if so many changes can be one write.
+  /// Returns why this many changes cannot be written atomically, or empty if they can.
   static Optional<NonAtomicReason> of(int rows, long bytes, boolean hasTransactions) {
     if (rows > ROWS_MAX || bytes > BYTES_MAX) {
       return Optional.of(TOO_LARGE);

@@ -79,7 +79,7 @@ final class Parser {
   private Object tree(String text) {
     var parser =
         new CCJSqlParser(new StringProvider(text)) {
-          // The parser backtracks, and asks for this all the time.
+          // The parser calls this all the time, also while it backtracks, so check the time here.
           @Override
           public FeatureConfiguration getConfiguration() {
             budget.checkTime();
@@ -99,8 +99,8 @@ final class Parser {
     }
   }
 
-  /// A clause that we ignored could change what a statement means. So the parts that we use must
-  /// make up the whole statement.
+  /// Rejects a statement unless the parts that we understand make up all of it, because an ignored
+  /// clause could change its meaning.
   private static void requireOnly(Object parsed, Object understood, String form) {
     if (!parsed.toString().equals(understood.toString())) {
       throw SqlException.invalid("the statement must have the form " + form);

@@ -18,7 +18,7 @@ final class Row {
   private final Consumer<Expr.Binary> onMixedTypes;
   private @Nullable Map<String, JsonText> members;
 
-  /// @param onMixedTypes is given each comparison of a text with a number
+  /// @param onMixedTypes is called with each comparison of a text with a number
   Row(SqlStore.Entry entry, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
     this.onMixedTypes = onMixedTypes;
     this.entry = entry;
@@ -94,7 +94,7 @@ final class Row {
     };
   }
 
-  /// Also true for a member that is `null`, and for JSON that is too large to look into.
+  /// Whether the row has the member, even as `null`. Also true if its JSON is too large to inspect.
   boolean mayHave(Expr.Member member) {
     try {
       return member(member.path()) != null;
@@ -116,7 +116,7 @@ final class Row {
     }
   }
 
-  /// This search spares a statement that names no member from parsing every value.
+  /// Whether the raw value contains the quoted name in any case. This avoids parsing every value.
   private boolean containsInQuotes(String lowerCaseName) {
     byte[] value = entry().value().array();
     int length = lowerCaseName.length();
@@ -147,7 +147,7 @@ final class Row {
     return found;
   }
 
-  /// Names ignore case, unless an object has a member with exactly this name.
+  /// Returns the member name that `name` means: an exact match, or else one that ignores case.
   static String spelling(Map<String, JsonText> members, String name) {
     return members.containsKey(name)
         ? name
@@ -181,7 +181,7 @@ final class Row {
     };
   }
 
-  /// One false operand decides AND, and one true operand decides OR, even if others are NULL.
+  /// Evaluates AND (`deciding` false) or OR (true): one such operand decides, even beside NULLs.
   private Value decidedBy(boolean deciding, List<Expr> operands) {
     Value result = Value.of(!deciding);
     for (Expr operand : operands) {

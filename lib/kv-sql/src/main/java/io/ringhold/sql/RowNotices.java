@@ -26,7 +26,7 @@ final class RowNotices {
     this.undecided = undecided;
   }
 
-  /// @param matches whether the row satisfies WHERE
+  /// Checks a row for the mistakes still undecided. `matches` says whether it satisfies WHERE.
   void lookIn(Row row, boolean matches) {
     for (int i = 0; i < possible.size(); i++) {
       if (isSet(i) && decides(row, matches, possible.get(i))) {

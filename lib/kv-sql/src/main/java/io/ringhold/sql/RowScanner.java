@@ -21,7 +21,7 @@ final class RowScanner {
   private Bytes lastKey = Bytes.EMPTY;
   private boolean hasAdvanced;
 
-  /// @param position from an earlier reader; empty at the beginning
+  /// @param position where the previous call's scanner stopped; empty at the beginning
   RowScanner(
       SqlStore store,
       Expr where,
@@ -95,7 +95,7 @@ final class RowScanner {
     hasAdvanced = true;
   }
 
-  /// Whether the last key has another value. A cursor cannot point between the two.
+  /// Whether the next row is another value of the last key read. A cursor cannot point there.
   boolean isWithinKey() {
     return page.peek() instanceof SqlStore.Entry next && next.key().equals(lastKey);
   }
@@ -104,7 +104,7 @@ final class RowScanner {
     return ranges.isEmpty() && page.isEmpty();
   }
 
-  /// Points at the border between the keys that were read and the others.
+  /// Returns a cursor from which the next call continues after the keys that were read.
   Cursor cursor(long returned, List<List<Value>> kept) {
     return new Cursor(position, returned, kept, notices.undecided(), new IsolationState.Nothing());
   }

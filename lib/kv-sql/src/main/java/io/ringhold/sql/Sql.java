@@ -26,8 +26,8 @@ public final class Sql {
 
   /// @param columns empty for a statement that writes
   /// @param cursor empty when the statement is complete
-  /// @param notices about likely mistakes and lost atomicity; only the last result has them
-  /// @param snapshot confirms that of the call
+  /// @param notices warnings of likely mistakes and lost atomicity; only the last result has them
+  /// @param snapshot confirms that a snapshot was read, if the call asked for one
   public record Result(
       List<String> columns,
       List<List<Value>> rows,
@@ -52,7 +52,7 @@ public final class Sql {
     return cursor.isolation() instanceof IsolationState.Snapshot(var text) ? text : "";
   }
 
-  /// @throws SqlException also after some rows were changed; only the store knows how many
+  /// Runs one call of a statement. It can throw [SqlException] even after it has changed rows.
   public static Result run(Call call, Function<String, SqlStore> keyspaces)
       throws InterruptedException {
     return run(call, keyspaces, new CallBudget(CallBudget.ROWS_READ_MAX));

@@ -4,7 +4,7 @@ package io.ringhold.sql;
 public final class SqlException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// Named like the reasons in docs/guarantees.md.
+  /// The cause of the error, named like the reasons in docs/guarantees.md.
   public enum Reason {
     INVALID_SQL,
     LIMIT_EXCEEDED,

@@ -13,7 +13,7 @@ public interface SqlStore {
 
   /// @param value null deletes the key
   /// @param ifVersion the version that the key must have, or [#ABSENT], or [#ANY]
-  /// @param keepsExpiry `expiresAtMs` is not 0, and equals that of the old value
+  /// @param keepsExpiry whether `expiresAtMs` is not 0, and equals that of the old value
   record Change(
       Bytes key, @Nullable Bytes value, long expiresAtMs, long ifVersion, boolean keepsExpiry) {
     public static final long ABSENT = 0;
@@ -25,14 +25,14 @@ public interface SqlStore {
   }
 
   interface Pages {
-    /// Empty after the last page. The entries of one key are never divided between two pages.
+    /// Returns the next page, or an empty list at the end. One key's entries share a page.
     List<Entry> next() throws InterruptedException;
   }
 
-  /// How many changes [#write] should get at most.
+  /// Returns the most changes that one call of [#write] should be given.
   int changesAtOnce();
 
-  /// One entry for each value: a key of an AVAILABLE keyspace can have several.
+  /// Returns an entry for each value of a key. A key of an AVAILABLE keyspace can have several.
   List<Entry> get(Bytes key) throws InterruptedException;
 
   Pages scan(KeyRange range, boolean reverse) throws InterruptedException;
@@ -45,13 +45,13 @@ public interface SqlStore {
   /// Announces that the statement reads no key outside a range, so a snapshot may leave those out.
   default void readsWithin(KeyRange extent) {}
 
-  /// Empty until one has been read.
+  /// Returns the token of the snapshot being read, or an empty text if none has been read yet.
   String snapshot();
 
-  /// Reads the first of these keys again, and at least one. An absent key has an empty element.
+  /// Rereads the first few keys, and at least one. An absent key gives an empty element.
   List<Optional<Entry>> getAgain(List<Bytes> keys) throws InterruptedException;
 
-  /// Whether one call can afford [#getAgain] for so much.
+  /// Whether one call can reread this many rows and bytes with [#getAgain].
   boolean canGetAgain(int rows, long bytes) throws InterruptedException;
 
   /// Whether [#writeAtomically] takes several changes, on this node and on all others.
@@ -62,7 +62,7 @@ public interface SqlStore {
   /// @return one of the changes whose condition did not hold; empty if all were applied
   Optional<Change> writeAtomically(List<Change> changes) throws InterruptedException;
 
-  /// Pauses after a conflict of [#writeAtomically], or throws if they have gone on for too long.
+  /// Pauses after a conflict in [#writeAtomically], or throws if conflicts have lasted too long.
   void awaitRetry() throws InterruptedException;
 
   /// Applies each change by itself, in any order.

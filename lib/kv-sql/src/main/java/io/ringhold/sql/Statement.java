@@ -33,7 +33,7 @@ sealed interface Statement {
   record Order(Expr by, boolean descending) {}
 
   /// @param replaces true for UPSERT
-  /// @param rows for each, the columns and their values
+  /// @param rows a map from columns to values for each row
   record Insert(String keyspace, boolean replaces, List<Map<Expr, Expr>> rows)
       implements Statement {}
 

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 /// that is not one of ours is put in quotes. So `default`, `user` or `size` can be names, and no
 /// input reaches the rest of that grammar.
 final class Tokenizer {
-  /// The parser would split a name at a dot, even in quotes. This character has no other meaning.
+  /// The private-use character that replaces a dot in a quoted name, which the parser would split.
   static final char DOT_IN_NAME = 0xe000;
 
-  /// Stands for `'\'` after ESCAPE, where the parser needs a plain text.
+  /// The placeholder for `'\'` after ESCAPE, where the parser needs a plain text.
   static final String BACKSLASH = "'backslash'";
 
   private static final int CHARACTERS_MAX = 64 * 1024;
@@ -80,7 +80,7 @@ final class Tokenizer {
     return tokens;
   }
 
-  /// ESCAPE is a keyword only between an operand and a text, so a member can have that name.
+  /// Whether the last token is the keyword ESCAPE, which follows an operand, and not a member name.
   private static boolean endsWithEscape(List<String> tokens) {
     return tokens.size() > 1
         && tokens.getLast().equalsIgnoreCase("\"escape\"")

@@ -74,7 +74,7 @@ record UpdateDeleteExecutor(
         : Optional.of(NonAtomicReason.TOO_LONG);
   }
 
-  /// A conflict names one row, but others may have changed too. So all are read again.
+  /// Writes the changes atomically. After a conflict it rereads all rows, as any may have changed.
   private CallResult atomically(List<SqlStore.Change> first, List<Bytes> keys)
       throws InterruptedException {
     List<SqlStore.Change> changes = first;
@@ -88,7 +88,7 @@ record UpdateDeleteExecutor(
     return CallResult.atomic(changes.size());
   }
 
-  /// The changes of the rows that still match. It stops early when they are too large.
+  /// Rereads the rows and returns the changes of those that still match, stopping once too large.
   private List<SqlStore.Change> reread(List<Bytes> keys) throws InterruptedException {
     List<SqlStore.Change> changes = new ArrayList<>();
     long bytes = 0;
@@ -116,7 +116,7 @@ record UpdateDeleteExecutor(
     return entry.map(scanner::row).filter(row -> row.compute(where).isTrue()).map(change);
   }
 
-  /// @param collected in the order of their keys, which the reader has passed
+  /// Writes the collected changes, which are in key order, and then the remaining rows one by one.
   private CallResult rowByRow(List<SqlStore.Change> collected, NonAtomicReason why)
       throws InterruptedException {
     long changed = 0;
@@ -155,7 +155,7 @@ record UpdateDeleteExecutor(
     return changes;
   }
 
-  /// @return how many rows were changed
+  /// Writes each change on its own, retrying conflicts, and returns the number of rows changed.
   private int writeEach(List<SqlStore.Change> changes) throws InterruptedException {
     int changed = changes.size();
     for (SqlStore.Change conflict : store.write(changes)) {
@@ -166,7 +166,7 @@ record UpdateDeleteExecutor(
     return changed;
   }
 
-  /// @return false if the row is gone or no longer matches
+  /// Rereads and changes a row until that succeeds. Returns false if it is gone or stops matching.
   private boolean retry(Bytes key) throws InterruptedException {
     while (true) {
       Optional<SqlStore.Change> reread = changeOf(store.get(key).stream().findFirst());

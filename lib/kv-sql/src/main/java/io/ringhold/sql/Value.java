@@ -13,12 +13,12 @@ public sealed interface Value {
 
   record Null() implements Value {}
 
-  /// Counts as the number 1 or 0.
+  /// A boolean, which counts as the number 1 or 0.
   record Bool(boolean value) implements Value {}
 
   record Int(long value) implements Value {}
 
-  /// Any other number, as it is written in JSON. So a copy has the same digits.
+  /// A number that is not an [Int], kept as its JSON text so that a copy has the same digits.
   record Decimal(String text) implements Value {
     public Decimal {
       try {
@@ -29,10 +29,10 @@ public sealed interface Value {
     }
   }
 
-  /// The bytes need not be UTF-8.
+  /// A string of bytes, which need not be UTF-8.
   record Text(Bytes bytes) implements Value {}
 
-  /// An object or an array. Counts as its text.
+  /// A JSON object or array, which compares as its text.
   record Json(JsonText json) implements Value {}
 
   static Value of(boolean value) {
@@ -61,8 +61,8 @@ public sealed interface Value {
     }
   }
 
-  /// A key of eight bytes that are not UTF-8 is an integer, as the client's `Keys.ofLong` writes
-  /// it.
+  /// Returns a key as text, or as an integer if it is eight bytes and not UTF-8 (see
+  /// `Keys.ofLong`).
   static Value ofKey(Bytes key) {
     return key.length() == Long.BYTES && key.text() == null
         ? new Int(ByteBuffer.wrap(key.array()).getLong() ^ Long.MIN_VALUE)
@@ -85,7 +85,7 @@ public sealed interface Value {
     };
   }
 
-  /// Bytes that are not UTF-8 become `{"base64": "..."}`.
+  /// Returns the value as JSON. Bytes that are not UTF-8 become `{"base64": "..."}`.
   default JsonText json() {
     return switch (this) {
       case Null _ -> JsonText.of(null);
@@ -100,7 +100,7 @@ public sealed interface Value {
     };
   }
 
-  /// Null if the value is not a number.
+  /// Returns the value as a number, with 1 or 0 for a boolean, or null if it is not numeric.
   default @Nullable BigDecimal number() {
     return switch (this) {
       case Bool(var value) -> value ? BigDecimal.ONE : BigDecimal.ZERO;

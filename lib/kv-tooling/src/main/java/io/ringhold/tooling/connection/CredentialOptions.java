@@ -77,7 +77,7 @@ public final class CredentialOptions {
     }
   }
 
-  /// The variables, overruled by the options.
+  /// Returns the credentials from the environment variables, with these options taking precedence.
   public Environment environment() {
     if (user != null && tokenFile != null) {
       throw Failure.usage("--user and --token-file both say who you are; give only one of them");

@@ -8,12 +8,12 @@ import java.util.function.LongFunction;
 public final class EpochRetry {
   private static final String EPOCH_OLD = "EPOCH_OLD";
 
-  /// The epoch also rises with each step of a move, so a change may be refused once or twice.
+  /// The most tries of a change. Each step of a replica move raises the epoch, so a few may fail.
   private static final int ATTEMPTS = 10;
 
   private EpochRetry() {}
 
-  /// Makes a change on the epoch that is read just before.
+  /// Reads the cluster's epoch and makes the change with it, retrying if the epoch is outdated.
   public static <R> R change(KvAdmin admin, LongFunction<R> change) {
     for (int attempt = 1; ; attempt++) {
       long epoch = admin.cluster().known().epoch();

@@ -32,8 +32,8 @@ public record Console(
     Path home,
     Map<String, String> environment) {
 
-  /// Of this process. The launcher knows what Java cannot find out, such as whether stderr is a
-  /// terminal.
+  /// Returns this process's console. The launcher passes in, as properties, what Java cannot
+  /// detect.
   public static Console ofProcess() {
     return new Console(
         new FileInputStream(FileDescriptor.in),
@@ -74,7 +74,7 @@ public record Console(
     }
   }
 
-  /// One line on stderr.
+  /// Prints one line on stderr.
   public void say(String text) {
     err.println(text);
   }

@@ -6,13 +6,13 @@ import io.ringhold.client.KvException;
 public final class ExitCode {
   public static final int OK = 0;
 
-  /// The servers said no (a condition, a limit), the key is not there, or replicas differ.
+  /// The servers refused (a condition, a limit), the key is absent, or replicas differ.
   public static final int REFUSED = 1;
 
-  /// Wrong arguments, a file that is missing or malformed.
+  /// The arguments are wrong, or a file is missing or malformed.
   public static final int USAGE = 2;
 
-  /// Not applied: no server answers, or none can now. Trying again later is safe.
+  /// The request was not applied, because no server answers or can serve it. A retry is safe.
   public static final int UNAVAILABLE = 3;
 
   /// A write that may or may not have been applied.

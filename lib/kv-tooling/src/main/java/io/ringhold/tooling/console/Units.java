@@ -9,7 +9,7 @@ public final class Units {
 
   private Units() {}
 
-  /// With a comma between thousands.
+  /// Formats a number with commas between thousands.
   public static String count(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
@@ -26,7 +26,7 @@ public final class Units {
     return Math.round(fraction * 100) + " %";
   }
 
-  /// Short: `0.8 s`, `42 s`, `3 min`, `5 h`, `9 d`.
+  /// Formats a duration in one unit, such as `0.8 s`, `42 s`, `3 min`, `5 h` or `9 d`.
   public static String duration(Duration duration) {
     long seconds = duration.toSeconds();
     if (seconds < 10) {
@@ -41,7 +41,7 @@ public final class Units {
     return duration.toHours() < 48 ? duration.toHours() + " h" : duration.toDays() + " d";
   }
 
-  /// `m:ss`, for a clock that runs down.
+  /// Formats a duration as `m:ss`, for a countdown.
   public static String clock(Duration duration) {
     return String.format(Locale.ROOT, "%d:%02d", duration.toMinutes(), duration.toSecondsPart());
   }

@@ -1,5 +1,5 @@
-/// What a command knows of its surroundings, and how it ends: streams, exit codes, failures, and
-/// numbers and bytes as text.
+/// The input and output of commands: streams, exit codes, failures, and formats of numbers and
+/// bytes.
 @NullMarked
 package io.ringhold.tooling.console;
 

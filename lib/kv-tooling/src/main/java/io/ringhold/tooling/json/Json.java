@@ -22,7 +22,7 @@ public sealed interface Json {
     }
   }
 
-  /// The literal is kept as it was written.
+  /// A JSON number, kept as the literal that was written.
   record Numeral(String literal) implements Json {
     @Override
     public String toString() {
@@ -100,12 +100,12 @@ public sealed interface Json {
     }
   }
 
-  /// An object to be filled, whose members are written in the order in which they were added.
+  /// Returns an empty object whose members are written in the order in which they are added.
   static Struct object() {
     return new Struct(new LinkedHashMap<>());
   }
 
-  /// An object to be filled, whose text is canonical.
+  /// Returns an empty object whose members are written sorted by name, as in canonical text.
   static Struct sorted() {
     return new Struct(new TreeMap<>(JsonText::byCodePoint));
   }

@@ -11,12 +11,12 @@ import java.io.UncheckedIOException;
 /// Pull parser for JSON that may not fit into memory. The caller steps into the outer arrays and
 /// objects, and takes whole values from them. Several values may follow each other.
 public final class JsonStream {
-  /// Where a step has arrived.
+  /// The kind of value at which [JsonStream#next] has arrived.
   public enum At {
     OBJECT,
     ARRAY,
     SCALAR,
-    /// Of the array, the object or the text.
+    /// The end of the current array or object, or of the whole text.
     END
   }
 
@@ -24,7 +24,7 @@ public final class JsonStream {
     T take() throws IOException, Json.SyntaxException;
   }
 
-  /// The names of a map never come again, so a table of them would only grow.
+  /// The parser factory. It keeps no table of names, because the keys of a large map never repeat.
   private static final JsonFactory FACTORY =
       JsonText.STRICT.rebuild().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
 
@@ -38,7 +38,7 @@ public final class JsonStream {
     }
   }
 
-  /// Goes to the next value. From an array or object that was not taken, that is its first one.
+  /// Moves to the next value. At an array or object that was not taken, it steps inside.
   public At next() throws Json.SyntaxException {
     return checked(() -> {
       JsonToken token = parser.nextValue();
@@ -51,17 +51,17 @@ public final class JsonStream {
     });
   }
 
-  /// Of the member that [#next] has arrived at.
+  /// Returns the name of the object member that [#next] has arrived at.
   public String name() throws Json.SyntaxException {
     return checked(() -> JsonText.wellFormed(parser.currentName()));
   }
 
-  /// Takes the value that [#next] has arrived at.
+  /// Reads and returns the whole value that [#next] has arrived at.
   public Json value() throws Json.SyntaxException {
     return checked(() -> JsonText.value(parser));
   }
 
-  /// Takes the member that [#next] has arrived at.
+  /// Reads the member that [#next] has arrived at, and adds it to `object`.
   public void addTo(Json.Struct object) throws Json.SyntaxException {
     JsonText.add(object, name(), value());
   }

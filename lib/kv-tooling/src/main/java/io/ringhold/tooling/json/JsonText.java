@@ -31,7 +31,7 @@ final class JsonText {
           .streamReadConstraints(StreamReadConstraints.builder().maxNumberLength(1 << 20).build())
           // Stored values are canonical text, so its bytes must never change.
           .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-          // A value that is as deep as may be read is printed inside a record.
+          // No limit, because a value of the greatest readable depth is printed inside a record.
           .streamWriteConstraints(
               StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
           .build();
@@ -91,7 +91,7 @@ final class JsonText {
     }
   }
 
-  /// Without Jackson's advice on its own classes, which a user cannot follow.
+  /// Returns a parse error's message without Jackson's advice on its own classes.
   static String reason(JsonProcessingException e) {
     String what =
         e.getOriginalMessage()
@@ -139,7 +139,7 @@ final class JsonText {
     return object;
   }
 
-  /// Jackson could check this too, but would then remember every name of a map that is streamed.
+  /// Adds a member, and rejects a duplicate name. Jackson's check would keep all streamed names.
   static void add(Struct object, String name, Json value) throws SyntaxException {
     if (object.members().put(name, value) != null) {
       throw new SyntaxException("an object has the name " + new Text(name) + " twice");
@@ -154,7 +154,7 @@ final class JsonText {
     return new Array(elements);
   }
 
-  /// Half a surrogate pair has no UTF-8 form, so it could not be stored as it is.
+  /// Returns the text, or throws if it has half a surrogate pair, which has no UTF-8 form.
   static String wellFormed(String text) throws SyntaxException {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -171,8 +171,8 @@ final class JsonText {
     return text;
   }
 
-  /// The order of the UTF-8 forms, which is not that of [String#compareTo]: there, U+E000 follows
-  /// U+10000.
+  /// Compares strings in the order of their UTF-8 bytes. [String#compareTo] differs: it puts U+E000
+  /// after U+10000.
   static int byCodePoint(String left, String right) {
     int shared = Math.min(left.length(), right.length());
     for (int i = 0; i < shared; i++) {

@@ -12,14 +12,14 @@ import java.util.stream.IntStream;
 
 /// Finds ports that nobody listens on.
 ///
-/// Not by binding port 0: the system takes those from the range of outgoing connections, where the
-/// port of a killed node is soon somebody else's, or a peer that tries to reach the node again ends
-/// up connected to itself. These lie below that range.
+/// It picks them below the ephemeral range instead of binding port 0. In that range an outgoing
+/// connection can take the port of a killed node, or a peer that tries to reach the node again can
+/// end up connected to itself.
 public final class Ports {
   private static final int FIRST = 12_000;
   private static final int LAST = 32_000;
 
-  /// Nobody listens on a port before its node has started, so another node could get it as well.
+  /// The ports handed out so far, which look free until their node starts but must not be reused.
   private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
   private Ports() {}
@@ -36,8 +36,8 @@ public final class Ports {
     return find(0);
   }
 
-  /// A base from which on the ports of a `kv local` cluster of this many nodes are free: base + i,
-  /// and 100, 200 and 300 above.
+  /// Returns a base port for a `kv local` cluster of this many nodes: base + i is free for each
+  /// node, and so are the ports 100, 200 and 300 above.
   public static int base(int nodes) throws IOException {
     return find(IntStream.range(0, 4 * nodes).map(i -> i % nodes + i / nodes * 100).toArray());
   }

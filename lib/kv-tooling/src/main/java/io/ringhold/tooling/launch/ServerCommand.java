@@ -9,9 +9,9 @@ import java.util.List;
 public final class ServerCommand {
   private ServerCommand() {}
 
-  /// @param module the `kv-server` of a checkout or a release
+  /// @param module the `kv-server` directory of a checkout or a release
   /// @param app the packaged application
-  /// @param flags more of them for the JVM
+  /// @param flags additional flags for the JVM
   public static List<String> of(Path module, Path app, List<String> flags) {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
