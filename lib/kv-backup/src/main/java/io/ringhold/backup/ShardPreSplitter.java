@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /// Splits the target cluster of a restore at the shard boundaries of the backup. Then each shard
 /// gets its keys from one saved shard, and is no larger than that.
 record ShardPreSplitter(AdminRpcClient nodes, Consumer<String> progress) {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /// The time allowed for a split beyond the request deadline, because it waits for elections.
   private static final Duration SPLIT_TIME = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ record ShardPreSplitter(AdminRpcClient nodes, Consumer<String> progress) {
         if (System.nanoTime() - began > SPLIT_TIME.plus(nodes.options.deadline()).toNanos()) {
           throw new IOException("the split of a shard does not end; see: kv health");
         }
-        Thread.sleep(LOOK_EVERY);
+        Thread.sleep(POLL_INTERVAL);
       }
     }
   }

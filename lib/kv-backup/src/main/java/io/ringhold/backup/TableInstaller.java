@@ -44,7 +44,7 @@ record TableInstaller(
   private static final long BYTES_MIN = 4 << 20;
 
   private static final int ATTEMPTS = 4;
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /// The keys that one shard of the target cluster gets from one shard of the backup.
   private record Part(ShardSlice slice, ShardArc target) {
@@ -65,7 +65,7 @@ record TableInstaller(
     long began = System.nanoTime();
     while (nodes.cluster().getFeatureLevel() == 1
         && System.nanoTime() - began < nodes.options.deadline().toNanos()) {
-      Thread.sleep(LOOK_EVERY);
+      Thread.sleep(POLL_INTERVAL);
     }
     boolean installs = nodes.cluster().getFeatureLevel() >= FEATURE_LEVEL;
     if (!installs) {

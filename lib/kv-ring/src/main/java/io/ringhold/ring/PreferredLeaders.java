@@ -76,16 +76,16 @@ final class PreferredLeaders {
     seen.set(busy);
     handedBy[busy] = NOBODY;
     var open = new ArrayDeque<>(List.of(busy));
-    for (Integer giver = open.poll(); giver != null; giver = open.poll()) {
-      var shards = led[giver];
+    for (Integer source = open.poll(); source != null; source = open.poll()) {
+      var shards = led[source];
       for (int shard = shards.nextSetBit(0); shard >= 0; shard = shards.nextSetBit(shard + 1)) {
-        for (int taker : replicas[shard]) {
-          if (!seen.get(taker)) {
-            seen.set(taker);
-            handedBy[taker] = shard;
-            open.add(taker);
-            if (counts[taker] <= counts[busy] - 2) {
-              shift(taker, handedBy);
+        for (int target : replicas[shard]) {
+          if (!seen.get(target)) {
+            seen.set(target);
+            handedBy[target] = shard;
+            open.add(target);
+            if (counts[target] <= counts[busy] - 2) {
+              shift(target, handedBy);
               return true;
             }
           }
@@ -95,15 +95,15 @@ final class PreferredLeaders {
     return false;
   }
 
-  private void shift(int taker, int[] handedBy) {
-    counts[taker]++;
-    int to = taker;
+  private void shift(int target, int[] handedBy) {
+    counts[target]++;
+    int to = target;
     for (int shard = handedBy[to]; shard != NOBODY; shard = handedBy[to]) {
-      int giver = leaders[shard];
+      int source = leaders[shard];
       leaders[shard] = to;
-      led[giver].clear(shard);
+      led[source].clear(shard);
       led[to].set(shard);
-      to = giver;
+      to = source;
     }
     counts[to]--;
   }

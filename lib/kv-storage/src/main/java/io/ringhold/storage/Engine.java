@@ -260,7 +260,7 @@ public final class Engine implements AutoCloseable {
 
   /// Returns how many bytes a shard may write between two checks of the memtable budget, which cost
   /// more than a write. All shards together write at most 1/64 of the budget between checks.
-  long bytesBetweenLooks() {
+  long bytesBetweenBudgetChecks() {
     return options.memtableBudgetBytes() / 64 / Math.max(1, shards.size());
   }
 

@@ -72,7 +72,7 @@ public final class Shard implements AutoCloseable {
 
   // Written by the one writer only.
   /// The memtable size at which the writer next checks the engine's memtable budget.
-  private volatile long looksAgainAt;
+  private volatile long nextBudgetCheckBytes;
 
   private volatile long visible;
   private volatile LogPosition applied;
@@ -220,11 +220,11 @@ public final class Shard implements AutoCloseable {
     if (bytes >= engine.options().memtableBytesMax()) {
       return true;
     }
-    if (bytes < looksAgainAt) {
+    if (bytes < nextBudgetCheckBytes) {
       return false;
     }
     boolean wanted = engine.wantsRotation(bytes);
-    looksAgainAt = wanted ? 0 : bytes + engine.bytesBetweenLooks();
+    nextBudgetCheckBytes = wanted ? 0 : bytes + engine.bytesBetweenBudgetChecks();
     return wanted;
   }
 
@@ -494,7 +494,7 @@ public final class Shard implements AutoCloseable {
         engine.background().await(changed);
         checkWritable();
       }
-      looksAgainAt = 0;
+      nextBudgetCheckBytes = 0;
       var at = applied;
       var durableState =
           new DurableState(at.term(), at.index(), at.timestampMs(), visible, attachment.toArray());

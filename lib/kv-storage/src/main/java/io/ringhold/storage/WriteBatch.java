@@ -29,10 +29,10 @@ public final class WriteBatch {
     }
   }
 
-  public interface Taker {
+  public interface Visitor {
     /// @param value null for a delete
     /// @param expiresAtMs [Versioned#NEVER] if the value does not expire
-    void take(Bytes key, @Nullable Bytes value, long expiresAtMs);
+    void visit(Bytes key, @Nullable Bytes value, long expiresAtMs);
   }
 
   private final List<Operation> operations = new ArrayList<>();
@@ -139,9 +139,9 @@ public final class WriteBatch {
     return expiresAtMs;
   }
 
-  public void forEach(Taker taker) {
+  public void forEach(Visitor visitor) {
     operations.forEach(
-        operation -> taker.take(operation.key(), operation.value(), operation.expiresAtMs()));
+        operation -> visitor.visit(operation.key(), operation.value(), operation.expiresAtMs()));
   }
 
   void addTo(Memtable memtable, int index, long sequence) {

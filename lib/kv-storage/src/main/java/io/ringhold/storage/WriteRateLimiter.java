@@ -15,7 +15,7 @@ final class WriteRateLimiter {
   private static final long BURST_NANOS = Duration.ofMillis(100).toNanos();
 
   /// The longest single sleep of a throttled compaction, and so the most that it delays a close.
-  private static final long NAP_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long SLEEP_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
   private final long bytesPerSecond;
   private final double nanosPerByte;
@@ -48,7 +48,7 @@ final class WriteRateLimiter {
     for (long left = until - clock.getAsLong();
         left > 0 && !cancelled.getAsBoolean();
         left = until - clock.getAsLong()) {
-      sleep.accept(Math.min(left, NAP_NANOS));
+      sleep.accept(Math.min(left, SLEEP_NANOS_MAX));
     }
   }
 

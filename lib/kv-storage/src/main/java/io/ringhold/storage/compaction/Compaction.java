@@ -23,11 +23,11 @@ public record Compaction(
     List<Table> upper,
     List<Table> lower,
     List<Table> skipped,
-    boolean forgets,
+    boolean dropsDead,
     boolean isCut) {
 
-  Compaction(int level, int target, List<Table> upper, List<Table> lower, boolean forgets) {
-    this(level, target, upper, lower, List.of(), forgets, false);
+  Compaction(int level, int target, List<Table> upper, List<Table> lower, boolean dropsDead) {
+    this(level, target, upper, lower, List.of(), dropsDead, false);
   }
 
   /// Returns a compaction that writes less, so that a restart loses little and other shards get
@@ -44,7 +44,7 @@ public record Compaction(
     if (onlyMoves() || level == target) {
       return this;
     }
-    var whole = forgets ? this : ofBacklog(stepTables, skippedBytesMin);
+    var whole = dropsDead ? this : ofBacklog(stepTables, skippedBytesMin);
     if (whole.onlyMoves() || whole.inputBytes() <= stepBytes) {
       return whole;
     }
@@ -164,7 +164,7 @@ public record Compaction(
 
   /// Whether this is a trivial move, in which the tables change their level without a rewrite.
   public boolean onlyMoves() {
-    return !forgets && lower.isEmpty() && skipped.isEmpty() && areDisjoint(upper);
+    return !dropsDead && lower.isEmpty() && skipped.isEmpty() && areDisjoint(upper);
   }
 
   private static boolean areDisjoint(List<Table> tables) {

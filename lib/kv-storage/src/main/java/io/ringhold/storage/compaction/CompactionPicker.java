@@ -22,7 +22,7 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
   public @Nullable Compaction pick(Version version, Predicate<Entry> kept, long nowMs) {
     int level = mostOverfull(version);
     if (level < 0) {
-      return forgetting(version, kept, nowMs);
+      return pickForDeadEntries(version, kept, nowMs);
     }
     var upper = level == 0 ? version.level(0) : List.of(leastOverlapping(version, level));
     return down(version, level, upper, false);
@@ -31,7 +31,7 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
   /// Returns a compaction of the first table that is due to lose its dead entries, or null. Such a
   /// table moves down until nothing lies below it, and then all dead entries can go. Level 0 moves
   /// as a whole, since its tables may overlap. Keys that `kept` rejects can be dropped in place.
-  private static @Nullable Compaction forgetting(
+  private static @Nullable Compaction pickForDeadEntries(
       Version version, Predicate<Entry> kept, long nowMs) {
     for (int level = 0; level < Version.LEVELS; level++) {
       for (var table : version.level(level)) {
@@ -47,9 +47,10 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
     return null;
   }
 
-  private static Compaction down(Version version, int level, List<Table> upper, boolean forgets) {
+  private static Compaction down(Version version, int level, List<Table> upper, boolean dropsDead) {
     int target = level + 1;
-    return new Compaction(level, target, upper, overlapping(version.level(target), upper), forgets);
+    return new Compaction(
+        level, target, upper, overlapping(version.level(target), upper), dropsDead);
   }
 
   /// Returns the tables of a level that overlap the key range of `upper`. Those in its gaps count

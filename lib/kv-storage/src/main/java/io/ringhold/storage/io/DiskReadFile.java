@@ -25,12 +25,12 @@ final class DiskReadFile implements ReadFile {
 
   @Override
   public long size() throws IOException {
-    return unharmed(FileChannel::size);
+    return uninterruptibly(FileChannel::size);
   }
 
   @Override
   public byte[] read(long offset, int length) throws IOException {
-    return unharmed(open -> {
+    return uninterruptibly(open -> {
       var buffer = ByteBuffer.allocate(length);
       while (buffer.hasRemaining()) {
         if (open.read(buffer, offset + buffer.position()) < 0) {
@@ -51,7 +51,7 @@ final class DiskReadFile implements ReadFile {
     T from(FileChannel channel) throws IOException;
   }
 
-  private <T> T unharmed(Read<T> read) throws IOException {
+  private <T> T uninterruptibly(Read<T> read) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {
       while (true) {
