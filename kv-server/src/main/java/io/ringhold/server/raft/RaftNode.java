@@ -76,9 +76,9 @@ public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = System.getLogger(RaftNode.class.getName());
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
 
-  /// @param raftHost interface to listen on
-  /// @param logs directory of the Raft logs of the shards that are served
-  /// @param certificates without them everyone who reaches the port is believed
+  /// @param raftHost the interface to listen on
+  /// @param logs the directories of the shards' Raft logs
+  /// @param certificates if empty, every caller that reaches the port is trusted
   public record Options(
       String node,
       String storeId,
@@ -128,7 +128,7 @@ public final class RaftNode implements AutoCloseable {
     this(options, engine, peers, transfers, clock, Seams.NONE);
   }
 
-  /// Where tests take a protection away, to see that another test notices.
+  /// Hooks with which tests disable a protection, to check that its absence is detected.
   ///
   /// @param proposers wraps the proposer of each shard
   /// @param watchdog whether a leader that serves nobody is forced down
@@ -303,28 +303,28 @@ public final class RaftNode implements AutoCloseable {
     local(group).copy(group, source);
   }
 
-  /// What this node has of a shard, which may be nothing yet.
+  /// Returns the lifecycle of this node's replica of a shard, and creates an absent one if needed.
   public ReplicaLifecycle local(ShardGroup group) {
     return locals.of(group);
   }
 
-  /// Whether this node holds a replica that can be opened: founded here, or copied to its end.
+  /// Whether this node's disk has a replica that can be opened: created here, or fully copied.
   public boolean holds(ShardGroup group) throws IOException {
     return tasks.isOnDisk(group);
   }
 
-  /// What all nodes of the cluster understand: its leaders may write it into their logs.
+  /// Sets the feature level that all nodes support, and that leaders may use in their log entries.
   public void use(int clusterFeatureLevel) {
     featureLevel = clusterFeatureLevel;
   }
 
-  /// Which peers shall lead each shard: the first of them that can.
+  /// Sets the preferred leaders of each shard, as peer ids in order of preference.
   public void preferLeaders(Map<Integer, List<String>> peerIds) {
     balancer.prefer(peerIds);
     elections.prefer(peerIds);
   }
 
-  /// Who votes in any shard of this node, according to the Raft logs.
+  /// Returns the voters of all shards on this node, according to the Raft logs.
   public List<ShardGroup.Member> voters() {
     return replicas().stream()
         .flatMap(replica -> replica.view().members().stream())
@@ -332,8 +332,8 @@ public final class RaftNode implements AutoCloseable {
         .toList();
   }
 
-  /// Peer ids of the nodes that this one shares shards with. Voters that are leaving count, because
-  /// an election may need them, and only neighbours get a new connection after an outage.
+  /// Returns the peer ids of the nodes that this one shares shards with. Leaving voters count: an
+  /// election may need them, and only neighbours get a new connection after an outage.
   Set<String> neighbours() {
     Set<String> neighbours = new HashSet<>();
     voters().forEach(voter -> neighbours.add(voter.peerId()));
@@ -359,18 +359,17 @@ public final class RaftNode implements AutoCloseable {
     return peerDisks;
   }
 
-  /// How far this node's clock is ahead of what most clocks of its neighbours say; zero when it is
-  /// right.
+  /// Returns how far this node's clock is ahead of the median clock, or zero if it is about right.
   public Duration clockAhead() {
     return clocks.ahead();
   }
 
-  /// Writes and steps of transactions that have had to wait for a key since this node started.
+  /// Returns how many writes and transaction steps have waited for a lock since the node started.
   public long conflicts() {
     return conflicts.sum();
   }
 
-  /// The store of a shard has failed in the background.
+  /// Closes a shard's replica after a background failure of its store.
   public void storeFailed(String storeName, Throwable cause) {
     replicasIn(storeName).forEach(replica -> replica.incarnation().failed(cause));
   }
@@ -380,7 +379,6 @@ public final class RaftNode implements AutoCloseable {
         .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName));
   }
 
-  /// How this node's replicas give their state to others and take it from them.
   public ReplicaTransfers transfers() {
     return transfers;
   }
@@ -411,20 +409,20 @@ public final class RaftNode implements AutoCloseable {
     return local == null ? new ReplicaState.Absent(0) : local.state();
   }
 
-  /// False when the Raft server has closed itself under a living process, as it does after a very
-  /// long pause: only a restart helps.
+  /// Whether the Raft server still runs. If it has closed itself, as after a very long pause of the
+  /// process, only a restart helps.
   public boolean isAlive() {
     LifeCycle.State state = server.getLifeCycleState();
     return !state.isClosingOrClosed() && state != LifeCycle.State.EXCEPTION;
   }
 
-  /// Passes on what this node leads, to followers that are alive; it may lead again later.
+  /// Hands all shards that this node leads to live followers. The node may lead again later.
   public void giveLeadershipsAway() {
     leaderTransfer.handOverAll(replicas());
   }
 
-  /// Leads nothing any more when it returns, as far as other replicas are able to take over; at
-  /// most a few seconds.
+  /// Stops the watchdog and the balancer, and hands all shards that this node leads to followers
+  /// that can take over. It blocks for a few seconds at most.
   public void handOverLeaderships() {
     watching.close();
     balancing.close();
@@ -447,9 +445,9 @@ public final class RaftNode implements AutoCloseable {
     return server;
   }
 
-  /// Blocks for a bounded time: closing a log of Ratis 3.3.0 can wait for its cache thread, which
-  /// waits for the log's lock. Everything acknowledged is on disk, so a server that does not close
-  /// is left to end with the process.
+  /// Closes the server, and waits for a bounded time: closing a log of Ratis 3.3.0 can wait for its
+  /// cache thread, which waits for the log's lock. Everything acknowledged is on disk, so a server
+  /// that does not close is left to end with the process.
   @Override
   public void close() {
     watching.close();

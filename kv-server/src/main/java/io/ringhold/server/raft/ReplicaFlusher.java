@@ -24,15 +24,13 @@ public final class ReplicaFlusher {
     this.groups = groups;
   }
 
-  /// Truncates the log of a shard after a flush.
+  /// Truncates the log of a shard in the background. Call it after a flush.
   public void cutLog(String storeName) {
     raft.replicasIn(storeName)
         .forEach(replica -> Thread.startVirtualThread(() -> takeSnapshot(replica)));
   }
 
-  /// Flushes all replicas of this node and cuts their logs; blocks until it is done.
-  ///
-  /// @return the shards that could not be flushed
+  /// Flushes all replicas and truncates their logs. Returns the shards that could not be flushed.
   public List<Integer> flush() {
     List<Integer> unflushed = new ArrayList<>(raft.locals().startingShards());
     for (Replica replica : raft.replicas()) {
@@ -43,11 +41,9 @@ public final class ReplicaFlusher {
     return unflushed;
   }
 
-  /// Ratis 3.3.0 lets a request join a snapshot that has begun without a flush. An earlier
-  /// request's timeout can also end it early. The tries are limited because a full disk allows no
-  /// flush.
-  ///
-  /// @return whether all that the replica had applied is in tables
+  /// Flushes a replica, and returns whether all that it had applied is in tables. It retries,
+  /// because Ratis 3.3.0 can join a request to a snapshot that began without a flush, or end it at
+  /// an earlier request's timeout. The tries are limited because a full disk allows no flush.
   boolean flush(Replica replica) {
     long applied = replica.appliedIndex();
     int tries = 0;

@@ -47,7 +47,7 @@ public final class ShardAdmin {
     this.fences = fences;
   }
 
-  /// Whether this node could lead a shard. Does not block.
+  /// Reports this node's log position in a shard, and its fitness to lead. Does not block.
   ///
   /// @throws IOException when the shard is not open here
   public ElectionCandidate candidate(int shard) throws IOException {
@@ -58,7 +58,7 @@ public final class ShardAdmin {
     return pacer.paced(shard, elections.candidate(replica));
   }
 
-  /// The group of a shard that this node leads, confirmed by a majority.
+  /// Reports the voters of a shard that this node leads, once a majority confirms the leadership.
   public GroupReport group(int shard, Deadline deadline) throws InterruptedException {
     Replica replica = raft.replica(shard);
     return replica == null
@@ -66,12 +66,11 @@ public final class ShardAdmin {
         : replica.reader().confirmedGroup(deadline);
   }
 
-  /// Changes the voters of a shard that this node leads; nothing happens unless they are those
-  /// given and no newer order has been heard. Blocks until the new ones have caught up.
+  /// Changes the voters of a shard that this node leads, and blocks until new voters have caught
+  /// up. Nothing happens if the shard has seen an order with a newer epoch.
   ///
-  /// @param epoch of the order
-  /// @param before peer ids
-  /// @return what is in the way; null when it is done
+  /// @param before the peer ids that the voters must have, or nothing happens
+  /// @return why the change was not made, or null when it is done
   public @Nullable String changeVoters(
       int shard, long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
       throws InterruptedException {
@@ -82,9 +81,7 @@ public final class ShardAdmin {
             .replaceVoters(epoch, before, after, deadline);
   }
 
-  /// Splits a shard that this node leads.
-  ///
-  /// @return what is in the way; null when it is done, now or before
+  /// Splits a shard that this node leads. Returns null if the shard is split, or else the reason.
   public @Nullable String split(int shard, Command.Split order, Deadline deadline)
       throws InterruptedException {
     Replica replica = raft.replica(shard);
@@ -101,7 +98,7 @@ public final class ShardAdmin {
     return problem;
   }
 
-  /// For the leader of a shard whose replicas have closed to install tables.
+  /// Starts an election for a shard that this node led until it closed to install restored tables.
   public void leadAgain(Replica closed) throws InterruptedException {
     if (closed.view().divisionOrNull() instanceof RaftServer.Division group) {
       List<String> voters = RaftVoters.peerIds(group.getRaftConf());
@@ -110,9 +107,7 @@ public final class ShardAdmin {
     }
   }
 
-  /// Gives the leadership of a shard to a peer.
-  ///
-  /// @param toFit see [LeadershipTransfer#passToFit]
+  /// Gives the leadership of a shard to a peer. For `toFit`, see [LeadershipTransfer#passToFit].
   public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
     Replica replica = raft.replica(shard);
     if (replica != null && toFit) {

@@ -22,10 +22,10 @@ import java.util.function.Predicate;
 public final class SpaceRecovery {
   private static final Logger LOG = System.getLogger(SpaceRecovery.class.getName());
 
-  /// Watchers and backups that keep up lose nothing when the history is cut to this age.
+  /// The age to which the history is cut on a full disk. Readers that keep up lose nothing.
   static final Duration HISTORY_KEPT = Duration.ofSeconds(15);
 
-  /// Cutting the history can end a watch or a backup, so it waits until the rest has not helped.
+  /// The rounds without room before the history is cut, which can end a watch or a backup.
   static final int ROUNDS_BEFORE_HISTORY = 2;
 
   private static final Duration ENTRY_WITHIN = Duration.ofSeconds(2);
@@ -37,7 +37,7 @@ public final class SpaceRecovery {
   /// For each shard, the number of rounds in a row in which it had no room.
   private final Map<Integer, Long> fullRounds = new HashMap<>();
 
-  /// @param history what shards keep while there is room
+  /// @param history the limits of the change history that apply while there is room
   public SpaceRecovery(RaftNode raft, Predicate<DiskUse> hasRoom, ChangeHistory.Bounds history) {
     this.raft = raft;
     this.hasRoom = hasRoom;
@@ -72,7 +72,7 @@ public final class SpaceRecovery {
     }
   }
 
-  /// Only the leader can end values and history, and it does that for all replicas.
+  /// On the leader, expires values and later cuts the history, which frees room on all replicas.
   private void expire(Replica replica, long rounds) throws InterruptedException {
     if (replica.shard() != ShardGroup.META && replica.leads()) {
       advance(replica);
@@ -82,9 +82,9 @@ public final class SpaceRecovery {
     }
   }
 
-  /// Values and the rows of transactions expire only when an entry moves the shard's time on. And
-  /// every replica keeps the last entries of its log, however large, so empty ones take their
-  /// place.
+  /// Writes empty entries. Values and transaction rows expire only when an entry advances the
+  /// shard's time. Empty entries also displace large ones from the log tail that every replica
+  /// keeps.
   private static void advance(Replica leader) throws InterruptedException {
     boolean isLogLarge = leader.stats().report().logBytes() > RaftSettings.SEGMENT_BYTES;
     long entries = isLogLarge ? LogRetention.ENTRIES_KEPT_FOR_PEERS + 1 : 1;
@@ -93,7 +93,7 @@ public final class SpaceRecovery {
     }
   }
 
-  /// If the second entry fails, the next round or a reader of the history sets the age back.
+  /// Lowers the history's age limit and restores it. If that fails, a later round or reader does.
   private void cutHistory(Replica leader) throws InterruptedException {
     for (long ageMs : List.of(HISTORY_KEPT.toMillis(), history.ageMs())) {
       var _ = write(leader, new Command.KeepHistory(0, 0, ageMs, history.bytes()));

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// One put or delete in a shard's [ChangeHistory], as watches and backups read it.
 ///
 /// @param value null for a delete
-/// @param leased the key is a lease, or is attached to one
+/// @param leased whether the key is a lease, or is attached to one
 /// @param knowsOld whether the shard has looked up the old value
 /// @param old null if the key did not exist, or the shard has not looked
-/// @param transaction its id; empty for any other write
+/// @param transaction the id of its transaction; empty for any other write
 public record ChangeEvent(
     Bytes key,
     @Nullable Bytes value,
@@ -36,13 +36,13 @@ public record ChangeEvent(
         other, value, version, writtenAtMs, expiresAtMs, leased, knowsOld, old, transaction);
   }
 
-  /// For a reader that has not asked for old values, and so misses none.
+  /// Returns the change without its old value, for a reader that has not asked for old values.
   ChangeEvent withoutOld() {
     return new ChangeEvent(
         key, value, version, writtenAtMs, expiresAtMs, leased, true, null, transaction);
   }
 
-  /// Of its key and its values.
+  /// Returns the size of the key, the new value and the old value together.
   public long bytes() {
     return key.length() + (value == null ? 0L : value.length()) + (old == null ? 0 : old.length());
   }

@@ -35,10 +35,10 @@ public final class ChangeHistory {
   private static final int PAGE_CHANGES_MAX = 4_000;
   private static final int PAGE_BYTES_MAX = 256 * 1024;
 
-  /// A small log entry can delete gigabytes, which would not fit into the memory.
+  /// The most old values, in bytes, that one entry records. A small entry can delete gigabytes.
   private static final int OLD_BYTES_PER_ENTRY = 8 << 20;
 
-  /// The history is dropped in so many steps, because each step costs a compaction.
+  /// The history is dropped in about this many parts, and no more, because each costs a compaction.
   private static final int SPANS = 8;
 
   private static final int SPAN_BYTES = 4 * Long.BYTES;
@@ -59,7 +59,7 @@ public final class ChangeHistory {
     }
   }
 
-  /// The fields are those of `ReadHistoryRequest` in admin.proto.
+  /// A request for a page of changes, with the fields of `ReadHistoryRequest` in admin.proto.
   public record Query(
       Source source,
       OptionalLong afterVersion,
@@ -68,11 +68,11 @@ public final class ChangeHistory {
       boolean advancesTime,
       long archivedAtMs) {}
 
-  /// How long and how much of its changes a shard keeps at most.
+  /// The maximum age and size of a shard's change history.
   public record Bounds(long ageMs, long bytes) {}
 
-  /// @param version of the last change that was looked at
-  /// @param completeAtMs no later change is written before this time
+  /// @param version the version of the last change that was examined
+  /// @param completeAtMs no later change has a write time before this
   public record Page(
       long afterVersion,
       List<ChangeEvent> changes,
@@ -80,12 +80,13 @@ public final class ChangeHistory {
       long completeAtMs,
       boolean more) {}
 
-  /// When a batch is written.
+  /// The times and the transaction with which a batch is recorded.
   ///
   /// @param nowMs the shard's own time
-  /// @param writtenAtMs differs from it only in a shard that has seen transactions (ADR 36)
-  /// @param completeAtMs neither this nor a later change is written before it
-  /// @param transaction see [ChangeEvent]
+  /// @param writtenAtMs the write time. It differs only in a shard that has seen transactions (ADR
+  ///   36)
+  /// @param completeAtMs neither this nor a later change has a write time before this
+  /// @param transaction the transaction's id, or empty for any other write
   record Stamp(long nowMs, long writtenAtMs, long completeAtMs, String transaction) {}
 
   /// Changes that are dropped together.
@@ -98,12 +99,12 @@ public final class ChangeHistory {
   private long bytes;
   private long oldBytesInEntry;
 
-  /// What the readers of all keyspaces have asked for.
+  /// Returns the history's limits, and until when readers of all keyspaces want it recorded.
   public Command.KeepHistory asked() {
     return asked;
   }
 
-  /// Returns until when the readers of one keyspace, or else those of all, have asked for changes.
+  /// Returns until when recording was requested for a keyspace, or for all if `keyspace` is empty.
   public long askedUntilMs(OptionalInt keyspace, boolean oldValues) {
     if (keyspace.isEmpty()) {
       return oldValues ? asked.oldValuesUntilMs() : asked.untilMs();
@@ -137,9 +138,7 @@ public final class ChangeHistory {
             more.bytesMax());
   }
 
-  /// Writes a batch, together with its history if that is recorded.
-  ///
-  /// @return the version of its first operation
+  /// Writes a batch, and its history if that is recorded. Returns its first operation's version.
   long write(Shard store, WriteBatch batch, Predicate<Bytes> isLeased, Stamp stamp) {
     long nowMs = stamp.nowMs();
     boolean recordsAll = nowMs < asked.untilMs();
@@ -184,8 +183,8 @@ public final class ChangeHistory {
     return store.write(batch, rows);
   }
 
-  /// Writes entries that are no changes of keys. Together they take one version, whose row has an
-  /// empty key, and which no reader sees.
+  /// Writes internal entries, such as transaction rows. Together they take one version, whose
+  /// history row has an empty key and is hidden from readers.
   void note(Shard store, WriteBatch notes, Stamp stamp) {
     long nowMs = stamp.nowMs();
     if (nowMs < asked.untilMs()) {
@@ -200,7 +199,7 @@ public final class ChangeHistory {
     var _ = store.write(new WriteBatch().delete(StorageKeys.TRANSACTIONS), notes);
   }
 
-  /// A transaction that is resolved later can have an earlier time. Then the row ends with a bound.
+  /// Encodes a change. The row ends with `completeAtMs` if a later change can have an earlier time.
   private static Bytes row(ChangeEvent change, Stamp stamp) {
     return stamp.completeAtMs() == change.writtenAtMs()
         ? change.encode()
@@ -225,7 +224,7 @@ public final class ChangeHistory {
     }
   }
 
-  /// Drops what is too old or too much. Compactions remove the rows later.
+  /// Drops the changes beyond the age or size limit. Compactions remove their rows later.
   void endEntry(long nowMs) {
     oldBytesInEntry = 0;
     keyspaces.expire(nowMs);
@@ -238,9 +237,9 @@ public final class ChangeHistory {
     }
   }
 
-  /// The next changes of a source. Empty if one of them may have been dropped, or never recorded.
+  /// Returns the next changes of a source, or empty if one may have been dropped or never recorded.
   ///
-  /// @param completeAtMs of the shard, from before the snapshot was taken
+  /// @param completeAtMs the shard's value of that name, read before the snapshot was taken
   public Optional<Page> read(
       Snapshot snapshot, Source source, long afterVersion, long completeAtMs) {
     if (afterVersion < Math.min(droppedVersion, snapshot.sequence())) {
@@ -289,7 +288,7 @@ public final class ChangeHistory {
     return StorageKeys.HISTORY.concat(Bytes.wrap(Longs.toByteArray(version)));
   }
 
-  /// Rows before this key are not needed any more.
+  /// Returns the key of the oldest history row that is still needed.
   Bytes firstKey() {
     return key(droppedVersion + 1);
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Remembers the outcomes of each client's writes to a shard, so that a retry is applied only once.
 ///
 /// A client's answers are kept until the client says that it will not retry them
-/// (`acknowledged_below`, after RIFL, SOSP 2015). When it has too many, or all clients' answers
-/// take more than [#ANSWER_BYTES_MAX] and it holds most, its oldest ones are forgotten, and its
-/// requests up to them are refused.
+/// (`acknowledged_below`, after RIFL, SOSP 2015). If a client has too many, or all answers exceed
+/// [#ANSWER_BYTES_MAX] and it holds the most, its oldest answers are forgotten, and its requests up
+/// to them are refused.
 ///
 /// A client that has written nothing for [#IDLE_MS] of log time is forgotten, and so is the one
 /// idle longest when there are more than [#CLIENTS_MAX]. What makes that safe is a watermark: a
@@ -33,21 +33,21 @@ final class ClientSessions {
   static final int CLIENTS_MAX = 10_000;
   static final int ANSWERS_PER_CLIENT_MAX = 4_096;
 
-  /// Of all clients together, in bytes of heap, roughly. All replicas must reckon alike: another
-  /// limit needs another format of log entries.
+  /// Roughly the most heap that the answers of all clients take together. All replicas must count
+  /// alike, so another limit needs another format of log entries.
   static final long ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
-  /// What an answer takes besides its own bytes.
+  /// The heap that a stored answer takes besides its own bytes.
   private static final int BYTES_AROUND_ANSWER = 100;
 
   /// A client whose clock is further ahead of the shard's time is refused.
   static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
-  /// So far a right clock can be ahead of the shard's time.
+  /// How far a correct clock can be ahead of the shard's time.
   static final long CLOCK_AHEAD_MS_USUAL = 1_000;
 
-  /// Of the clients that are further ahead than usual. The rest of the room keeps the watermark in
-  /// the past.
+  /// The most clients whose clocks may be further ahead than usual. The other clients keep the
+  /// watermark in the past.
   static final int CLIENTS_AHEAD_MAX = CLIENTS_MAX / 4;
 
   private static final Comparator<Session> IDLEST_FIRST =
@@ -55,10 +55,10 @@ final class ClientSessions {
 
   private static final byte FORMAT = 1;
 
-  /// In the order of the last write, as they are stored.
+  /// The sessions by client id, in the order of their last write, which is also the stored order.
   private final LinkedHashMap<Bytes, Session> clients = new LinkedHashMap<>();
 
-  // Both follow from the clients, and are not stored.
+  // These two sets are derived from `clients`, and are not stored.
   private final NavigableSet<Session> byIdleness = new TreeSet<>(IDLEST_FIRST);
   private final NavigableSet<Session> ahead = new TreeSet<>(IDLEST_FIRST);
 
@@ -69,10 +69,10 @@ final class ClientSessions {
   private static final class Session {
     final Bytes clientId;
 
-    /// By request id, encoded: a batch has up to a thousand results.
+    /// The answers by request id. They are encoded, because a batch has up to a thousand results.
     final TreeMap<Long, byte[]> answers = new TreeMap<>();
 
-    /// The watermark when the session began: what is older may have been applied before it.
+    /// The watermark when the session began. An older request may have been applied before then.
     final long beganAboveIssuedAtMs;
 
     long floor;
@@ -80,7 +80,7 @@ final class ClientSessions {
     long lastWriteMs;
     long answerBytes;
 
-    /// Rises with the place among the clients.
+    /// A sequence number that orders the sessions by their last write.
     long turn;
 
     Session(Bytes clientId, long beganAboveIssuedAtMs) {
@@ -97,7 +97,7 @@ final class ClientSessions {
       answerBytes += answer.length + BYTES_AROUND_ANSWER;
     }
 
-    /// What the client asks up to this request is refused from now on, answered or not.
+    /// Forgets the oldest answer. Requests up to its id are then refused, answered or not.
     void forgetOldest() {
       Map.Entry<Long, byte[]> oldest = answers.pollFirstEntry();
       floor = Math.max(floor, oldest.getKey() + 1);
@@ -113,7 +113,7 @@ final class ClientSessions {
 
     record Refuse(String why) implements Verdict {}
 
-    /// Issued later than the shard's time allows, and not applied before either.
+    /// The request is dated too far after the shard's time, and has not been applied before.
     record TooEarly(long aheadMs, long allowedMs) implements Verdict {}
   }
 
@@ -197,8 +197,8 @@ final class ClientSessions {
     }
   }
 
-  /// Halves what one client may hold until a quarter of the room is free, so that this is seldom
-  /// done and meets those that hold most.
+  /// Enforces [#ANSWER_BYTES_MAX]. It halves what one client may hold until a quarter of the room
+  /// is free, so that it runs seldom and affects the clients that hold the most.
   void limitAnswers() {
     if (answerBytes <= ANSWER_BYTES_MAX) {
       return;
@@ -228,7 +228,7 @@ final class ClientSessions {
     }
     ByteBuffer out = ByteBuffer.allocate(bytes);
     out.put(FORMAT).putLong(forgottenIssuedAtMs).putInt(clients.size());
-    // Idlest first: reading them back in this order restores it.
+    // The idlest session comes first, so that decoding restores the order.
     for (Session session : clients.values()) {
       out.put(session.clientId.toArray()).putLong(session.beganAboveIssuedAtMs);
       out.putLong(session.floor).putLong(session.newestIssuedAtMs).putLong(session.lastWriteMs);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A command for a shard's state machine, replicated through its Raft log.
 public sealed interface Command {
-  /// All operations or none. Every condition is judged against the state before the write.
+  /// Applies all operations or none. Every condition is checked against the state before the write.
   record Write(@Nullable RequestIdentity identity, List<Operation> operations) implements Command {
     /// Moves the shard's time on and nothing else.
     public static final Write NOTHING = new Write(null, List.of());
@@ -25,8 +25,8 @@ public sealed interface Command {
     }
   }
 
-  /// A write that has met a transaction's lock. It waits by the age of its place, and keeps younger
-  /// ones away meanwhile.
+  /// A write that has run into a transaction's lock. It queues for the keys by the age of its `id`,
+  /// and younger requests wait behind it.
   record Queued(TxnId id, Write write) implements Command {
     public Attempt place() {
       List<Bytes> keys = Lists.transform(write.operations(), Operation::key);
@@ -36,8 +36,8 @@ public sealed interface Command {
 
   /// One step of a transaction (ADR 36).
   record Transact(TxnLogCommand step) implements Command {
-    /// What it checks, reads and writes. Null for the steps that only end an attempt, and must get
-    /// through when new work is refused.
+    /// Returns what the step checks, reads and writes. Returns null for the steps that only end an
+    /// attempt, which must get through even when new work is refused.
     public @Nullable Txn work() {
       return switch (step) {
         case TxnLogCommand.Commit commit -> commit.txn();
@@ -59,20 +59,20 @@ public sealed interface Command {
   /// Like [KeepHistory], but the shard records only the changes of one keyspace.
   record KeepKeyspaceHistory(int keyspace, KeepHistory limits) implements Command {}
 
-  /// Asks each replica to hash its state right behind the log entry that carries this.
+  /// Asks each replica to hash its state right after the log entry that carries this.
   record DigestMark() implements Command {}
 
-  /// No order of an epoch before this one may change the shard's group behind this log entry.
+  /// Makes the shard refuse all later orders to change its group that have a lower epoch.
   record Fence(long epoch) implements Command {}
 
   /// Gives the upper part of the shard's arc to a new shard, which each replica makes from its own
-  /// state in front of this log entry. The entry carries no other command.
+  /// state before this log entry. The entry carries no other command.
   ///
-  /// @param fence as [Fence]; an older split than the newest fence does nothing
-  /// @param child number of the new shard
-  /// @param group id of its Raft group
+  /// @param fence the order's epoch. A split with a lower one than the newest [Fence] does nothing
+  /// @param child the number of the new shard
+  /// @param group the id of its Raft group
   /// @param border the first hash that belongs to it
-  /// @param voters of its group: those of this shard
+  /// @param voters the voters of its group, which are those of this shard
   record Split(long fence, int child, UUID group, long border, List<Voter> voters)
       implements Command {
     public Split {
@@ -80,8 +80,8 @@ public sealed interface Command {
     }
   }
 
-  /// Takes one version, if the shard still has the arc and the version at which it was seen empty.
-  /// The new version names an upload for [Install], and voids all earlier ones.
+  /// Reserves an empty shard for a restore, if it still has this arc and version. It uses up one
+  /// version, which identifies the upload for [Install] and voids all earlier uploads.
   record Reserve(Arc arc, long version) implements Command {}
 
   /// Replaces the shard's tables by an upload, if nothing was written since its [Reserve] (ADR 32).

@@ -10,16 +10,16 @@ public sealed interface Condition {
 
   record IfVersion(long version) implements Condition {}
 
-  /// The key must not exist, and becomes a lease. Only for a write of one put.
+  /// The key must not exist, and becomes a lease. The put must be the only operation of its write.
   record Acquire(long ttlMs) implements Condition {}
 
   /// A lease must be held, which the shard checks first.
   ///
-  /// @param attach the key of a put is deleted when the lease ends
+  /// @param attach whether the key of a put is deleted when the lease ends
   /// @param also what must hold for the key itself
   record IfHeld(Bytes lease, long token, boolean attach, Condition also) implements Condition {}
 
-  /// @param currentVersion version of the key's value, 0 when it has none
+  /// Whether the condition holds for a key at this version, which is 0 if the key has no value.
   default boolean holds(long currentVersion) {
     return switch (this) {
       case None() -> true;

@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 
 /// A transaction's request to join or leave the wait queue of a contended key (ADR 45).
 ///
-/// @param ticket the lowest goes first
+/// @param ticket the transaction's rank in the queue; the lowest goes first
 public record ContentionRequest(Bytes key, long ticket, Step step) {
   public enum Step {
     /// The transaction has found a queue at the key.

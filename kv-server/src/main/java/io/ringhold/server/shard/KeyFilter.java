@@ -14,11 +14,11 @@ import java.util.OptionalInt;
 /// The keys whose changes a reader of the [ChangeHistory] wants.
 ///
 /// @param keyspace empty for all keyspaces
-/// @param ranges of storage keys; empty for all keys
+/// @param ranges the ranges of storage keys; empty for all keys
 public record KeyFilter(OptionalInt keyspace, List<KeyRange> ranges) {
   public static final KeyFilter ALL = new KeyFilter(OptionalInt.empty(), List.of());
 
-  /// A filter is sent with each request, and each change is compared with each of its ranges.
+  /// The most ranges in a filter. Each request carries them, and each change is compared with all.
   static final int RANGES_MAX = 32;
 
   public static KeyFilter of(int keyspace) {

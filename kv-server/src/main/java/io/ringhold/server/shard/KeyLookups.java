@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// leader reads those on the request's own thread before it proposes the command, so the thread
 /// that applies the log finds them cached. That changes no outcome.
 public final class KeyLookups {
-  /// Even with the largest values, so many keys are read within some tens of milliseconds.
+  /// The most keys that are looked up without a prefetch. Even with the largest values, reading
+  /// them takes only some tens of milliseconds.
   private static final int KEYS_WITHOUT_PREFETCH_MAX = 32;
 
   private final Shard store;
   private final LiveKeyCache cache;
 
-  /// While clocks differ, each range is counted at two times. In one cache, the two counts would
-  /// keep replacing each other.
+  /// A second cache for counts at the latest possible time. While clocks differ, each range is
+  /// counted at two times, and in one cache the two counts would keep replacing each other.
   private final LiveKeyCache cacheAtLatest;
 
   KeyLookups(Shard store) {
@@ -37,7 +38,7 @@ public final class KeyLookups {
     this.cacheAtLatest = store.newLiveKeyCache();
   }
 
-  /// An unconditional put does not depend on the old value, so it needs no lookup.
+  /// Whether an operation needs its key looked up. Only an unconditional put does not.
   static boolean isNeededBy(Operation operation) {
     return !(operation instanceof Operation.Put)
         || !(operation.condition() instanceof Condition.None);
@@ -62,7 +63,8 @@ public final class KeyLookups {
     };
   }
 
-  /// The reads of a transaction are left out, because they stop at a limit of bytes.
+  /// Returns the keys that a command looks up. A transaction's reads are left out, because they
+  /// stop at a limit of bytes.
   private static Stream<Bytes> keys(Command command) {
     return switch (command) {
       case Command.Write write ->
@@ -87,7 +89,7 @@ public final class KeyLookups {
   ///
   /// @param earliestMs the time that the command's log entry will have, or a little less
   /// @param latestMs see [EntryTime]
-  /// @param goesOn is asked every few milliseconds
+  /// @param goesOn is polled every few milliseconds, and stops the prefetch when false
   public void prefetch(Command command, long earliestMs, long latestMs, BooleanSupplier goesOn) {
     long nowMs = Math.max(earliestMs, store.applied().timestampMs());
     if (command instanceof Command.Transact step && step.work() instanceof Txn work) {

@@ -25,38 +25,38 @@ import org.jspecify.annotations.Nullable;
 /// A lease is an ordinary key, and its token is the version of that key. It ends when the key is
 /// written or deleted. The shard deletes it when its time is over.
 public final class Leases {
-  /// Each flush writes all of them.
+  /// The limit on the encoded size of a shard's leases, because each flush writes them all.
   public static final int BYTES_MAX = 1 << 20;
 
   private static final int BYTES_PER_KEY = 3 * Long.BYTES + 2 * Integer.BYTES;
 
-  /// @param endsAtMs in the shard's time, less [#shiftMs]
+  /// @param endsAtMs when the lease ends in the shard's time, minus [#shiftMs]
   private record Lease(
       Bytes key, long token, long ttlMs, long endsAtMs, NavigableSet<Bytes> attached) {}
 
-  /// A lease as people see it.
+  /// Describes a held lease for status output.
   public record Held(Bytes key, long token, long ttlMs, int attachedKeys) {}
 
   private final Map<Bytes, Lease> byKey = new ConcurrentHashMap<>();
   private final NavigableSet<Lease> byEnd =
       new TreeSet<>(Comparator.comparingLong(Lease::endsAtMs).thenComparing(Lease::key));
 
-  /// From an attached key to the key of its lease.
+  /// Maps each attached key to the key of its lease.
   private final Map<Bytes, Bytes> owners = new HashMap<>();
 
   private int bytes;
 
-  /// What all leases were moved by since they were read, so that a move touches none of them.
+  /// An offset that is added to the end of every lease, so that [#shift] need not update each one.
   private long shiftMs;
 
   private volatile long nextEndMs = Long.MAX_VALUE;
 
-  /// Any thread may ask this.
+  /// Returns when the next lease ends, or [Long#MAX_VALUE] if there is none. It is thread-safe.
   long nextEndMs() {
     return nextEndMs;
   }
 
-  /// Any thread may ask this.
+  /// Returns the number of leases. It is thread-safe.
   int count() {
     return byKey.size();
   }
@@ -75,7 +75,7 @@ public final class Leases {
     return byKey.get(key) instanceof Lease lease && lease.token() == token;
   }
 
-  /// Whether it names the token of the lease that its key is. Any thread may ask this.
+  /// Whether the delete releases a lease, by naming its key and its token. It is thread-safe.
   boolean isReleasedBy(Operation.Delete delete) {
     return switch (delete.condition()) {
       case Condition.IfVersion(var token) -> isHeld(delete.key(), token);
@@ -116,7 +116,7 @@ public final class Leases {
     return needed <= BYTES_MAX;
   }
 
-  /// Whether it would end the lease that its key is, or leave an attached key without a lease.
+  /// Whether the operation would end a lease, or detach a key from its lease.
   boolean isFreedBy(Operation operation) {
     return byKey.containsKey(operation.key())
         || (owners.containsKey(operation.key()) && attachesTo(operation) == null);
@@ -130,8 +130,8 @@ public final class Leases {
         : null;
   }
 
-  /// Notes operations whose conditions hold. If they end leases, it adds the deletes of the
-  /// attached keys to their batch.
+  /// Updates the leases for operations whose conditions hold. If they end leases, it adds the
+  /// deletes of the attached keys to their batch.
   void apply(List<Operation> operations, WriteBatch batch, long firstVersion, long nowMs) {
     if (!byKey.isEmpty()) {
       for (Operation operation : operations) {
@@ -148,7 +148,7 @@ public final class Leases {
     }
   }
 
-  /// A transaction writes the key. If that is a lease, it has no attached keys.
+  /// Detaches a key that a transaction writes, or ends its lease, which has no attached keys then.
   void free(Bytes key) {
     detach(key);
     var _ = end(key);
@@ -166,7 +166,7 @@ public final class Leases {
 
   /// Ends the leases whose time is over, and returns the deletes of their keys.
   ///
-  /// @param hasIntent a transaction counts on such a key, so its lease ends after that
+  /// @param hasIntent whether a transaction has an intent on a key. Its lease then ends later
   WriteBatch expire(long nowMs, Predicate<Bytes> hasIntent) {
     WriteBatch deletes = new WriteBatch();
     for (Lease lease : byEnd.stream().takeWhile(one -> isDue(one, nowMs)).toList()) {
@@ -191,12 +191,12 @@ public final class Leases {
     return byKey.containsKey(key);
   }
 
-  /// Empty unless the key is a lease.
+  /// Returns the keys that are attached to a lease, or an empty set if the key is not a lease.
   Set<Bytes> attachedTo(Bytes key) {
     return byKey.get(key) instanceof Lease lease ? lease.attached() : Set.of();
   }
 
-  /// After a split, the other shard has the rest.
+  /// Forgets the leases outside the arc, which belong to the other shard after a split.
   void retain(Arc arc) {
     for (Bytes key : List.copyOf(byKey.keySet())) {
       if (!StorageKeys.isIn(arc, key)) {
@@ -205,7 +205,7 @@ public final class Leases {
     }
   }
 
-  /// Returns the keys that were attached.
+  /// Ends the lease of a key, if it has one, and returns the keys that were attached to it.
   private List<Bytes> end(Bytes key) {
     Lease lease = byKey.get(key);
     if (lease == null) {

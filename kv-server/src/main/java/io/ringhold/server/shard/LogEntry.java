@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// proposed them.
 ///
 /// @param limitsAnswers whether the answers that the shard remembers are limited in bytes from here
-///   on. Nodes of older builds do not: a leader says so once none is left
+///   on. Older builds have no such limit, so a leader sets this once none of them is left
 /// @param clocks null while a node of the cluster could not read them
 /// @param hasRulesOfLevel12 whether all values that transactions look up count towards what the
 ///   entry may read, and claims stop only prepares. Nodes of older builds count only the values
@@ -39,10 +39,10 @@ public record LogEntry(
 
   /// What the leader knows of the time, besides the timestamp (ADR 24).
   ///
-  /// @param doubtMs the right time may be so much later: clocks differ, and none has a majority
-  /// @param elapsedMs at least so much has passed since the entry before was proposed, by a clock
-  ///   that nobody can set
-  /// @param term in which that was measured. If the entry is logged in a later one, entries of
-  ///   other leaders may have come in between
+  /// @param doubtMs how much later the true time may be, when clocks differ and none has a majority
+  /// @param elapsedMs a lower bound of the time since the last entry was proposed, by a monotonic
+  ///   clock
+  /// @param term the term in which that was measured. If the entry is logged in a later one,
+  ///   entries of other leaders may have come in between
   public record Clocks(long doubtMs, long elapsedMs, long term) {}
 }

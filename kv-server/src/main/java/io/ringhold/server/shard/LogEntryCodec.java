@@ -46,7 +46,7 @@ public final class LogEntryCodec {
   private static final byte CONDITION_IF_VERSION = 2;
   private static final byte CONDITION_ACQUIRE = 3;
 
-  /// In place of the kind of an operation. The lease, its token and the operation follow.
+  /// Marks an operation that requires a lease. The lease, its token and the operation follow.
   private static final byte IF_HELD = 16;
 
   private static final byte IF_HELD_ATTACH = 17;
@@ -337,7 +337,7 @@ public final class LogEntryCodec {
     return Bytes.wrap(bytes);
   }
 
-  /// Of bytes, or of things that take at least a byte each; checked before memory is taken for it.
+  /// Reads a length or a count, and checks it against the remaining bytes before any allocation.
   private static int length(ByteBuffer in) {
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {

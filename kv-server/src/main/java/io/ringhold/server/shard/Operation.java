@@ -8,9 +8,9 @@ public sealed interface Operation {
 
   Condition condition();
 
-  /// @param ttlMs the value is seen for so long, counted in the shard's own time; 0 = for ever
-  /// @param keptExpiryMs the exact end of that time, if it is taken over from the value that the
-  ///   condition names; otherwise 0. Only a transaction can carry it into a log
+  /// @param ttlMs the time to live, counted in the shard's own time; 0 means none
+  /// @param keptExpiryMs the exact expiry, if it is taken over from the value that the condition
+  ///   names; otherwise 0. Only a transaction can carry it into a log
   record Put(Bytes key, Bytes value, Condition condition, long ttlMs, long keptExpiryMs)
       implements Operation {
     public Put(Bytes key, Bytes value, Condition condition, long ttlMs) {
@@ -24,10 +24,10 @@ public sealed interface Operation {
 
   record Delete(Bytes key, Condition condition) implements Operation {}
 
-  /// A put that depends on what the key holds. Only for a write of one operation.
+  /// A put that depends on the key's current value. It must be the only operation of its write.
   record Edit(Bytes key, ReadModifyWrite rewrite, Condition condition) implements Operation {}
 
-  /// Of the value that it carries.
+  /// Returns the size of the value that the operation carries, or 0 if it carries none.
   default int valueBytes() {
     return switch (this) {
       case Put put -> put.value().length();

@@ -19,8 +19,8 @@ public sealed interface Query {
   /// One page of a range: ends after `rows` rows or once `bytes` bytes of keys and values are
   /// reached, whichever is first.
   ///
-  /// @param arc of the shard, as whoever asks knows it. Other keys are left out; when the shard has
-  ///   less than that, the page is refused
+  /// @param arc the shard's arc as the caller knows it. Other keys are left out, and the page is
+  ///   refused if the shard owns less than that
   /// @param keysOnly the values are left empty. They are still read, so large ones end the page
   ///   early
   record Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc, boolean keysOnly)

@@ -25,13 +25,14 @@ public sealed interface QueryResult {
 
   record Refused(Refusal refusal) implements QueryResult {}
 
-  /// These may have committed, so the read has to wait for them. It never leaves the replica.
+  /// Names the transactions that a read must wait for, because they may have committed. This result
+  /// never leaves the replica.
   record Locked(Set<Attempt> awaited) implements QueryResult {}
 
-  /// @param expiresAtMs [Versioned#NEVER] when it does not
-  /// @param leased the key is a lease, or is attached to one
+  /// @param expiresAtMs when the value expires, or [Versioned#NEVER]
+  /// @param leased whether the key is a lease, or is attached to one
   /// @param siblings the other values of a key of an AVAILABLE keyspace
-  /// @param omittedBytes of values that were read, but left out
+  /// @param omittedBytes the size of the values that were read, but left out
   record Row(
       Bytes key,
       Bytes value,
@@ -49,14 +50,14 @@ public sealed interface QueryResult {
       return new Row(key, Bytes.EMPTY, version, expiresAtMs, leased, List.of(), omitted);
     }
 
-    /// Of its key and all its values.
+    /// Returns the size of the key and all its values together.
     public long bytes() {
       long bytes = (long) key.length() + value.length();
       return siblings.isEmpty() ? bytes : bytes + siblings.stream().mapToLong(Bytes::length).sum();
     }
   }
 
-  /// When something in it is not to be seen any more; [Versioned#NEVER].
+  /// Returns when the first value in the result expires, or [Versioned#NEVER] if none does.
   default long expiresAtMs() {
     return switch (this) {
       case Value(var _, var value, var _) -> value == null ? Versioned.NEVER : value.expiresAtMs();

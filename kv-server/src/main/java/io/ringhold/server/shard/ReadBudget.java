@@ -13,7 +13,7 @@ final class ReadBudget {
 
   private final boolean countsChecks;
 
-  /// A step pays once for each key, so that the result does not depend on how often it looks.
+  /// The keys that the current step was charged for. Each counts once, however often it is read.
   private final Set<Bytes> keysOfStep = new HashSet<>();
 
   private long bytes;

@@ -6,13 +6,13 @@ import java.time.Duration;
 public sealed interface ReadLevel {
   record Linearizable() implements ReadLevel {}
 
-  /// The replica has applied this receipt.
+  /// Reads once the replica has applied the log up to this receipt.
   record Session(Receipt receipt) implements ReadLevel {}
 
-  /// The replica has applied everything that was acknowledged this long before the read.
+  /// Reads once the replica has applied everything that was acknowledged `age` before the read.
   record Bounded(Duration age) implements ReadLevel {}
 
-  /// The replica believes that it leads. A commit will check what was read.
+  /// Reads from a replica that believes that it leads. A commit will check what was read.
   record Leader() implements ReadLevel {}
 
   record Stale() implements ReadLevel {}

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// The function of an [Operation.Edit]: it increments a key, or sets only its TTL or only its
 /// value. Every replica computes it, so changing the rules needs a new feature level.
 public sealed interface ReadModifyWrite {
-  /// @param current null when the key does not exist
+  /// Computes the result of the edit. `current` is null if the key does not exist.
   Effect applyTo(@Nullable Versioned current, long nowMs);
 
-  /// The time to live that it begins; 0 if it keeps or clears the expiry.
+  /// Returns the time to live that the edit starts, or 0 if it keeps or clears the expiry.
   default long beginsTtlMs(boolean keyExists) {
     return switch (this) {
       case Increment increment -> keyExists ? 0 : increment.ttlMs();
@@ -32,13 +32,13 @@ public sealed interface ReadModifyWrite {
   /// @param cause a constant of [Outcome.ConditionFailed]
   record Impossible(long cause) implements Effect {}
 
-  /// @param ttlMs only for a key that this creates; 0 = for ever
+  /// @param ttlMs the time to live if the increment creates the key; 0 means none
   record Increment(long by, long ttlMs) implements ReadModifyWrite {
-    /// Of the longest result.
+    /// The length of the longest result, in bytes.
     public static final int BYTES_MAX = Long.toString(Long.MIN_VALUE).length();
 
-    /// A value like `007` is a code, whose zeros would get lost. A value from a file often ends
-    /// with a line break.
+    /// Matches the values that can be incremented. A code like `007` is refused, because its zeros
+    /// would be lost. White space is allowed, as a value from a file often ends with a line break.
     private static final Pattern NUMBER = Pattern.compile("\\s*+(0|-?[1-9][0-9]*+)\\s*+");
 
     @Override
@@ -62,9 +62,7 @@ public sealed interface ReadModifyWrite {
     }
   }
 
-  /// Keeps the value.
-  ///
-  /// @param ttlMs 0 = for ever
+  /// Sets a key's time to live and keeps its value. A `ttlMs` of 0 clears the expiry.
   record Ttl(long ttlMs) implements ReadModifyWrite {
     @Override
     public Effect applyTo(@Nullable Versioned current, long nowMs) {
@@ -74,7 +72,7 @@ public sealed interface ReadModifyWrite {
     }
   }
 
-  /// Keeps the expiry.
+  /// Sets a key's value and keeps its expiry.
   record Value(Bytes value) implements ReadModifyWrite {
     @Override
     public Effect applyTo(@Nullable Versioned current, long nowMs) {

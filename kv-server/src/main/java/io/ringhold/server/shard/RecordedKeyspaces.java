@@ -14,7 +14,7 @@ final class RecordedKeyspaces {
   /// @param afterVersion every change of the keyspace with a higher version was recorded
   record Recording(long afterVersion, long untilMs, long oldValuesUntilMs) {}
 
-  /// It is sorted, so that all replicas encode the same bytes.
+  /// The recordings by keyspace id, sorted so that all replicas encode the same bytes.
   private final Map<Integer, Recording> byKeyspace = new ConcurrentSkipListMap<>();
 
   void keep(int keyspace, Command.KeepHistory limits, long lastVersion) {

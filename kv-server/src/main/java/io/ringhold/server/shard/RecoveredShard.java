@@ -7,13 +7,14 @@ import io.ringhold.storage.WriteBatch;
 
 /// Turns the copy of a shard into the first state of a shard of a recovered cluster.
 public final class RecoveredShard {
-  /// Keeps new receipts apart from those of the leaders that the copy has not heard of.
+  /// What is added to the term, so that new receipts differ from those of leaders the copy missed.
   private static final long TERM_GAP = 1_000_000;
 
   private RecoveredShard() {}
 
-  /// Ends all leases, because lost entries may have given them to others. Sessions and transactions
-  /// stay, because they describe exactly the writes that the copy has.
+  /// Rewrites the store as a new shard. It ends all leases, because lost entries may have given
+  /// them to others. Sessions and transactions stay, because they describe exactly the writes that
+  /// the copy has.
   ///
   /// @param copyOf the shard that the flushed store has belonged to
   /// @param versionFloor all new versions are higher

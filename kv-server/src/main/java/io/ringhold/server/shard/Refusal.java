@@ -50,7 +50,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     return locked(shard, null);
   }
 
-  /// @param key a storage key that the request itself has, or null
+  /// Returns the refusal for a locked key. `key` is a storage key of the request itself, or null.
   public static Refusal locked(int shard, @Nullable Bytes key) {
     return of(
         Reason.LOCKED,
@@ -58,9 +58,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
             .formatted(name(key), shard));
   }
 
-  /// For a transaction that has waited in vain.
-  ///
-  /// @param key as for [#locked(int, Bytes)]
+  /// Returns the refusal for a transaction that has timed out waiting for a locked key, if known.
   public static Refusal lockedOut(@Nullable Bytes key) {
     return of(
         Reason.LOCKED,
@@ -68,7 +66,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
             .formatted(name(key)));
   }
 
-  /// A long key is cut short, because gRPC has little room for an error.
+  /// Names a key in a message. A long key is cut short, because gRPC has little room for an error.
   private static String name(@Nullable Bytes key) {
     return key == null ? "a key" : "the key '%.100s'".formatted(StorageKeys.userKey(key));
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The deterministic state machine of a shard. One thread applies log entries; any thread may read.
 public final class ShardMachine {
-  /// A small log entry could otherwise copy gigabytes of values into the memtable.
+  /// The most bytes that one entry's edits may write. A small entry could otherwise copy gigabytes.
   private static final int EDITED_BYTES_PER_ENTRY = 8 << 20;
 
   /// Results up to this size are never refused, so that large edits do not hold up counters.
@@ -44,7 +44,7 @@ public final class ShardMachine {
   private long fence;
   private long editedBytesInEntry;
 
-  /// What the shard owns of the ring. Its store may still have keys of others.
+  /// The part of the ring that the shard owns. After a split, its store may still hold other keys.
   private volatile Arc arc;
 
   public ShardMachine(int shard, Shard store) {
@@ -74,7 +74,7 @@ public final class ShardMachine {
     return leases.held();
   }
 
-  /// The key of the lease that its holder gives up with this command, or null.
+  /// Returns the key of the lease that this command releases, or null.
   public @Nullable Bytes leaseReleasedBy(Command command) {
     return command instanceof Command.Write(var _, var operations)
             && operations.size() == 1
@@ -101,13 +101,12 @@ public final class ShardMachine {
     return leases.nextEndMs();
   }
 
-  /// Size of the shard's tables; empty until merges have left out what the last split gave away.
+  /// Returns the size of the shard's tables, or empty while they hold keys that were split off.
   public OptionalLong bytes() {
     return store.bytesOf(ShardMetadata.kept(arc, StorageKeys.HISTORY));
   }
 
-  /// Roughly how much its deletes have removed since it was opened. No part of the replicated
-  /// state.
+  /// Returns roughly how many bytes were deleted since the shard was opened. It is not replicated.
   public long deletedBytes() {
     return deletedBytes.get();
   }
@@ -128,7 +127,7 @@ public final class ShardMachine {
     long elapsedMs = 0;
     if (entry.clocks() instanceof LogEntry.Clocks clocks) {
       elapsedMs = clocks.term() == term ? clocks.elapsedMs() : 0;
-      // A holder counts the time that really passes, wherever the shard's time jumps.
+      // Leases expire by the real elapsed time, as their holders count it, even if clocks jump.
       leases.shift(nowMs - beforeMs - elapsedMs);
     }
     transactions.beginEntry(time, elapsedMs, entry.hasRulesOfLevel12());
@@ -160,7 +159,7 @@ public final class ShardMachine {
             }
             case Command.Reserve(var seenArc, var version)
                 when isUntouched(seenArc, version, nowMs) ->
-                // No row has this key.
+                // No row has this key, so the delete only uses up a version.
                 new Outcome.Written(
                     receipt, store.write(new WriteBatch().delete(StorageKeys.HISTORY)), List.of());
             case Command.Reserve _, Command.Install _ ->
@@ -198,7 +197,7 @@ public final class ShardMachine {
     }
   }
 
-  /// For log entries that carry nothing for the shard (elections, membership).
+  /// Advances the applied position past an entry without commands, such as a change of the voters.
   public void advance(long term, long index) {
     store.advance(new LogPosition(term, index, store.applied().timestampMs()));
   }
@@ -209,14 +208,14 @@ public final class ShardMachine {
     return split.fence() >= fence && split.border() != arc.start() && arc.contains(split.border());
   }
 
-  /// If so, the entry is not for [#apply]: the state behind it is the upload, with the time and the
-  /// attachment of now.
+  /// Whether this command replaces the shard's tables. If so, its entry must not go to [#apply]:
+  /// the state after it is the upload, with the current time and attachment.
   public boolean isReplacedBy(Command.Install install) {
     return isUntouched(install.arc(), install.version(), store.applied().timestampMs());
   }
 
-  /// Whoever follows the history would miss the keys that come in tables, and the rows of
-  /// transactions would be lost.
+  /// Whether a restore may replace the shard: it is unchanged, and has neither history readers, who
+  /// would miss the restored keys, nor transaction rows, which would be lost.
   private boolean isUntouched(Arc seenArc, long version, long nowMs) {
     return store.lastSequence() == version
         && arc.equals(seenArc)
@@ -224,8 +223,8 @@ public final class ShardMachine {
         && !history.hasReadersAt(nowMs);
   }
 
-  /// Empty if the shard has a key in this arc. It may read many deletes, so it is not done while
-  /// the command is applied.
+  /// Returns the command that reserves the shard for a restore, or empty if it has a key in this
+  /// arc. The check may read many deletes, so it is not part of applying the command.
   public Optional<Command.Reserve> reservation(Arc asked) {
     try (Snapshot snapshot = store.snapshot();
         Cursor cursor =
@@ -363,7 +362,7 @@ public final class ShardMachine {
     return new Outcome.Written(receipt, firstVersion, existed, number);
   }
 
-  /// Whoever keeps or sets a time to live does not mean to take the key from its lease.
+  /// Computes an edit's result. An edit that would end a lease or detach its key is impossible.
   private ReadModifyWrite.Effect effect(
       Operation.Edit edit, @Nullable LiveKey current, long nowMs) {
     return leases.isFreedBy(edit)
@@ -389,15 +388,15 @@ public final class ShardMachine {
     return ttlMs != 0 || (current != null && current.expiresAtMs() <= time.latestMs());
   }
 
-  /// Answers from the state as it is, at the time of the last log entry: so all replicas that are
-  /// at this entry answer the same.
+  /// Answers a query from the current state, at the time of the last log entry. So all replicas
+  /// that are at this entry give the same answer.
   public QueryResult answer(Query query) {
     return switch (query) {
       case Query.Get(var key) -> {
-        // The receipt first: the value may be newer than it says, never older.
+        // The receipt is read first, so the value may be newer than it says, but never older.
         LogPosition at = store.applied();
         Versioned value = Versioned.living(store.get(key), at.timestampMs());
-        // The arc last: what is still owned now was when it was read.
+        // The arc is checked last: a key that is still owned was also owned when it was read.
         yield StorageKeys.isIn(arc, key)
             ? new QueryResult.Value(receipt(at), value)
             : new QueryResult.Refused(split());
@@ -406,9 +405,9 @@ public final class ShardMachine {
     };
   }
 
-  /// The same for a linearizable read, which must not pass a transaction that may have committed.
+  /// Answers a linearizable read, or returns the transactions that lock it and may have committed.
   ///
-  /// @param awaited from the [QueryResult.Locked] of this read's last try
+  /// @param awaited the attempts from the [QueryResult.Locked] of this read's last try, or null
   public QueryResult answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
     long freeSince = transactions.freeSince();
     if (freeSince != ShardTransactions.LOCKED) {
@@ -428,8 +427,8 @@ public final class ShardMachine {
     return answer(query, view);
   }
 
-  /// The same for a weaker read, which never waits for a transaction. It sees a value that one may
-  /// prolong as not yet expired; [ShardCompactionFilter] keeps such values in the store.
+  /// Answers a weaker read, which never waits for a transaction. A value that a transaction may
+  /// prolong is shown as not yet expired; [ShardCompactionFilter] keeps such values in the store.
   public QueryResult answerWeakly(Query query) {
     long freeSince = transactions.freeSince();
     boolean wasFree = freeSince != ShardTransactions.LOCKED;
@@ -472,7 +471,7 @@ public final class ShardMachine {
     return view(query instanceof Query.Scan ? query.range() : null);
   }
 
-  /// Between two entries: else a lease that has just ended would look like a key that stays.
+  /// Opens a view between two entries, or a lease that has just ended would look like a plain key.
   ///
   /// @param scanned the range that will be scanned; null for a get
   public synchronized ShardView view(@Nullable KeyRange scanned) {
@@ -482,7 +481,7 @@ public final class ShardMachine {
 
   /// Asks about the shard's transactions, between two entries. The question must change nothing.
   ///
-  /// @param none the answer of a shard that has never seen one
+  /// @param none the answer of a shard that has never seen a transaction
   public synchronized <T> T ask(Function<Participant, T> question, T none) {
     return transactions.participant() instanceof Participant shared ? question.apply(shared) : none;
   }
@@ -492,19 +491,19 @@ public final class ShardMachine {
     return transactions.isAtRest();
   }
 
-  /// No later write has an earlier time.
+  /// Returns a time such that no future write of this shard will be dated earlier.
   public long completeAtMs() {
     return transactions.completeAtMs();
   }
 
-  /// No write so far has a later time.
+  /// Returns a time such that no past write of this shard is dated later.
   public synchronized long writtenAtMs() {
     return transactions.stamp().writtenAtMs();
   }
 
-  /// The latest that the right time can have been at the last entry. It is after the shard's time
-  /// only if the leader's clocks differed. Until an entry is applied after opening, it is the
-  /// shard's time.
+  /// Returns the latest that the true time can have been at the last entry. It is after the shard's
+  /// time only if the leader's clocks differed, and only once an entry was applied since the
+  /// opening.
   public synchronized long latestMs() {
     return transactions.time().latestMs();
   }
@@ -513,13 +512,13 @@ public final class ShardMachine {
     return new Receipt(shard, position.term(), position.index());
   }
 
-  /// The part of the state that lives beside the keys; goes with each flush and checkpoint.
+  /// Returns the encoded [ShardMetadata], which is stored with each flush and checkpoint.
   public Bytes attachment() {
     return new ShardMetadata(fence, arc, null, history, leases, transactions.marks(), sessions)
         .encode();
   }
 
-  /// The same in front of the log entry that splits the shard: the new shard begins from it, too.
+  /// Returns the encoded metadata right before a split, from which the new shard begins too.
   public Bytes attachment(Command.Split split) {
     var division = new ShardMetadata.Division(split.child(), split.border());
     return new ShardMetadata(fence, arc, division, history, leases, transactions.marks(), sessions)

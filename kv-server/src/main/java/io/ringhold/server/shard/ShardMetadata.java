@@ -22,7 +22,7 @@ record ShardMetadata(
     Leases leases,
     @Nullable TxnWatermarks marks,
     ClientSessions sessions) {
-  /// Follows the fence. Without it sessions do, whose own format is another number.
+  /// The tag of the optional arc. The sessions come last, and begin with a byte that is no tag.
   private static final byte WITH_ARC = 16;
 
   private static final byte WITH_HISTORY = 17;
@@ -69,7 +69,7 @@ record ShardMetadata(
     return Bytes.wrap(Arrays.copyOf(out.array(), out.position()));
   }
 
-  /// @param shard whose state it is now: a new shard finds its own arc in what it was split from
+  /// Decodes the metadata for `shard`. A shard that was split off finds its arc in its parent's.
   static ShardMetadata decode(int shard, @Nullable Bytes encoded) {
     if (encoded == null || encoded.length() == 0) {
       return new ShardMetadata(
@@ -96,7 +96,7 @@ record ShardMetadata(
         ClientSessions.decode(encoded.slice(in.position(), encoded.length())));
   }
 
-  /// The entries that a store with this attachment has to keep. It does not decode the sessions.
+  /// Returns a filter for the entries that compactions must keep. It does not decode the sessions.
   static Predicate<Entry> kept(int shard, Bytes encoded) {
     ByteBuffer in =
         ByteBuffer.wrap(encoded.array()).position(Math.min(encoded.length(), Long.BYTES));
@@ -105,7 +105,8 @@ record ShardMetadata(
     return kept(arc, history.wasAskedFor() ? history.firstKey() : StorageKeys.HISTORY);
   }
 
-  /// Both halves of a split shard keep the whole history, so that its versions have no gaps.
+  /// Returns the filter that keeps the entries of an arc. Both halves of a split keep the whole
+  /// history, so that its versions have no gaps.
   static Predicate<Entry> kept(Arc arc, Bytes historyFrom) {
     if (arc.equals(Arc.ALL) && historyFrom.equals(StorageKeys.HISTORY)) {
       return _ -> true;
@@ -119,7 +120,7 @@ record ShardMetadata(
     };
   }
 
-  /// Skips the tag if it is there.
+  /// Whether the next byte is this tag. If so, the byte is consumed.
   private static boolean follows(byte tag, ByteBuffer in) {
     return in.hasRemaining() && in.get(in.position()) == tag && in.get() == tag;
   }

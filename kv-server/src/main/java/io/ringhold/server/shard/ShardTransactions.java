@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only the thread that holds the [ShardMachine] may call it, unless a method says otherwise.
 public final class ShardTransactions implements TxnStorage {
-  /// All replicas must reckon alike: other limits need another feature level.
+  /// The limits of transactions. All replicas must agree, so a change needs a new feature level.
   public static final TxnLimits LIMITS = new TxnLimits(2_000, 600_000, 3 << 20, 16 << 10, 8 << 20);
 
   static final long LOCKED = -1;
@@ -81,8 +81,8 @@ public final class ShardTransactions implements TxnStorage {
     publish(applied.index());
   }
 
-  /// What watchers and clients know a transaction by. It does not tell the client's id, with which
-  /// others could repeat its requests.
+  /// Returns the id by which watchers and clients know a transaction. It is a hash that hides the
+  /// client's id, with which others could repeat its requests.
   public static String id(TxnId txn) {
     long hash =
         Hashing.sha256()
@@ -102,7 +102,7 @@ public final class ShardTransactions implements TxnStorage {
     }
   }
 
-  /// Null until the first transaction.
+  /// Returns the shard's transaction participant, or null until its first transaction.
   @Nullable Participant participant() {
     return participant;
   }
@@ -142,29 +142,28 @@ public final class ShardTransactions implements TxnStorage {
     }
   }
 
-  /// [#LOCKED] while the shard has locks; otherwise the index of the entry that removed the last
-  /// one. If it is the same index before and after a read, the read has passed no lock. Any thread
-  /// may ask this.
+  /// Returns [#LOCKED] while the shard has locks, or else the index of the entry that removed the
+  /// last. A read has passed no lock if the index is the same before and after. It is thread-safe.
   long freeSince() {
     return freeSince;
   }
 
-  /// No later write has an earlier time. Any thread may ask this.
+  /// Returns a time such that no future write will be dated earlier. It is thread-safe.
   long completeAtMs() {
     return completeAtMs;
   }
 
-  /// Any thread may ask this.
+  /// Whether no transaction is under way in the shard. It is thread-safe.
   boolean isAtRest() {
     return isAtRest;
   }
 
-  /// Of the last entry.
+  /// Returns the time of the last applied entry.
   EntryTime time() {
     return time;
   }
 
-  /// For a write that is no transaction.
+  /// Returns the history stamp for a write that is not part of a transaction.
   ChangeHistory.Stamp stamp() {
     long nowMs = time.nowMs();
     return participant == null
@@ -177,9 +176,7 @@ public final class ShardTransactions implements TxnStorage {
         && participant.intents(new KeyRange(key, key.next())).findAny().isPresent();
   }
 
-  /// Whether no lock is in the way of a write that is no transaction.
-  ///
-  /// @param place see [Command.Queued]
+  /// Whether no lock is in the way of a plain write. For `place`, see [Command.Queued].
   boolean admit(Command.Write write, @Nullable Attempt place) {
     if (participant == null || !participant.hasLocks()) {
       return true;
@@ -233,7 +230,8 @@ public final class ShardTransactions implements TxnStorage {
     };
   }
 
-  /// What a split has left behind must not count: each replica drops it at another time.
+  /// Whether the step's result depends on the clock. Keys left over from a split must not count,
+  /// because each replica drops them at another time.
   private boolean dependsOnTheTime(Txn work) {
     return work.writes().stream().anyMatch(write -> owns(write.key()) && beginsTtlMs(write) != 0)
         || work.ranges().stream()

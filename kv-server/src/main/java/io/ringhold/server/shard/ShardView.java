@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A read snapshot of a shard between two log entries. It serves gets and scans until it is closed.
 public final class ShardView implements AutoCloseable {
-  /// Small, because a scan asks all shards at once.
+  /// The most value bytes that a keys-only page reads. It is small, as a scan asks all shards.
   private static final int OMITTED_BYTES_PER_PAGE = 1 << 20;
 
   private static final int BYTES_PER_LEASED_KEY = 48;
@@ -32,7 +32,7 @@ public final class ShardView implements AutoCloseable {
   private final Snapshot snapshot;
   private final Set<Bytes> leased;
 
-  /// Shown in place of what the store has. Empty hides a key.
+  /// The rows that the view shows in place of the stored ones. An empty value hides its key.
   private final NavigableMap<Bytes, Optional<QueryResult.Row>> amended =
       new ConcurrentSkipListMap<>();
 
@@ -46,7 +46,7 @@ public final class ShardView implements AutoCloseable {
     return snapshot;
   }
 
-  /// What it keeps on the heap besides the memtables, roughly.
+  /// Returns roughly how much heap the view holds, without the memtables.
   public long bytes() {
     return (long) leased.size() * BYTES_PER_LEASED_KEY + amendedBytes.get();
   }
@@ -63,7 +63,7 @@ public final class ShardView implements AutoCloseable {
                 write.key(), value, written.version(), written.expiresAtMs(), false)));
   }
 
-  /// Shows a value although its time is over.
+  /// Makes the view show a value although it has expired.
   void showExpired(Bytes key, Versioned value) {
     amended.put(
         key,

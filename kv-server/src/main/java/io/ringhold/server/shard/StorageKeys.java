@@ -10,10 +10,10 @@ import java.util.OptionalLong;
 
 /// Builds, parses and hashes storage keys: the 4-byte keyspace id followed by the user's key.
 public final class StorageKeys {
-  /// Begins the keys of a shard's [ChangeHistory]. No keyspace has this id.
+  /// The prefix of the keys of a shard's [ChangeHistory]. No keyspace has this id.
   static final Bytes HISTORY = prefix(-1);
 
-  /// Begins the keys of its [TransactionRowStore].
+  /// The prefix of the keys of a shard's [TransactionRowStore].
   static final Bytes TRANSACTIONS = prefix(-2);
 
   /// The keys of all keyspaces.
@@ -33,7 +33,7 @@ public final class StorageKeys {
     return storageKey.slice(Integer.BYTES, storageKey.length());
   }
 
-  /// Where on the ring the key lies: that depends on the user's key alone.
+  /// Returns the key's position on the ring, which does not depend on its keyspace.
   public static long hash(Bytes storageKey) {
     return KeyHash.of(userKey(storageKey).array());
   }

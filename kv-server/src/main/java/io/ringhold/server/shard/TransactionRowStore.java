@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 final class TransactionRowStore {
   private final Shard store;
 
-  /// Of the entry that is being applied; empty for one that was removed.
+  /// The rows that the entry being applied has changed. An empty value marks a removed row.
   private final Map<TxnRow.Name, Optional<TxnRow>> changed = new LinkedHashMap<>();
 
   TransactionRowStore(Shard store) {
     this.store = store;
   }
 
-  /// The key whose shard keeps an entry of the store.
+  /// Returns the key that decides which shard keeps a stored entry: its own, or a row's data key.
   static Bytes home(Bytes stored) {
     return stored.length() > Integer.BYTES && stored.startsWith(StorageKeys.TRANSACTIONS)
         ? TxnCodec.keyIn(name(stored))
@@ -62,7 +62,7 @@ final class TransactionRowStore {
     changed.put(name, Optional.empty());
   }
 
-  /// Only before the first change of an entry.
+  /// Visits the stored rows in an arc. Call it only before the current entry's first change.
   void scan(Arc arc, long issuedFromMs, Consumer<TxnRow> visitor) {
     Bytes from = StorageKeys.TRANSACTIONS.concat(TxnCodec.firstName(issuedFromMs));
     try (Snapshot snapshot = store.snapshot();
@@ -75,7 +75,7 @@ final class TransactionRowStore {
     }
   }
 
-  /// What the entry has changed, for the store.
+  /// Returns the current entry's changes as a batch for the store, and forgets them.
   WriteBatch takeChanges() {
     var batch = new WriteBatch();
     changed.forEach((name, row) ->

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 /// @param committedAtMs 0 unless the kind is [Kind#COMMITTED]
 public record TransactionTrace(
     String id, Kind kind, Bytes anchor, long anchorHash, long committedAtMs) {
-  /// A shard reports no more open transactions than this, and as many finished ones.
+  /// The most open transactions that a shard reports, and also the most finished ones.
   public static final int MAX = 200;
 
   private static final int ANCHOR_BYTES_MAX = Integer.BYTES + 128;
 
   public enum Kind {
-    /// It has intents here, or has committed here and may have intents elsewhere.
+    /// The transaction has intents here, or has committed here and may have intents elsewhere.
     OPEN,
-    /// It has committed here. The row no longer says which other shards took part.
+    /// The transaction has committed here. The row no longer says which other shards took part.
     COMMITTED,
-    /// It has written here, because its anchor's shard had committed it.
+    /// The transaction has written here, because its anchor's shard had committed it.
     WRITTEN
   }
 

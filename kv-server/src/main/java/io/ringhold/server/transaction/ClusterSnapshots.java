@@ -34,8 +34,8 @@ public record ClusterSnapshots(PinDispatcher calls) {
   private static final Duration DROP_WITHIN = Duration.ofSeconds(2);
   private static final int PAUSE_MS_MAX = 100;
 
-  /// @param nextKeyspace see [SnapshotToken]
-  /// @param hash of all keys that will be read, if they have the same
+  /// Takes a snapshot, with retries for a few seconds. If `hash` is present, all keys that will be
+  /// read have that hash. For `nextKeyspace`, see [SnapshotToken].
   public SnapshotToken take(long nextKeyspace, OptionalLong hash, DispatchContext context)
       throws InterruptedException {
     Time time = calls.shards().time();
@@ -63,8 +63,8 @@ public record ClusterSnapshots(PinDispatcher calls) {
                 + Errors.asCause(why)));
   }
 
-  /// If a transaction across shards is writing the keys, this pins all shards instead. Waiting for
-  /// a moment without one might never end.
+  /// Pins only the shard of one hash. If a transaction across shards is writing those keys, it pins
+  /// all shards instead, because waiting for a moment without one might never end.
   private SnapshotToken takeOneShard(long nextKeyspace, long hash, Deadline deadline)
       throws InterruptedException {
     int shard = calls.shards().sharding().shardAt(hash);
@@ -93,7 +93,7 @@ public record ClusterSnapshots(PinDispatcher calls) {
       throws InterruptedException {
     Sharding sharding = calls.shards().sharding();
     String pin = UUID.randomUUID().toString();
-    // First, so that no shard is held while another one has no leader.
+    // This step comes first, so that no shard is paused while another one has no leader.
     List<String> nodes =
         FanOut.run(
             all(sharding),
@@ -121,7 +121,7 @@ public record ClusterSnapshots(PinDispatcher calls) {
         token.nodes().get(part), token.pin(), token.shardOf(part), query, context.deadline());
   }
 
-  /// Does not wait. A pin that this does not reach ends by itself.
+  /// Releases a snapshot's pins in the background. A pin that this does not reach expires later.
   public void end(SnapshotToken token) {
     Thread.startVirtualThread(() -> {
       try {

@@ -39,8 +39,7 @@ final class CoordinatorDriver {
   /// After a refusal, the other prepares get only this long, because some may have locked keys.
   private static final Duration WITHDRAWAL_WITHIN = Duration.ofMillis(100);
 
-  /// A commit is not sent again this shortly before the call gives up, so that none is under way
-  /// then.
+  /// A commit is not retried within this time before the call gives up, so that none is in flight.
   private static final Duration LAST_TRY_WITHIN = Duration.ofMillis(200);
 
   private final Coordinator coordinator;
@@ -63,14 +62,14 @@ final class CoordinatorDriver {
   private @Nullable Failure trouble;
   private List<Bytes> awaited = List.of();
 
-  /// How many of the commands that were sent may have committed. [TxnCommandSender.Transport] never
-  /// sends one twice, so at 0 an unknown outcome is certainly not applied.
+  /// The number of sent commands that may have committed. [TxnCommandSender.Transport] never sends
+  /// one twice, so at 0 the transaction is certainly not applied.
   private int inDoubt;
 
   private int unansweredCommits;
 
   /// @param trouble the last failure of a command, if any
-  /// @param awaited the keys that it was waiting for when its time ran out
+  /// @param awaited the keys that the transaction was waiting for when its time ran out
   record Ended(
       TxnOutcome outcome, List<Receipt> receipts, @Nullable Failure trouble, List<Bytes> awaited) {}
 
@@ -78,8 +77,7 @@ final class CoordinatorDriver {
   private record Withdrawal(
       TxnLogCommand refused, Deadline end, List<TxnCommandSender.Response> others) {}
 
-  /// @param findsRoom takes memory for all values that the shards have read so far, if there is
-  ///   some
+  /// @param findsRoom reserves memory for all values read so far, and returns whether it could
   CoordinatorDriver(
       Coordinator coordinator,
       ResolverRunner resolvers,
@@ -92,7 +90,7 @@ final class CoordinatorDriver {
     this.resolvers = resolvers;
     this.time = time;
     this.context = context;
-    // So that the answer reaches a caller who still waits.
+    // The commands time out a little early, so that the answer reaches a caller who still waits.
     long nanos = time.until(context.deadline()) / 20 * 19;
     this.sender =
         new TxnCommandSender(
@@ -104,7 +102,7 @@ final class CoordinatorDriver {
     this.givesUp = time.after(Duration.ofNanos(tryingNanos));
   }
 
-  /// Does not block. What depends on the result must not block either.
+  /// Starts the attempt without blocking. Callbacks on the result must not block either.
   CompletableFuture<Ended> start() {
     sender.execute(() -> handle(this::sendFirstSteps));
     wakeAt(givesUp);
@@ -148,7 +146,7 @@ final class CoordinatorDriver {
     }
   }
 
-  /// A commit may be waiting for its next try when the call gives up. Its refusal ends the doubt.
+  /// Whether only unanswered commits leave the outcome unknown, so that refusals could settle it.
   private boolean mayStillProveNotApplied() {
     return outcome instanceof TxnOutcome.Unknown && inDoubt > 0 && inDoubt == unansweredCommits;
   }
@@ -224,7 +222,7 @@ final class CoordinatorDriver {
     }
   }
 
-  /// Waits for the other prepares first, so that no shard that refuses one has to log a clean-up.
+  /// Withdraws once the other prepares are answered, so that a refusing shard logs no clean-up.
   private void withdrawAfter(TxnLogCommand refused) {
     withdrawal = new Withdrawal(refused, time.after(WITHDRAWAL_WITHIN), new ArrayList<>());
     wakeAt(withdrawal.end());

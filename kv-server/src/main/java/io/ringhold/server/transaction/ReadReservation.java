@@ -21,7 +21,7 @@ final class ReadReservation {
   /// A node without a replica of the shard expects values of this size.
   private static final int GUESSED_VALUE_BYTES = 1 << 10;
 
-  /// Values may grow by so much without further room, so that a counter never loses its answer.
+  /// How much an answer may exceed its reservation, so that a growing counter never loses it.
   private static final int GROWTH_BYTES = 8 << 10;
 
   private final ShardDispatcher shards;
@@ -64,14 +64,14 @@ final class ReadReservation {
       if (route instanceof Route.Local(Replica replica)) {
         bytes += replica.reader().peek(key).map(at -> key.length() + at.value().length()).orElse(0);
       } else if (!txn.writes().isEmpty()) {
-        // One that writes nothing can still be refused when its values have arrived.
+        // Only writers need a guess. A read-only transaction can still be refused later.
         bytes += key.length() + GUESSED_VALUE_BYTES;
       }
     }
     return Math.min(bytes, limit);
   }
 
-  /// Takes further room for all values that other shards have read so far, if there is some.
+  /// Reserves more room for the values that other shards have read, and returns whether it could.
   boolean holdsVotes(long bytes) {
     boolean fits = memory.tryReserve(expectedBytes + bytes);
     votedBytes = fits ? bytes : votedBytes;

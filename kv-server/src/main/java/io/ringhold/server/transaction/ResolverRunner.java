@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Runs resolvers, which free a transaction's locks, in the background for a limited time. What is
-/// left becomes overdue again. Only one at a time asks the anchor shard about an attempt.
+/// Runs resolvers, which free a transaction's locks, in the background for a limited time. Locks
+/// that remain become overdue again. Only one resolver at a time asks the anchor about an attempt.
 final class ResolverRunner {
   private static final Duration LIFE = Duration.ofSeconds(5);
 
@@ -25,9 +25,9 @@ final class ResolverRunner {
     this.time = time;
   }
 
-  /// Does not wait for it.
+  /// Starts a resolver in the background, unless another is already asking about the same attempt.
   void run(TxnResolver resolver) {
-    // One that knows its attempt's fate must not be left out for one that asks a silent anchor.
+    // A resolver that knows the outcome always runs, even if another waits for a silent anchor.
     if (resolver.knowsResolution() || running.add(resolver.holder())) {
       new Run(resolver).start();
     }

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 /// Picks timestamps for new transactions from the times of local replicas. A shard's time stays
 /// ahead when clocks are set back, and it would then refuse a wall-clock timestamp as expired.
 ///
-/// @param msByShard of the shards whose replicas on this node are current
-/// @param latestMs of any replica on this node
+/// @param msByShard the time of each shard whose replica here is open and knows a leader
+/// @param latestMs the latest time of any replica on this node
 record ShardTimes(Map<Integer, Long> msByShard, long latestMs) {
   static ShardTimes of(List<Replica> replicas) {
     return new ShardTimes(

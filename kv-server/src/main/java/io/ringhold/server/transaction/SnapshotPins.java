@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   static final Duration UNREAD_MAX = Duration.ofMinutes(5);
 
-  /// The last pages may be lost on their way, and be asked for again.
+  /// How long a pin is kept after its snapshot has ended, because lost last pages may be reread.
   static final Duration AFTER_ITS_END = Duration.ofSeconds(5);
 
-  /// A part is confirmed or read right after it was taken. If not, its snapshot has failed, and the
-  /// order to drop it was lost or came before it.
+  /// How long a new pin is kept without being confirmed or read. After that its snapshot must have
+  /// failed, and the order to drop it was lost or came too early.
   static final Duration UNUSED_MAX = Duration.ofSeconds(30);
 
   static final int COUNT_MAX = 1_000;
@@ -50,11 +50,11 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   private final Time time;
   private final long bytesMax;
 
-  /// The part that has gone unread the longest comes first.
+  /// The pins, ordered so that the one that has gone unread the longest comes first.
   private final SequencedMap<Name, Kept> kept = new LinkedHashMap<>();
 
-  /// Those that have done a [PinStep.Ready]. One that was opened since a snapshot's first step may
-  /// still replay its log, and a snapshot of one shard has no confirmation that would notice.
+  /// The replicas that have done a [PinStep.Ready]. A replica that was opened later may still
+  /// replay its log, and a snapshot of one shard has no confirmation step that would notice.
   private final Set<Replica> readied =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
@@ -165,7 +165,7 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
     return kept.size();
   }
 
-  /// Ends those that are too old or too many.
+  /// Releases the expired pins, and then more until their count and memory are within the limits.
   public synchronized void sweep() {
     names(one -> time.until(one.end()) == 0).toList().forEach(this::drop);
     while (!kept.isEmpty() && (kept.size() > COUNT_MAX || bytes() > bytesMax)) {

@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// Identifies a cluster snapshot by the node on which each shard is pinned. With its text form a
 /// client can continue at any node. It grants no access: each page is authorized separately.
 ///
-/// @param pin random, so that nobody ends another's snapshot
-/// @param sharding when it was taken. Later splits do not matter
-/// @param nodes by shard
+/// @param pin a random id, so that no client can end another's snapshot
+/// @param sharding the shards when the snapshot was taken. Later splits do not matter
+/// @param nodes the node that holds the pin of each shard
 /// @param nextKeyspace keyspaces with this id or a higher one were created later
 /// @param only null for a snapshot of all keys. Otherwise `sharding` and `nodes` have one part
 public record SnapshotToken(
     String pin, Sharding sharding, List<String> nodes, long nextKeyspace, @Nullable OneHash only) {
-  /// Far more than a cluster has. The text comes from a client, and each shard costs a thread.
+  /// The most shards in a token. The limit is far above any cluster's, and is needed because the
+  /// text comes from a client and each shard costs a thread.
   private static final int SHARDS_MAX = 4_096;
 
   /// The keys with one hash, and the shard that had them.
@@ -95,7 +96,7 @@ public record SnapshotToken(
         return token;
       }
     } catch (IllegalArgumentException _) {
-      // As below.
+      // The error is thrown below.
     }
     throw Errors.invalid(
         "INVALID_POSITION",

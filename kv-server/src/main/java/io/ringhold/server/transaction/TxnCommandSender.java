@@ -18,19 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// Sends the commands of one coordinator or resolver to the shards' leaders, and gives it their
 /// replies one at a time. No thread waits meanwhile.
 final class TxnCommandSender {
-  /// A leader that has gone silent is replaced in less than this.
+  /// The longest wait for the reply to one command. A silent leader is replaced in less than this.
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private static final long PAUSE_MS_MAX = 64;
 
-  /// Takes one command to one shard.
   interface Transport {
-    /// Must not block. The result fails with a [Failure] when no reply has come.
+    /// Sends a command to its shard without blocking. Without a reply, it fails with a [Failure].
     CompletableFuture<Outcome.Replied> send(TxnLogCommand command, Deadline deadline);
   }
 
-  /// @param receipt null unless a shard has replied
-  /// @param failure null if one has
+  /// @param receipt the shard's receipt, or null if no shard has replied
+  /// @param failure why no shard has replied, if that is known
   record Response(
       TxnLogCommand sent, TxnReply reply, @Nullable Receipt receipt, @Nullable Failure failure) {}
 
@@ -42,7 +41,7 @@ final class TxnCommandSender {
   private int unanswered;
   private long pauseMs = 1;
 
-  /// @param deadline each command has its reply by then
+  /// @param deadline the time by which every command has a response
   TxnCommandSender(Transport transport, Time time, Deadline deadline, Consumer<Response> listener) {
     this.events = MoreExecutors.newSequentialExecutor(time::execute);
     this.listener = listener;

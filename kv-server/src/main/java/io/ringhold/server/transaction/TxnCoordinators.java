@@ -51,10 +51,10 @@ public final class TxnCoordinators {
   private static final Duration ENTRY_WITHIN = Duration.ofMillis(250);
   private static final Duration IDLE_AFTER = Duration.ofMillis(100);
 
-  /// Each look copies a value, outside of any budget.
+  /// The most conditions that [#seemsOutdated] checks. Each copies a value, outside of any budget.
   private static final int CHECKS_LOOKED_AT_MAX = 8;
 
-  /// @param written empty unless it has committed
+  /// @param written the result of each write; empty unless the transaction has committed
   public record Answered(
       TxnAnswer answer, Map<Bytes, TxnWriteResult> written, List<Receipt> receipts) {}
 
@@ -72,7 +72,7 @@ public final class TxnCoordinators {
     this.resolvers = new ResolverRunner(transport(false, DiskUse.FREES, null), time);
   }
 
-  /// @param endsHere a transaction of one shard is refused unless this node leads that
+  /// @param endsHere whether a single-shard transaction is refused unless this node leads its shard
   private TxnCommandSender.Transport transport(
       boolean endsHere, DiskUse use, @Nullable RequestSpan span) {
     return (command, deadline) ->
@@ -84,7 +84,7 @@ public final class TxnCoordinators {
                 deadline, endsHere && command instanceof TxnLogCommand.Commit, span));
   }
 
-  /// For a transaction that nobody retries.
+  /// Returns a random id for a transaction that nobody retries.
   public TxnId newId(Txn txn, long nowMs) {
     byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
     ThreadLocalRandom.current().nextBytes(client);
@@ -92,10 +92,8 @@ public final class TxnCoordinators {
     return new TxnId(atMs, Bytes.wrap(client), 0);
   }
 
-  /// The latest time of a transaction's shards. It asks their leaders, because this node may hold
-  /// no replica of them.
-  ///
-  /// @throws Failure when a shard has no leader
+  /// Returns the latest time of a transaction's shards. It asks their leaders, because this node
+  /// may hold no replica of them, and throws a [Failure] when a shard has no leader.
   public long shardTimeMs(Txn txn, DispatchContext context) throws InterruptedException {
     long latestMs = 0;
     for (int shard : txn.keys().stream().mapToInt(shards::shardOfStored).distinct().toArray()) {
@@ -114,15 +112,15 @@ public final class TxnCoordinators {
     return latestMs;
   }
 
-  /// For [#newId].
+  /// Records the current times of the local replicas, with which [#newId] dates transactions.
   public void noteTimes(List<Replica> replicas) {
     shardTimes = ShardTimes.of(replicas);
   }
 
-  /// Does not block. The result fails with a [Failure] when the transaction has no answer.
+  /// Runs a transaction without blocking. The result fails with a [Failure] if it has no answer.
   ///
-  /// @param txn with storage keys
-  /// @param anchorMayCommitLast whether all nodes know that plan
+  /// @param txn the transaction, with storage keys
+  /// @param anchorMayCommitLast whether all nodes support plans in which the anchor commits last
   public CompletableFuture<Answered> commit(
       TxnId id, Txn txn, boolean anchorMayCommitLast, DispatchContext context, ReadMemory memory) {
     TxnCommandSender.Transport transport =
@@ -171,7 +169,7 @@ public final class TxnCoordinators {
         });
   }
 
-  /// Begins work that looks at values of a shard, which may have to be read from the disk.
+  /// Runs work on the shard's executor, because it may have to read values from the disk.
   private static <T> CompletableFuture<T> besideStore(
       int shard, Supplier<CompletableFuture<T>> work) {
     return CompletableFuture.completedFuture(work)
@@ -199,7 +197,7 @@ public final class TxnCoordinators {
     };
   }
 
-  /// Takes a thread, because the error may need facts from the shards.
+  /// Fails with the reason why nothing was applied. It takes a thread, as it may ask the shards.
   private CompletableFuture<Answered> refuse(
       TxnFailureReason reason, Txn txn, DispatchContext context, CoordinatorDriver.Ended ended) {
     return BlockingTask.fork(() -> {
@@ -207,8 +205,8 @@ public final class TxnCoordinators {
     });
   }
 
-  /// Whether this node leads the anchor's shard, and sees there that a check across shards is
-  /// false.
+  /// Whether the transaction spans shards, and this node leads the anchor's shard and can see that
+  /// one of its conditions fails there.
   private boolean seemsOutdated(Txn txn) {
     int shard = shards.shardOfStored(txn.anchor());
     return txn.keys().stream().anyMatch(key -> shards.shardOfStored(key) != shard)
@@ -264,8 +262,8 @@ public final class TxnCoordinators {
     };
   }
 
-  /// Shards do not say which key is locked. This node knows it if only one key was awaited, or if a
-  /// local replica shows the lock.
+  /// Returns the key that a transaction waited for, or null. Shards do not name it, so it is known
+  /// only if just one key was awaited, or if a local replica shows the lock.
   private @Nullable Bytes lockedKey(Txn txn, List<Bytes> awaited) {
     if (awaited.size() == 1
         && txn.ranges().stream().noneMatch(range -> awaited.contains(range.key()))) {
@@ -281,7 +279,7 @@ public final class TxnCoordinators {
         .orElse(null);
   }
 
-  /// Ends what is overdue in the shards that this node leads. Does not wait for that.
+  /// Starts to resolve the overdue transactions in the shards that this node leads. Does not block.
   public void sweep(List<Replica> replicas) {
     for (Replica replica : replicas) {
       if (!replica.isAtRest() && replica.leads()) {

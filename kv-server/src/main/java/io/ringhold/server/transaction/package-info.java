@@ -1,5 +1,5 @@
-/// What spans shards: it runs the coordinators and resolvers of `kv-txn` (ADR 36), and takes
-/// snapshots (ADR 37).
+/// Operations across shards: the coordinators and resolvers of `kv-txn` (ADR 36), and snapshots
+/// (ADR 37).
 @NullMarked
 package io.ringhold.server.transaction;
 

@@ -5,9 +5,9 @@ import java.util.List;
 
 /// The id, log position and file list of a checkpoint that another node offers for download.
 ///
-/// @param id names it there, for as long as it is read
-/// @param position up to where it holds the shard's history
-/// @param voters as that node knew them at the position or later; empty from an older version
+/// @param id identifies the checkpoint on that node, for as long as it is read
+/// @param position the last log entry that the checkpoint holds
+/// @param voters the voters at that position or later; empty from an older version
 public record CheckpointDescriptor(
     String id, LogPosition position, String voters, List<CheckpointFile> files) {
   public CheckpointDescriptor {

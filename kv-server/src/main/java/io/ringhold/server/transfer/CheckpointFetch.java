@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param bytesReceived counts what came over the network
 public record CheckpointFetch(CheckpointSource source, CopySpace space, LongAdder bytesReceived) {
-  /// @param indexMin the least that the checkpoint must hold
+  /// @param indexMin the log index that the checkpoint must reach
   public record Wanted(String node, int shard, UUID group, long indexMin) {}
 
-  /// Returns when the whole checkpoint is in the staging directory, verified and durable. Cut short
-  /// by an interrupt or an error, it leaves there what the next try need not bring again. The
-  /// source keeps the checkpoint until the caller closes it there.
+  /// Downloads a checkpoint into the staging directory, and returns when it is verified and
+  /// durable. After an interrupt or an error, the files that have arrived stay for the next try.
+  /// The source keeps the checkpoint until the caller closes it there.
   ///
-  /// @param local the store as it is, whose tables are used where they are the same
-  /// @throws CopySpace.NoRoom before any file is fetched
+  /// @param local the replica's current store, whose tables are reused where they are identical
+  /// @throws CopySpace.NoRoom if the copy does not fit, before any file is fetched
   public CheckpointDescriptor run(
       Wanted wanted,
       CheckpointStaging staging,
@@ -110,7 +110,7 @@ public record CheckpointFetch(CheckpointSource source, CopySpace space, LongAdde
     }
   }
 
-  /// The tables are taken from a checkpoint of the store, because a compaction may delete its own.
+  /// Returns the store's tables by id, from a checkpoint, because a compaction may delete its own.
   private static Map<UUID, Path> tablesOf(Shard local, Path checkpoint) {
     local.checkpoint(checkpoint);
     Map<UUID, Path> tables = new HashMap<>();

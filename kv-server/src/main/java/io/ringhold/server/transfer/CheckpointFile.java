@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes one file of a checkpoint (Raft snapshot), so that its receiver can verify or reuse it.
 ///
-/// @param table identity of a table's bytes: random, and never given twice, so that equal numbers
-///   in the names of two replicas' tables mean nothing. Null for what is no table
-/// @param checksum CRC-32C of the whole file
+/// @param table the random, unique id of a table's contents, or null for other files. Equal file
+///   names on two replicas mean nothing
+/// @param checksum the CRC-32C of the whole file
 public record CheckpointFile(String name, @Nullable UUID table, long bytes, int checksum) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
   private static final int PIECE_BYTES = 1 << 18;

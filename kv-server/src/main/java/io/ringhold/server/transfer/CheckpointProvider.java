@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Creates and serves checkpoints for other nodes and for backups. Each is a hard-linked copy of a
 /// shard's store, and is kept while it has readers.
 ///
-/// While one is kept, and for a while after, the shard's log is held behind it, so that the one who
-/// took it can go on from the log and does not have to take another.
+/// While one is kept, and for a while after, the shard's log is kept from its index on, so that its
+/// reader can continue from the log and needs no second checkpoint.
 ///
 /// A copy can go on only from the checkpoint that it began with. So a checkpoint for another node
 /// outlasts a restart of this node, and a silence of its reader.
@@ -45,10 +45,10 @@ public final class CheckpointProvider implements AutoCloseable {
   /// A checkpoint that nobody has used for so long is idle, and stays only if it costs little.
   private static final Duration IDLE_AFTER = Duration.ofSeconds(60);
 
-  /// A reader that was not heard of for so long has gone.
+  /// A checkpoint waits this long for a silent reader before it is deleted.
   private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
-  /// The store of a backup's checkpoints. It names no shard, so that a long backup holds no log.
+  /// The store name of a backup's checkpoints. It names no shard, so a long backup holds no log.
   private static final String BACKUP = "backup";
 
   /// The directory of a checkpoint for another node is named by its store, its group and its id.
@@ -67,9 +67,9 @@ public final class CheckpointProvider implements AutoCloseable {
   private final LongAdder bytesSent = new LongAdder();
   private final PeriodicRunner timer = new PeriodicRunner(Thread.ofVirtual().name("checkpoints"));
 
-  /// Makes a checkpoint. A seam: tests make one that lies.
+  /// Creates a checkpoint of a store. Tests replace it to create faulty ones.
   public interface Maker {
-    /// What is durable after the memtable was flushed.
+    /// The real implementation, which flushes the memtable and then takes the checkpoint.
     Maker HONEST =
         (store, flush, target) -> {
           flush.run();
@@ -89,7 +89,7 @@ public final class CheckpointProvider implements AutoCloseable {
     final String id;
     final String store;
 
-    /// Null for a backup.
+    /// The shard's Raft group id, or null for the checkpoint of a backup.
     final @Nullable UUID group;
 
     final Path directory;
@@ -149,7 +149,8 @@ public final class CheckpointProvider implements AutoCloseable {
     timer.every(SWEEP_EVERY, this::sweep);
   }
 
-  /// Null for the checkpoint of a backup or of an older build, and for one that is torn.
+  /// Reopens a checkpoint that a former process left. Returns null if it is torn, or belongs to a
+  /// backup or to an older build.
   private @Nullable Kept reopen(Path directory) {
     Matcher name = DIRECTORY.matcher(directory.getFileName().toString());
     try {
@@ -181,9 +182,7 @@ public final class CheckpointProvider implements AutoCloseable {
     return found.id;
   }
 
-  /// Makes a checkpoint of a store for another node, and returns its id.
-  ///
-  /// @param flush makes durable what is only in its memtable
+  /// Flushes a store with `flush`, makes a checkpoint of it for another node, and returns its id.
   public String open(String storeName, UUID group, Shard store, Runnable flush, String reader) {
     String id = UUID.randomUUID().toString();
     Path directory = root.resolve(storeName + "_" + group + "_" + id);
@@ -205,14 +204,14 @@ public final class CheckpointProvider implements AutoCloseable {
     return made.id;
   }
 
-  /// Counts as a use, so the checkpoint is not idle for another minute.
+  /// Returns the contents of a checkpoint, and keeps it from becoming idle for another minute.
   public Checkpoint use(String id) throws IOException {
     Kept one = find(id);
     touch(one);
     return one.contents;
   }
 
-  /// Reads the whole file, once.
+  /// Returns a file's description with its checksum. The first call reads the whole file.
   public CheckpointFile describe(String id, Checkpoint.File file) throws IOException {
     Kept one = find(id);
     Integer checksum = one.checksums.get(file.name());
@@ -225,7 +224,7 @@ public final class CheckpointProvider implements AutoCloseable {
   }
 
   /// @param index the last log index that the checkpoint holds
-  /// @param readers names of nodes
+  /// @param readers the names of the nodes that read it
   public record InUse(String id, long index, Set<String> readers) {}
 
   /// The checkpoints of a store that have readers.
@@ -236,7 +235,7 @@ public final class CheckpointProvider implements AutoCloseable {
         .toList();
   }
 
-  /// An urgent checkpoint is sent without the speed limit, from its next piece on.
+  /// Sets whether a checkpoint is sent without the speed limit, from its next piece on.
   public void setUrgent(String id, boolean isUrgent) throws IOException {
     find(id).isUrgent = isUrgent;
   }
@@ -256,7 +255,7 @@ public final class CheckpointProvider implements AutoCloseable {
         });
   }
 
-  /// For a backup, which sets its own speed.
+  /// Hands a file over in pieces without the speed limit, as for a backup, which sets its own.
   public void readUnthrottled(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
     Kept one = find(id);
@@ -296,7 +295,7 @@ public final class CheckpointProvider implements AutoCloseable {
     T run() throws IOException;
   }
 
-  /// A checkpoint that cannot be read is deleted, or its reader would come back to it for ever.
+  /// Runs a read, and deletes the checkpoint if that fails, or its reader would retry for ever.
   private <T> T reading(Kept one, FileRead<T> read) throws IOException {
     try {
       return read.run();
@@ -306,15 +305,15 @@ public final class CheckpointProvider implements AutoCloseable {
     }
   }
 
-  /// With one read. `readNBytes(int)` would make many small ones, and copy them together.
+  /// Reads the next piece in one call. `readNBytes(int)` would make many small reads and copies.
   private static byte[] next(InputStream in) throws IOException {
     byte[] piece = new byte[PIECE_BYTES];
     int length = in.readNBytes(piece, 0, PIECE_BYTES);
     return length == PIECE_BYTES ? piece : Arrays.copyOf(piece, length);
   }
 
-  /// One reader is done with it, or has given up. Unknown ids are given up already. The log stays
-  /// held for a while only if somebody has the checkpoint to go on from.
+  /// Removes a reader, and deletes the checkpoint if it was the last. Unknown ids are ignored. The
+  /// log stays held for a while only if the checkpoint was read to its end.
   public synchronized void close(String id, String reader) {
     Kept one = kept.get(id);
     if (one == null || one.deleted) {

@@ -7,7 +7,7 @@ import java.util.UUID;
 public interface CheckpointSource {
   /// Opens a checkpoint that holds at least all up to log index `indexMin`.
   ///
-  /// @param group fences off a node of another cluster
+  /// @param group the shard's Raft group id, so that a node of another cluster refuses
   CheckpointDescriptor open(String node, int shard, UUID group, long indexMin)
       throws IOException, InterruptedException;
 
@@ -15,7 +15,7 @@ public interface CheckpointSource {
   void read(String node, String checkpoint, String file, Pieces pieces)
       throws IOException, InterruptedException;
 
-  /// Says that it is not needed any more; it would be given up after a while anyway.
+  /// Tells a node that its checkpoint is no longer needed. Otherwise it expires after a while.
   void close(String node, String checkpoint);
 
   /// Takes the bytes of a file in their order.

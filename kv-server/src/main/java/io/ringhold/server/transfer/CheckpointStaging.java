@@ -56,9 +56,9 @@ public final class CheckpointStaging {
 
   /// What happens to the shard's Raft log when the new state is put in its place.
   public enum Log {
-    /// It holds the checkpoint's last entry: what follows that may have been acknowledged.
+    /// The log holds the checkpoint's last entry, and later entries may have been acknowledged.
     KEEP,
-    /// It ends before the checkpoint, or has another entry in its place: nothing in it counts.
+    /// The log ends before the checkpoint, or has another entry at its index, so it is deleted.
     DISCARD
   }
 
@@ -76,15 +76,14 @@ public final class CheckpointStaging {
   /// @param node its source
   /// @param checkpoint the id of the checkpoint there
   /// @param index the last log index that the checkpoint holds
-  /// @param bytes of the files that have arrived
+  /// @param bytes the size of the files that have arrived
   public record PartialCopy(String node, String checkpoint, long index, long bytes) {}
 
-  /// Removes what a shard's log has beside the votes.
+  /// Deletes the entries of a shard's Raft log, and keeps its term and vote.
   public interface LogEraser {
     void erase() throws IOException;
   }
 
-  /// @param directory of this shard alone
   public CheckpointStaging(Path directory) {
     root = directory;
     arrived = root.resolve("arrived");
@@ -94,8 +93,7 @@ public final class CheckpointStaging {
     installed = root.resolve("installed");
   }
 
-  /// Deletes what arrived if the store has reached it in another way, so that nobody asks for it
-  /// again.
+  /// Deletes a partial copy if the store has reached its index in another way.
   public void clearIfStale(LogPosition durable) throws IOException {
     List<String> lines = read(target, TARGET_HEADER);
     if (lines == null || Long.parseLong(value(lines.get(1))) <= durable.index()) {
@@ -103,7 +101,7 @@ public final class CheckpointStaging {
     }
   }
 
-  /// Null if there is none, or an older build began it, which did not note the source.
+  /// Returns the unfinished copy, or null if there is none or an older build noted no source.
   public @Nullable PartialCopy partialCopy() throws IOException {
     List<String> lines = read(target, TARGET_HEADER);
     if (lines == null || lines.size() < 4 || !Files.exists(arrived)) {
@@ -140,7 +138,7 @@ public final class CheckpointStaging {
             "checkpoint=" + remote.id()));
   }
 
-  /// What arrived earlier was verified then; it is looked at again, since it may be old.
+  /// Whether a table has arrived earlier. Its checksum is verified again, because it may be old.
   boolean has(CheckpointFile file) throws IOException {
     return file.table() != null && file.isWhole(arrived.resolve(key(file)));
   }
@@ -151,8 +149,7 @@ public final class CheckpointStaging {
     Files.createLink(here, existing);
   }
 
-  /// Takes a file's bytes; it is there when all of them came, are what the sender says, and are
-  /// durable.
+  /// Receives a file. It gets its final name only when it is complete, verified and synced.
   void receive(CheckpointFile file, Incoming incoming) throws IOException, InterruptedException {
     Path part = arrived.resolve(key(file) + PART);
     CRC32C checksum = new CRC32C();
@@ -176,7 +173,7 @@ public final class CheckpointStaging {
     void into(OutputStream file) throws IOException, InterruptedException;
   }
 
-  /// Puts all files together as a store, durable, and checks that it is what was promised.
+  /// Links all files into a durable store, and checks that it ends at the announced position.
   void assemble(CheckpointDescriptor remote) throws IOException {
     DirectoryTrees.delete(store);
     Files.createDirectories(store);
@@ -193,21 +190,19 @@ public final class CheckpointStaging {
     }
   }
 
-  /// Takes the durable state of another shard on this disk, without a copy of its tables, and
-  /// commits it.
+  /// Stages and commits the durable state of another shard on this disk, by linking its tables.
   public void take(Shard other) throws IOException {
     DirectoryTrees.delete(store);
-    // Durable with its parents: the shard's votes, written next, say that it was here.
+    // The parents are synced too, because the vote file, written next, says that the shard exists.
     new DiskFileSystem().createDirectories(root);
     other.checkpoint(store);
     DirectoryTrees.force(root);
     commit(Checkpoint.read(new DiskFileSystem(), store).position(), Log.DISCARD, false);
   }
 
-  /// The new state counts from now on. The shard must be closed, and be opened only after
-  /// [#finish].
+  /// Commits the new state. The shard must be closed, and may be opened only after [#finish].
   ///
-  /// @param votes whether this replica has a vote to remember
+  /// @param votes whether this replica has a stored term and vote
   public void commit(LogPosition position, Log log, boolean votes) throws IOException {
     ChecksummedFile.write(
         commit,
@@ -253,21 +248,21 @@ public final class CheckpointStaging {
             Boolean.parseBoolean(value(lines.get(3))));
   }
 
-  /// The replica votes from now on: a log directory without its votes would be a loss.
+  /// Records that the installed replica has a vote file, so that a missing one counts as a loss.
   public void votes(Installed state) throws IOException {
     ChecksummedFile.write(
         installed,
         List.of(INSTALLED_HEADER, "term=" + state.term(), "index=" + state.index(), "votes=true"));
   }
 
-  /// The log has grown behind what was installed; its beginning is no longer excused.
+  /// Deletes the record of the installation, after which a log without entries is an error.
   public void forgetInstalled() throws IOException {
     if (Files.deleteIfExists(installed)) {
       DirectoryTrees.force(root);
     }
   }
 
-  /// Deletes what arrived; for a transfer that is over.
+  /// Deletes the files of a transfer, unless it is committed. The record of an installation stays.
   public void clear() throws IOException {
     if (Files.exists(root) && !Files.exists(commit)) {
       for (Path child : DirectoryTrees.children(root)) {
@@ -278,7 +273,6 @@ public final class CheckpointStaging {
     }
   }
 
-  /// Deletes everything.
   public void drop() throws IOException {
     DirectoryTrees.delete(root);
   }
@@ -301,7 +295,7 @@ public final class CheckpointStaging {
     }
   }
 
-  /// A name by what is in it: manifests of different checkpoints may share theirs.
+  /// Returns a file's staging name. It includes the checksum, as different manifests share a name.
   private static String key(CheckpointFile file) {
     UUID table = file.table();
     return String.format(

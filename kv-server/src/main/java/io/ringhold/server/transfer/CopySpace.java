@@ -6,16 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/// Shares the free space of a node's disk among the copies that it fetches, so that none begins
-/// that cannot end.
+/// Shares a node's free disk space among its downloads, so that only copies that fit begin.
 public final class CopySpace {
-  /// No copy leaves less than this, because a Raft log needs as much to be opened.
+  /// The free space that every copy must leave, because a Raft log needs as much to be opened.
   private static final long FREE_BYTES_MIN = 64L << 20;
 
   private final LongSupplier freeBytes;
   private final LongSupplier reserveBytes;
 
-  /// What the running copies have yet to write.
+  /// The bytes that the running copies have yet to write.
   private long claimedBytes;
 
   /// @param reserveBytes with less free space the node takes no writes
@@ -24,12 +23,10 @@ public final class CopySpace {
     this.reserveBytes = reserveBytes;
   }
 
-  /// The size of a copy.
-  ///
-  /// @param bytesMissing the part of it that is not on this disk yet
+  /// The size of a copy. `bytesMissing` is the part of it that is not on this disk yet.
   public record Need(long bytesMissing, long bytesTotal) {}
 
-  /// A copy does not fit on the disk.
+  /// Thrown when a copy does not fit on the disk.
   public static final class NoRoom extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -73,8 +70,8 @@ public final class CopySpace {
     return claimedBytes > 0;
   }
 
-  /// Checks that a copy fits beside those that run. One that may use the reserve goes before them,
-  /// because a shard waits for it. They stop at their next file if the disk fills up.
+  /// Checks that a copy fits beside the running ones. A copy that may use the reserve ignores them,
+  /// because a shard waits for it; they stop at their next file if the disk fills up.
   public synchronized void require(Need need, boolean mayUseReserve) throws NoRoom {
     long free = freeBytes.getAsLong();
     long keptFree = keptFree(mayUseReserve);

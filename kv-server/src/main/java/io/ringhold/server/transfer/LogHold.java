@@ -3,7 +3,7 @@ package io.ringhold.server.transfer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Asks that a shard's log be kept behind a checkpoint, so that its reader can go on from the log.
+/// Asks that a shard's log be kept after a checkpoint, so that its reader can go on from the log.
 ///
 /// @param index the last log index that the checkpoint holds
 /// @param remaining the estimated time until its slowest active reader has all of it; null if

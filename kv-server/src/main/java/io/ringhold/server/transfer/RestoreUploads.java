@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 ///
 /// [#finish] must run before the shard is opened; it can be repeated.
 ///
-/// @param root of this shard alone
+/// @param root the directory for this shard's uploads
 public record RestoreUploads(Path root) {
   private static final String PART = ".part";
   private static final Pattern UPLOAD = Pattern.compile("(\\d{1,18})(\\.part)?");
@@ -52,7 +52,7 @@ public record RestoreUploads(Path root) {
     }
   }
 
-  /// Ends an upload, if it is a whole checkpoint that takes the shard's version forward.
+  /// Marks an upload as complete. Fails unless it is a whole checkpoint with a higher version.
   public void seal(long version) throws IOException {
     if (Checkpoint.read(new DiskFileSystem(), arriving(version)).lastSequence() <= version) {
       throw new IOException("the upload has no version above " + version);
@@ -61,10 +61,10 @@ public record RestoreUploads(Path root) {
     rename(arriving(version), sealed(version));
   }
 
-  /// Frees the disk of an upload that is not sealed, and will not be.
+  /// Deletes an upload that is not sealed, and will not be.
   public void giveUp(long version) throws IOException {
     if (Files.exists(arriving(version))) {
-      // No reservation has the version 0. Under its own name, half of it could still be sealed.
+      // It is renamed to the unused version 0 first, or a half-deleted upload could be sealed.
       DirectoryTrees.delete(arriving(0));
       rename(arriving(version), arriving(0));
       DirectoryTrees.delete(arriving(0));
@@ -75,7 +75,7 @@ public record RestoreUploads(Path root) {
     return Files.exists(sealed(version));
   }
 
-  /// The upload is the shard's state from now on. The shard must be closed.
+  /// Commits a sealed upload as the shard's state at this log position. The shard must be closed.
   public void commit(long version, LogPosition position, Bytes attachment) throws IOException {
     new CheckpointEdits(new DiskFileSystem(), sealed(version)).placeAt(position, attachment);
     rename(sealed(version), committed());
@@ -95,7 +95,7 @@ public record RestoreUploads(Path root) {
             Files.deleteIfExists(file);
           }
         } catch (NoSuchFileException | NotDirectoryException _) {
-          // It has just been dropped, or is somebody else's file.
+          // The upload has just been dropped, or this is not an upload's directory.
         }
       }
     }
@@ -105,9 +105,7 @@ public record RestoreUploads(Path root) {
     }
   }
 
-  /// Deletes the uploads that no log entry can install any more.
-  ///
-  /// @param version that the shard has reached
+  /// Deletes the uploads below the shard's current version, which no log entry can install.
   public void dropBefore(long version) throws IOException {
     if (!Files.exists(root)) {
       return;
@@ -120,7 +118,7 @@ public record RestoreUploads(Path root) {
     }
   }
 
-  /// Deletes everything. It is renamed first, so that half an upload never looks complete.
+  /// Deletes all uploads. They are renamed first, so that half an upload never looks complete.
   public void drop() throws IOException {
     Path leaving = root.resolveSibling(root.getFileName() + ".leaving");
     DirectoryTrees.delete(leaving);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A request for a file does not name its reader. But each reader asks for one file at a time, in
 /// the order of the list, so a request continues the reader that has stopped nearest before it.
 final class SendProgress {
-  /// Longer than one piece takes at a speed limit of 32 KiB a second.
+  /// A reader is active this long after its last piece. One piece takes less, even at 32 KiB/s.
   private static final long ACTIVE_MS = 10_000;
 
   /// The rate is measured over one to two periods of this length.
@@ -30,9 +30,7 @@ final class SendProgress {
     this.clock = clock;
   }
 
-  /// Notes that a reader begins a file.
-  ///
-  /// @param bytesLeft the size of that file and of all that follow it
+  /// Notes that a reader begins a file. `bytesLeft` is the size of that file and all later ones.
   synchronized Reader begin(long bytesLeft) {
     readers.removeIf(reader -> !reader.isInFile && !reader.isActive());
     Reader reader =
@@ -87,7 +85,7 @@ final class SendProgress {
       }
     }
 
-    /// The clock may have been set back.
+    /// Whether the reader got a piece lately. The clock may have been set back since.
     private boolean isActive() {
       return Math.abs(clock.millis() - latest.atMs()) <= ACTIVE_MS;
     }

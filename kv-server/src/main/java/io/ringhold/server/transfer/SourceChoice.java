@@ -17,12 +17,12 @@ public final class SourceChoice {
   /// The speed that is assumed for a copy without a limit.
   private static final long FULL_BYTES_PER_SECOND = 128L << 20;
 
-  /// How much longer a copy waits than it would take to fetch its files again.
+  /// A copy waits for its source this many times as long as fetching its files again would take.
   private static final int WAIT_FACTOR = 4;
 
   private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
-  /// A shard that takes no writes meanwhile waits only as long as a restart of the source takes.
+  /// The longest wait if the shard takes no writes meanwhile. It covers a restart of the source.
   private static final Duration URGENT_WAIT_MAX = Duration.ofSeconds(20);
 
   /// Since when the attempts have found a partial copy unchanged.
@@ -41,7 +41,7 @@ public final class SourceChoice {
   /// Returns what the next attempt asks for.
   ///
   /// @param fresh what a new start would ask for
-  /// @param isUrgent the shard takes no writes until the copy has ended
+  /// @param isUrgent whether the shard takes no writes until the copy has ended
   public CheckpointFetch.Wanted choose(
       CheckpointFetch.Wanted fresh, @Nullable PartialCopy partial, boolean isUrgent) {
     if (partial == null || partial.index() < fresh.indexMin()) {
@@ -63,9 +63,9 @@ public final class SourceChoice {
         : fresh;
   }
 
-  /// How long a silent node is waited for before a copy begins again elsewhere.
+  /// Returns how long to wait for a silent source before a copy begins again elsewhere.
   ///
-  /// @param limit in bytes a second; 0 means none
+  /// @param limit the speed limit in bytes a second; 0 means none
   public static Duration patience(long bytesArrived, long limit, boolean isUrgent) {
     long rate =
         isUrgent || limit <= 0 ? FULL_BYTES_PER_SECOND : Math.min(limit, FULL_BYTES_PER_SECOND);

@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
 /// Limits the bytes per second that all checkpoint transfers of a node send. Each chunk reserves a
 /// slot on one timeline, so parallel transfers share the rate, and a new limit applies at once.
 public final class TransferRateLimiter {
-  /// What may pass at once after a pause.
+  /// The unused time that may be made up for in a burst after a pause.
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final LongSupplier bytesPerSecond;
   private final Time time;
   private long freeAt;
 
-  /// @param bytesPerSecond asked before each piece; 0 or less means no limit
+  /// @param bytesPerSecond is read before each piece; 0 or less means no limit
   public TransferRateLimiter(LongSupplier bytesPerSecond, Time time) {
     this.bytesPerSecond = bytesPerSecond;
     this.time = time;

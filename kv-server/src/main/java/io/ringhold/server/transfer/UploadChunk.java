@@ -14,12 +14,12 @@ import java.util.zip.CRC32C;
 
 /// One checksummed chunk of a file that a restore uploads, written with direct I/O where possible.
 ///
-/// @param checksum CRC-32C of its bytes
+/// @param checksum the CRC-32C of its bytes
 public record UploadChunk(long offset, ByteString bytes, int checksum, boolean isLast) {
   private static final int BLOCK_BYTES = 4 << 10;
   private static final OpenOption DIRECT = direct();
 
-  /// By its name, because the compiler warns of that class and cannot be told not to.
+  /// Looks up the direct I/O option by reflection, to avoid a warning that cannot be suppressed.
   private static OpenOption direct() {
     try {
       return (OpenOption)
@@ -29,13 +29,13 @@ public record UploadChunk(long offset, ByteString bytes, int checksum, boolean i
     }
   }
 
-  /// The file must have all pieces before it, and is durable after the last one. After a failure or
-  /// a crash before that, it is of no use.
+  /// Writes the chunk to a file that has all earlier chunks. The file is durable after the last
+  /// one, and must be discarded after a failure or a crash before that.
   void addTo(Path file) throws IOException {
     try (var memory = Arena.ofConfined()) {
       ByteBuffer buffer = memory.allocate(bytes.size(), BLOCK_BYTES).asByteBuffer();
       bytes.copyTo(buffer);
-      // First: a call that was given up may still run after its retry has written the piece.
+      // This is checked first: an abandoned call may still run after its retry wrote the chunk.
       var crc = new CRC32C();
       crc.update(buffer.flip());
       if ((int) crc.getValue() != checksum) {
@@ -51,7 +51,7 @@ public record UploadChunk(long offset, ByteString bytes, int checksum, boolean i
     }
   }
 
-  /// Past the page cache it takes a tenth of the processor time, and evicts nothing.
+  /// Tries to write with direct I/O, which takes a tenth of the processor time and evicts no cache.
   private boolean isWrittenDirectly(ByteBuffer buffer, Path file) {
     try (var channel = FileChannel.open(file, CREATE, WRITE, DIRECT)) {
       write(buffer, channel, file);

@@ -1,11 +1,10 @@
-/// How a shard's state gets from one node to another: as the files of a checkpoint.
+/// Transfers a shard's state from one node to another, as the files of a checkpoint.
 ///
-/// [CheckpointProvider] is the side that gives: it keeps a hard-linked copy of the store for as
-/// long as somebody reads it. [CheckpointFetch] is the side that takes: it brings what it lacks
-/// into a [CheckpointStaging] directory, where all that has arrived survives a break.
-/// [CheckpointStaging#commit] is the moment from which the new state counts; until then a crash
-/// leaves the old one. [SourceChoice] decides where an interrupted copy goes on, and [CopySpace]
-/// whether a copy fits on the disk.
+/// On the sender, [CheckpointProvider] keeps a hard-linked copy of the store while it has readers.
+/// On the receiver, [CheckpointFetch] downloads the missing files into a [CheckpointStaging]
+/// directory, where they survive an interruption. Until [CheckpointStaging#commit], a crash leaves
+/// the old state. [SourceChoice] decides where an interrupted copy goes on, and [CopySpace] whether
+/// a copy fits on the disk.
 @NullMarked
 package io.ringhold.server.transfer;
 

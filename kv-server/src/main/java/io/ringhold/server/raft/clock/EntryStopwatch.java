@@ -11,8 +11,8 @@ public final class EntryStopwatch {
   private long lapTerm = -1;
   private long lapAtNanos;
 
-  /// @param appliedAtNanos when this replica applied its last entry. A leader has applied all those
-  ///   of earlier terms, and each was proposed before
+  /// @param appliedAtNanos returns when this replica applied its last entry. A leader has applied
+  ///   all entries of earlier terms, and each of them was proposed before that time
   public EntryStopwatch(LongSupplier nanos, LongSupplier appliedAtNanos) {
     this.nanos = nanos;
     this.appliedAtNanos = appliedAtNanos;
@@ -23,8 +23,8 @@ public final class EntryStopwatch {
     return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos(term));
   }
 
-  /// The same for an entry that is proposed now. What is less than a millisecond counts for the
-  /// next one: else no time would pass in a busy shard.
+  /// Returns the elapsed milliseconds for an entry that is being proposed, and restarts the count.
+  /// A fraction of a millisecond carries over, or no time would pass in a busy shard.
   synchronized long lap(long term) {
     long beganAtNanos = beganAtNanos(term);
     long elapsedMs = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos);

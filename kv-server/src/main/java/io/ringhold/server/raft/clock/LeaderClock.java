@@ -20,17 +20,17 @@ import java.util.stream.Collectors;
 /// The time that the leader of a shard stamps log entries with.
 ///
 /// A shard's time decides which requests are too old to be judged and which values have expired,
-/// and it never runs backwards. So it must not hang on one clock: the voters' clocks are asked when
-/// a leadership begins, and again when this node's own clock has jumped.
+/// and it never runs backwards. So it must not depend on one clock: the voters' clocks are asked
+/// when a leadership begins, and again when this node's own clock has jumped.
 public final class LeaderClock {
-  /// What a slow answer, or the drift of hours, cannot amount to.
+  /// A larger change of this node's clock is a jump. Slow answers and hours of drift cause less.
   private static final long JUMP_MS = 1_000;
 
-  /// The clocks of all voters are better than those of a majority; but a machine that has just gone
-  /// does not answer.
+  /// How long to wait for the clocks of all voters before a majority is enough. More clocks are
+  /// better, but a machine that has just failed does not answer.
   private static final long ALL_ANSWER_MS_MAX = 250;
 
-  /// A lease lasts at most this much longer for each restart of its shard's leader.
+  /// The most time that leases pass unlogged. A leader's restart can prolong a lease by this much.
   static final long UNWRITTEN_MS_MAX = 5_000;
 
   private final String self;
@@ -41,7 +41,7 @@ public final class LeaderClock {
   private final ReentrantLock asking = new ReentrantLock();
   private volatile Asked asked = new Asked(-1, List.of(), Set.of(), 0);
 
-  /// @param aheadOfSteadyMs of this node's clock at that time
+  /// @param aheadOfSteadyMs this node's wall clock minus its monotonic clock when it asked
   private record Asked(
       long term, List<Set<String>> voters, Set<String> others, long aheadOfSteadyMs) {}
 
@@ -59,9 +59,7 @@ public final class LeaderClock {
     this.clocks = clocks;
   }
 
-  /// Blocks until the time is known.
-  ///
-  /// @return false when no majority of the voters could be asked
+  /// Blocks until the time is known. Returns false if no majority of the voters could be asked.
   public boolean await(LeadershipStatus.Claim claim, Deadline deadline)
       throws InterruptedException {
     if (isKnown(claim)) {
@@ -90,7 +88,7 @@ public final class LeaderClock {
         claim.voters().stream().flatMap(Set::stream).collect(Collectors.toCollection(HashSet::new));
     others.remove(self);
     if (others.size() < 2) {
-      // Too few to outvote a wrong clock, and after a start no other has been asked yet.
+      // The voters are too few to outvote a wrong clock, so the node's neighbours are asked too.
       others.addAll(clocks.neighbours());
     }
     Set<String> heard = ConcurrentHashMap.newKeySet();
@@ -118,8 +116,8 @@ public final class LeaderClock {
     return clocks.time(asked.others(), loggedMs.getAsLong());
   }
 
-  /// Whether a lease that has this end needs an entry now: to end it, or to write down the time
-  /// that has passed, which a restart of the leader would forget.
+  /// Whether a lease with this end needs a log entry at once: to expire it, or to record the
+  /// elapsed time, which a restart of the leader would lose.
   public boolean needsEntry(long leaseEndMs) {
     if (!allowed.test(Feature.CLOCKS_IN_ENTRIES)) {
       return leaseEndMs <= now().earliestMs();
@@ -128,7 +126,7 @@ public final class LeaderClock {
         >= Math.min(UNWRITTEN_MS_MAX, leaseEndMs - loggedMs.getAsLong());
   }
 
-  /// The next entry of the log.
+  /// Builds the next log entry from these commands, stamped with the median time.
   public LogEntry stamp(List<Command> commands) {
     MedianTime now = now();
     long term = asked.term();

@@ -5,19 +5,19 @@ import java.util.Arrays;
 /// The median of several nodes' clocks, as an earliest and a latest time. With one wrong clock, the
 /// true time lies between the two.
 ///
-/// They are the same unless as many clocks say the one as the other. A shard then goes by the
-/// earlier one, because time that is ahead lets values expire for good.
+/// The two are equal unless the clocks are split evenly between two times. A shard then uses the
+/// earlier one, because a time that is ahead would expire values for good.
 public record MedianTime(long earliestMs, long latestMs) {
-  /// Clocks that something keeps right differ by milliseconds; asking for them over the network is
-  /// wrong by up to half of this.
+  /// Clocks that differ by no more than this count as equal. Synchronized clocks differ by
+  /// milliseconds, but reading one over the network can be wrong by half of this.
   public static final long TOLERANCE_MS = 1_000;
 
-  /// Released builds let a shard's time be 5 s ahead.
+  /// How far a shard's time may be ahead of a correct clock. Released builds allow it 5 s.
   private static final long LOG_AHEAD_MS_MAX = 10_000;
 
-  /// The own time, unless it is far from the median of all.
+  /// Returns this node's own time, or the median of all clocks if its own is far from that.
   ///
-  /// @param loggedMs a time that has surely come: a clock that is far behind it is the wrong one
+  /// @param loggedMs a time that has certainly passed, so a clock that is far behind it is wrong
   static MedianTime of(long loggedMs, long ownMs, long... othersMs) {
     long[] all = Arrays.copyOf(othersMs, othersMs.length + 1);
     all[othersMs.length] = ownMs;

@@ -23,14 +23,14 @@ import java.util.stream.Collectors;
 
 /// Polls the clocks of the nodes that share shards with this one, for the median time and the skew.
 ///
-/// What another clock said is carried on by this process' monotonic clock, which nobody can set. So
-/// the clock of a node that has just died still counts: of three nodes one may be down while the
-/// clock of another one is wrong.
+/// Each reading is advanced with this process' monotonic clock, which nobody can set. So the clock
+/// of a node that has just died still counts: of three nodes one may be down while the clock of
+/// another one is wrong.
 public final class PeerClocks implements AutoCloseable {
   private static final Logger LOG = System.getLogger(PeerClocks.class.getName());
   private static final long ANSWER_MS_MAX = 1_000;
 
-  /// A clock that is further off is reported.
+  /// This node's clock is reported as wrong if it is further than this from the median.
   private static final long OFF_MS_MAX = 5_000;
 
   private final RaftPeerClient peers;
@@ -40,16 +40,16 @@ public final class PeerClocks implements AutoCloseable {
   private final Consumer<String> heard;
   private final Thread thread;
 
-  /// By peer id, how far its clock is ahead of the monotonic one.
+  /// How far each peer's clock is ahead of this process' monotonic clock, by peer id.
   private final Map<String, Long> aheadOfSteadyMs = new ConcurrentHashMap<>();
 
-  /// Peer ids, as of the last poll.
+  /// The peer ids of this node's neighbours at the last poll.
   private volatile Set<String> near = Set.of();
 
   private volatile long aheadMs;
 
-  /// @param neighbours peer ids of the nodes that this one shares shards with
-  /// @param heard told of each of them that answers, once in a period
+  /// @param neighbours returns the peer ids of the nodes that this one shares shards with
+  /// @param heard is called with each neighbour that answers a poll
   public PeerClocks(
       RaftPeerClient peers,
       InstantSource clock,
@@ -72,16 +72,15 @@ public final class PeerClocks implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
-  /// Changes only when somebody sets this node's clock, or when its machine has slept.
+  /// Returns the wall clock minus the monotonic clock. That changes only when somebody sets this
+  /// node's clock, or when its machine has slept.
   long aheadOfSteadyMs() {
     return clock.millis() - steadyMs();
   }
 
-  /// The time by this node's clock, those of these voters and those of its neighbours, as far as
-  /// they are known. The voters alone can be too few: while one is being replaced there are only
-  /// two clocks, and nobody could say which one is wrong.
-  ///
-  /// @param loggedMs see [MedianTime#of]
+  /// Returns the median of this node's clock and the known clocks of these voters and of its
+  /// neighbours. The voters alone can be too few: while one is being replaced there are only two
+  /// clocks, and nobody could say which one is wrong. For `loggedMs`, see [MedianTime#of].
   MedianTime time(Collection<String> voters, long loggedMs) {
     Set<String> peerIds = new HashSet<>(near);
     peerIds.addAll(voters);
@@ -100,10 +99,9 @@ public final class PeerClocks implements AutoCloseable {
     return neighbours.get();
   }
 
-  /// Asks peers for their time.
+  /// Asks peers for their time. The result completes when each has answered or timed out.
   ///
-  /// @param heard told of each that answers, also of one whose build does not tell its time
-  /// @return completed soon, once none of them will answer any more
+  /// @param heard is called with each peer that answers, even if its build does not report a time
   CompletableFuture<Void> ask(Collection<String> peerIds, Consumer<String> heard) {
     return CompletableFuture.allOf(
         peerIds.stream().map(peerId -> ask(peerId, heard)).toArray(CompletableFuture[]::new));
@@ -123,7 +121,7 @@ public final class PeerClocks implements AutoCloseable {
         });
   }
 
-  /// How far this node's clock is ahead of the time that it should show; 0 when it is right.
+  /// Returns how far this node's clock is ahead of the median, or zero if it is within 5 s.
   public Duration ahead() {
     return Duration.ofMillis(aheadMs);
   }
@@ -139,14 +137,13 @@ public final class PeerClocks implements AutoCloseable {
     }
   }
 
-  /// One poll that fails must not end all that follow.
-  ///
-  /// @return how long after its beginning the next one begins
+  /// Polls all neighbours, and returns the time from the start of this poll to the next one. A
+  /// failure is only logged, so that polling goes on.
   private Duration poll() {
     try {
       Set<String> others = neighbours.get();
       Set<String> answered = ConcurrentHashMap.newKeySet();
-      // Waiting longer for one would make the others seem silent.
+      // Waiting longer for one peer would make the others seem silent.
       ask(others, heard.andThen(answered::add))
           .completeOnTimeout(null, period.toMillis(), TimeUnit.MILLISECONDS)
           .join();
@@ -167,8 +164,8 @@ public final class PeerClocks implements AutoCloseable {
     }
   }
 
-  /// The clock of a silent node may have been set since. What it said must not make a majority with
-  /// the next clock that goes wrong.
+  /// Forgets the wrong clocks of silent nodes, which may have been corrected since. An old reading
+  /// must not form a majority with the next clock that goes wrong.
   private void forgetWrong(Set<String> silent, MedianTime time) {
     long rightMs = time.earliestMs() - steadyMs();
     aheadOfSteadyMs
@@ -180,7 +177,7 @@ public final class PeerClocks implements AutoCloseable {
   private void compare(Set<String> others, MedianTime time) {
     boolean wasRight = aheadMs == 0;
     long found = clock.millis() - time.earliestMs();
-    // The clock runs on between the two looks at it.
+    // The clock advances between the two readings, so a small difference means nothing.
     aheadMs = Math.abs(found) <= OFF_MS_MAX ? 0 : found;
     if (wasRight && aheadMs != 0) {
       LOG.log(

@@ -8,7 +8,7 @@ import java.util.Set;
 /// @param refused the uses for which the disk has no room
 /// @param isNeeded whether one of its shards has no majority with room among its other voters
 public record DiskRoom(Set<DiskUse> refused, boolean isNeeded) {
-  /// A node of an older build tells nothing, and counts as having room.
+  /// A disk with room for every use. It is also assumed for older builds, which do not report.
   public static final DiskRoom ROOM = new DiskRoom(Set.of(), false);
 
   public DiskRoom {

@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /// A replica's report of its log position and of its fitness to lead its shard. It only decides who
 /// starts an election first. Raft alone decides who wins.
 ///
-/// @param lastTerm of the last entry in its log, like the index
-/// @param isFit it would serve clients at once
-/// @param hasLostLeader its leader's connection has just closed, or it hears no leader
+/// @param lastTerm the term of the last entry in its log
+/// @param isFit whether it would serve clients at once
+/// @param hasLostLeader whether its leader's connection has just closed, or it hears no leader
 public record ElectionCandidate(
     String peerId, long lastTerm, long lastIndex, boolean isFit, boolean hasLostLeader) {
   private static final Comparator<ElectionCandidate> BY_LOG =
       Comparator.comparingLong(ElectionCandidate::lastTerm)
           .thenComparingLong(ElectionCandidate::lastIndex);
 
-  /// Of those that a majority would vote for, one that is fit. All who compare the same candidates
-  /// choose the same one, so that the votes are not split.
+  /// Chooses among the candidates that a majority would vote for, and prefers a fit one. All nodes
+  /// that compare the same candidates choose the same one, so that the votes are not split.
   ///
-  /// @param voters how many the shard has, also those that have not answered
+  /// @param voters the number of the shard's voters, including those that have not answered
   public static Optional<ElectionCandidate> best(List<ElectionCandidate> candidates, int voters) {
     return best(candidates, voters, List.of());
   }

@@ -5,10 +5,10 @@ import java.util.OptionalLong;
 
 /// A leader's report of the voters and caught-up followers of its Raft group, all as peer ids.
 public sealed interface GroupReport {
-  /// This node cannot speak for the group, or no majority confirms that it can.
+  /// The report of a node that does not lead the group, or whose leadership no majority confirms.
   record Unconfirmed(String why) implements GroupReport {}
 
-  /// @param changing a change of the voters is under way or not yet committed
+  /// @param changing whether a change of the voters is under way or not yet committed
   /// @param inReach followers that answer at once and have nearly caught up
   /// @param bytes see [io.ringhold.server.shard.ShardMachine#bytes]
   record Confirmed(List<String> voters, boolean changing, List<String> inReach, OptionalLong bytes)

@@ -6,8 +6,8 @@ import java.util.Set;
 
 /// Whether a replica believes that it is the leader, before a majority has confirmed that.
 public sealed interface LeadershipStatus {
-  /// @param voters peer ids of the voters, one set for each half of a joint configuration; this one
-  ///   included
+  /// @param voters the voters' peer ids, with this replica's; one set for each half of a joint
+  ///   configuration
   record Claim(long term, long readIndex, List<Set<String>> voters) implements LeadershipStatus {}
 
   record NotLeading(Refusal refusal) implements LeadershipStatus {}

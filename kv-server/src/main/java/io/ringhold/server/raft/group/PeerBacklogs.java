@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
 
 /// Remembers the last [ReplicaBacklog] that each replica of another node has reported.
 public final class PeerBacklogs {
-  /// After this time a report slows no writer and stops no entries, because its node may be down.
+  /// The rate limits in a report apply only for this long, because its node may be down.
   static final Duration FRESH = Duration.ofSeconds(3);
 
-  /// The holds of a silent node last longer, because a copy goes on when its source has restarted.
+  /// How long a silent node's log holds are kept. A copy continues when its source has restarted.
   static final Duration HOLDS_KEPT = Duration.ofMinutes(5);
 
   private record Key(String peerId, int shard) {}
@@ -40,7 +40,7 @@ public final class PeerBacklogs {
     reports.values().removeIf(report -> now - report.atNanos() > HOLDS_KEPT.toNanos());
   }
 
-  /// Returns what these peers ask for a shard, by peer id.
+  /// Returns the last report of each of these peers for a shard, by peer id.
   public Map<String, ReplicaBacklog> of(int shard, Collection<String> peerIds) {
     long now = nanos.getAsLong();
     Map<String, ReplicaBacklog> backlogs = new HashMap<>();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers the free disk space of the nodes that share shards with this one, for [VoterDisks].
 public final class PeerDisks {
-  /// A busy node may miss one poll, and that must not make a leader refuse writes.
+  /// A peer counts as silent after so many missed polls. One miss must not lead to refused writes.
   static final int MISSES_UNTIL_SILENT = 3;
 
   private final String self;
@@ -20,7 +20,6 @@ public final class PeerDisks {
   private volatile Map<Integer, List<String>> voters = Map.of();
   private volatile VoterDisks known;
 
-  /// @param self the peer id of this node
   public PeerDisks(String self) {
     this.self = self;
     this.known = new VoterDisks(self, Map.of(), Map.of(), Set.of());
@@ -36,7 +35,7 @@ public final class PeerDisks {
     publish();
   }
 
-  /// @param room null if the peer has not answered
+  /// Records a peer's answer to a poll. `room` is null if the peer has not answered.
   void note(String peer, @Nullable DiskRoom room) {
     if (room != null) {
       misses.remove(peer);
@@ -57,13 +56,12 @@ public final class PeerDisks {
     known = new VoterDisks(self, voters, Map.copyOf(full), silent);
   }
 
-  /// Returns why the other voters of a shard have no room for such a write, or null. Does not
-  /// block.
+  /// Returns the refusal for a write that the other voters have no room for, or null. Never blocks.
   public @Nullable Refusal refusal(int shard, DiskUse use) {
     return known.refusal(shard, use);
   }
 
-  /// See [DiskRoom#isNeeded].
+  /// Whether some shard needs this node for a majority of voters that have room on their disks.
   public boolean needsThisNode() {
     return known.needsSelf();
   }

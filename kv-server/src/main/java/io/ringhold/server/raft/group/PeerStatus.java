@@ -6,6 +6,6 @@ import java.util.List;
 ///
 /// @param backlogs one for each of its open replicas
 public record PeerStatus(DiskRoom disk, List<ReplicaBacklog> backlogs) {
-  /// A node of an older build tells nothing.
+  /// The status of a node of an older build, which reports none: it has room and no backlogs.
   public static final PeerStatus NOTHING = new PeerStatus(DiskRoom.ROOM, List.of());
 }

@@ -11,10 +11,10 @@ import java.util.Set;
 /// @param self the peer id of this node
 public record PeerStatusPoller(
     String self, RaftPeerClient peers, PeerDisks disks, PeerBacklogs backlogs) {
-  /// Does not wait for the answers.
+  /// Asks each voter and follower for its status, without waiting for the answers.
   ///
-  /// @param votersByShard peer ids, for each shard that this node holds
-  /// @param followers the peer ids of all that this node sends entries to, with or without a vote
+  /// @param votersByShard the voters' peer ids, for each shard that this node holds
+  /// @param followers the peer ids of all replicas that this node sends entries to, voters or not
   public void poll(Map<Integer, List<String>> votersByShard, Collection<String> followers) {
     Set<String> others = new HashSet<>(followers);
     votersByShard.values().forEach(others::addAll);

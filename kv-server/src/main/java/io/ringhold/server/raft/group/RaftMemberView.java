@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A replica's local view of its Raft group: leader, voters and term. It sends no RPC and never
 /// blocks.
 public final class RaftMemberView implements LeadershipView {
-  /// A prompt follower this near can take over at once.
+  /// A follower that lags by at most this many entries counts as caught up, and can take over.
   public static final long NEAR = 64;
 
   private final int shard;
@@ -32,7 +32,7 @@ public final class RaftMemberView implements LeadershipView {
   private final Supplier<@Nullable String> problem;
   private volatile RaftServer.@Nullable Division division;
 
-  /// Every request asks for them.
+  /// The cached voters of the current configuration, because every request asks for them.
   private volatile @Nullable Voters voters;
 
   private record Voters(RaftConfiguration conf, List<Set<String>> halves, List<String> storeIds) {}
@@ -56,12 +56,12 @@ public final class RaftMemberView implements LeadershipView {
     division = group;
   }
 
-  /// Null until the group is opened, and still there when the replica has stopped.
+  /// Returns the Ratis group, or null until it is opened. It is still returned after a close.
   public RaftServer.@Nullable Division divisionOrNull() {
     return division;
   }
 
-  /// Why the replica has stopped for good; null while it serves, or is being opened.
+  /// Returns why the replica has stopped for good, or null while it serves or is being opened.
   public @Nullable String problem() {
     return problem.get();
   }
@@ -111,7 +111,7 @@ public final class RaftMemberView implements LeadershipView {
     return known;
   }
 
-  /// Peer ids of those that vote, as far as this replica knows; none when it is closed.
+  /// Returns the voters' peer ids as this replica knows them, or an empty list if it is closed.
   public List<String> voters() {
     RaftServer.Division group = divisionIfOpen();
     return group == null ? List.of() : RaftVoters.peerIds(group.getRaftConf());
@@ -123,7 +123,7 @@ public final class RaftMemberView implements LeadershipView {
     return group == null ? List.of() : voters(group.getRaftConf()).storeIds();
   }
 
-  /// The old and the new voters with their addresses; none when it is closed.
+  /// Returns the old and the new voters with their addresses, or none if the replica is closed.
   public List<ShardGroup.Member> members() {
     try {
       return division().getRaftConf().getAllPeers().stream()
@@ -138,7 +138,7 @@ public final class RaftMemberView implements LeadershipView {
     }
   }
 
-  /// None unless it leads.
+  /// Returns Ratis' information on each follower, or an empty list unless this replica leads.
   public List<ServerRpcProto> followers() {
     try {
       return division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
@@ -152,7 +152,7 @@ public final class RaftMemberView implements LeadershipView {
     return followers().stream().map(follower -> follower.getId().getId().toStringUtf8()).toList();
   }
 
-  /// Whether it is a follower that knows no leader, or has not heard it for so long.
+  /// Whether this replica is a follower that knows no leader, or has not heard it for `silence`.
   public boolean hearsNoLeader(Duration silence) {
     try {
       return hearsNoLeader(division().getInfo(), silence);
@@ -167,18 +167,18 @@ public final class RaftMemberView implements LeadershipView {
     return role.hasFollowerInfo() && (info.getLeaderId() == null || silentMs >= silence.toMillis());
   }
 
-  /// Of its log, or of its state while the log is empty.
+  /// Returns the term and index of the log's last entry, or the last applied if the log is empty.
   public static @Nullable TermIndex lastEntry(RaftServer.Division division) {
     TermIndex logged = division.getRaftLog().getLastEntryTermIndex();
     return logged == null ? division.getStateMachine().getLastAppliedTermIndex() : logged;
   }
 
-  /// Only for a leader that a majority has just confirmed.
+  /// Reports the group's voters. Call it only when a majority has just confirmed this leader.
   public GroupReport report(OptionalLong bytes) {
     try {
       RaftServer.Division division = division();
-      // In this order: a configuration that was not committed may be replaced by others' entries
-      // when this node is deposed, and would look committed by their index.
+      // The commit index is read first. If this node is deposed, other entries may replace an
+      // uncommitted configuration, which would then look committed by their index.
       long committed = division.getRaftLog().getLastCommittedIndex();
       RaftConfiguration conf = division.getRaftConf();
       // Entries can be so large that a follower within a few of them needs a copy of the shard.
@@ -206,8 +206,8 @@ public final class RaftMemberView implements LeadershipView {
     return group != null && group.getInfo().isLeader() && group.getInfo().getCurrentTerm() == term;
   }
 
-  /// The newest Raft term that this replica has voted in or heard of. It says so to leaders that
-  /// want proof that nobody has followed them: -1 when it is closed, or does not know yet.
+  /// Returns the newest Raft term that this replica knows, or -1 if it is closed or not open yet.
+  /// Leaders ask for it to prove that no newer leader exists.
   public long term() {
     RaftServer.Division group = divisionIfOpen();
     return group == null ? -1 : group.getInfo().getCurrentTerm();
@@ -239,8 +239,8 @@ public final class RaftMemberView implements LeadershipView {
     return peerId;
   }
 
-  /// This replica's own Raft group, never that of one that was opened in its place. Does not block,
-  /// as asking the server does while it opens any group.
+  /// Returns this replica's own Raft group, never that of a replica that was opened in its place.
+  /// It does not block, unlike a lookup in the server while that opens any group.
   public RaftServer.Division division() throws IOException {
     RaftServer.Division opened = divisionIfOpen();
     if (opened == null) {
@@ -258,8 +258,8 @@ public final class RaftMemberView implements LeadershipView {
     return groupId;
   }
 
-  /// While it is opened it knows no leader yet: whoever asks for that waits a moment, and is not
-  /// refused.
+  /// Returns the refusal for a request while the replica is not open. While it is being opened the
+  /// reason is `NO_LEADER`, so that the caller waits a moment and retries.
   public Refusal unavailable() {
     String why = problem();
     return why == null

@@ -14,15 +14,14 @@ import java.util.stream.Stream;
 public interface RaftPeerClient {
   long ANSWER_WITHIN_MS = 1_000;
 
-  /// The current term of each shard at a peer, in the order asked; -1 for a shard that it does not
-  /// serve or is still opening, and for all of them when somebody else answers in its place. It
-  /// does not block, and fails when the peer is silent for a second.
+  /// Asks a peer for its current term in each shard. A term is -1 if the peer does not serve the
+  /// shard or is still opening it, or if another node or disk answers. The call does not block, and
+  /// its result fails when the peer is silent for a second.
   ///
-  /// @param peerId the node and the disk: only that disk's votes count
+  /// @param peerId names the node and the disk, because only that disk's votes count
   CompletableFuture<long[]> terms(String peerId, int[] shards);
 
-  /// Whether a peer's node is up and has opened the shard. A replica follows its leader before
-  /// that.
+  /// Whether a peer is up and has finished opening the shard. It may follow its leader earlier.
   default boolean serves(String peerId, int shard) throws InterruptedException {
     try {
       return terms(peerId, new int[] {shard}).get(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)[0] >= 0;
@@ -31,8 +30,8 @@ public interface RaftPeerClient {
     }
   }
 
-  /// Fails when the peer has not opened the shard. By default it tells as little as a node of an
-  /// older build.
+  /// Asks a peer for its log position and its fitness to lead. Fails if it has not opened the
+  /// shard. The default gives the answer that is assumed for a node of an older build.
   default CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
     return terms(peerId, new int[] {shard})
         .thenCompose(terms ->
@@ -42,7 +41,7 @@ public interface RaftPeerClient {
                     new ElectionCandidate(peerId, 0, -1, true, false)));
   }
 
-  /// Of those peers that answer promptly.
+  /// Asks each peer for its [#candidate] report, and returns those that arrive in half a second.
   default List<ElectionCandidate> candidates(List<String> peerIds, int shard) {
     List<CompletableFuture<Stream<ElectionCandidate>>> answers =
         peerIds.stream()
@@ -54,14 +53,14 @@ public interface RaftPeerClient {
     return answers.stream().flatMap(CompletableFuture::join).toList();
   }
 
-  /// A peer's clock, in ms since 1970; empty when its build does not tell it.
+  /// Asks for a peer's time, in ms since 1970. The result is empty if its build does not report it.
   CompletableFuture<OptionalLong> clock(String peerId);
 
-  /// By default a peer tells as little as a node of an older build.
+  /// Asks a peer for its disk space and backlogs. The default reports nothing, like an older build.
   default CompletableFuture<PeerStatus> status(String peerId) {
     return CompletableFuture.completedFuture(PeerStatus.NOTHING);
   }
 
-  /// A read index of a shard, confirmed by `leaderId` after this call began.
+  /// Asks `leaderId` for a read index of a shard, which it confirms after this call began.
   CompletableFuture<Long> readIndex(String leaderId, int shard);
 }

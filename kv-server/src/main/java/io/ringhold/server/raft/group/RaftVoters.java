@@ -12,7 +12,7 @@ import org.apache.ratis.server.RaftConfiguration;
 public final class RaftVoters {
   private RaftVoters() {}
 
-  /// Peer ids, one set for each half of a joint configuration; the new voters come first.
+  /// Returns the voters' peer ids: one set, or the new and the old set of a joint configuration.
   public static List<Set<String>> halves(RaftConfiguration conf) {
     Collection<RaftPeer> before = conf.getPreviousPeers();
     return before.isEmpty()
@@ -20,7 +20,7 @@ public final class RaftVoters {
         : List.of(ids(conf.getCurrentPeers()), ids(before));
   }
 
-  /// Equal on two replicas exactly when they need the same majorities.
+  /// Returns the voters as text, which is equal on two replicas if they need the same majorities.
   public static String text(RaftConfiguration conf) {
     return halves(conf).stream().map(TreeSet::new).toList().toString();
   }
@@ -33,13 +33,13 @@ public final class RaftVoters {
     return peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toSet());
   }
 
-  /// Whether these are a majority in each half of a configuration.
+  /// Whether the peers in `some` are a majority in each half of a configuration.
   public static boolean majorityIn(List<Set<String>> halves, Set<String> some) {
     return halves.stream()
         .allMatch(voters -> voters.stream().filter(some::contains).count() * 2 > voters.size());
   }
 
-  /// Of those that vote in the newest configuration.
+  /// Returns the sorted peer ids of the voters. During a change, these are the new voters.
   public static List<String> peerIds(RaftConfiguration configuration) {
     return configuration.getCurrentPeers().stream()
         .map(peer -> peer.getId().toString())

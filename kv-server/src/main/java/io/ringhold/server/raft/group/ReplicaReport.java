@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// The Raft and storage status of one replica, for status output and metrics. A value that a closed
 /// replica cannot provide is -1.
 ///
-/// @param lag as far as the replica has heard from its leader
+/// @param lag how far the replica is behind what it has heard from its leader
 /// @param trailsLeader whether it hears a leader, and is not current. The time does not count if
 ///   its log has all committed entries
-/// @param voters peer ids, as this replica knows them
-/// @param peers only of a leader
+/// @param voters the voters' peer ids, as this replica knows them
+/// @param peers the progress of each follower; empty unless the replica leads
 /// @param bytesMissing what a leader has yet to send to each follower, by peer id
 public record ReplicaReport(
     int shard,
@@ -52,9 +52,9 @@ public record ReplicaReport(
       return ShardGroup.nodeOf(peerId);
     }
 
-    /// Of all followers, when the replica leads; else none.
+    /// Returns the progress of all followers if the replica leads, and otherwise an empty list.
     public static List<PeerProgress> of(DivisionInfo info) {
-      // Null when it has just stepped down.
+      // This is null if the replica has just stepped down.
       long[] matches = info.getFollowerMatchIndices();
       if (matches == null || !info.isLeader()) {
         return List.of();

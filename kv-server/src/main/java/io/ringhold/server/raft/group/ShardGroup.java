@@ -10,17 +10,17 @@ public record ShardGroup(int shard, UUID id, List<Member> members) {
     members = List.copyOf(members);
   }
 
-  /// A replica's identity: the node and the disk. The same node on another disk is somebody else.
+  /// A replica's identity: the node and the disk. The same node on another disk is another member.
   ///
-  /// @param raftAddress host:port; a stable name, since Ratis keeps the first address it hears for
-  ///   ever
+  /// @param raftAddress host:port. It must be stable, because Ratis keeps the first one that it
+  ///   sees
   public record Member(String node, String storeId, String raftAddress) {
     public String peerId() {
       return node + SEPARATOR + storeId;
     }
   }
 
-  /// Stands for the meta group where a shard is meant.
+  /// The shard number that stands for the meta group.
   public static final int META = -1;
 
   private static final String SEPARATOR = "@";

@@ -24,7 +24,7 @@ record VoterDisks(
     Map<Integer, List<String>> voters,
     Map<String, DiskRoom> full,
     Set<String> silent) {
-  /// Returns null if the other voters have room.
+  /// Returns the refusal for a write that the other voters have no room for, or else null.
   @Nullable Refusal refusal(int shard, DiskUse use) {
     if (full.isEmpty()) {
       return null;
@@ -52,7 +52,7 @@ record VoterDisks(
                     use == DiskUse.FREES ? "Drop a keyspace" : "Delete keys"));
   }
 
-  /// See [DiskRoom#isNeeded].
+  /// Whether some shard needs this node for a majority of voters that have room on their disks.
   boolean needsSelf() {
     return voters.values().stream()
         .filter(all -> all.contains(self))

@@ -1,5 +1,5 @@
-/// Who is in a Raft group, what a replica knows of it ([RaftMemberView]), and what it asks the
-/// others ([RaftPeerClient]).
+/// Raft group membership, a replica's view of its group ([RaftMemberView]), and its RPCs to the
+/// other replicas ([RaftPeerClient]).
 @NullMarked
 package io.ringhold.server.raft.group;
 

@@ -8,7 +8,7 @@ import java.util.Deque;
 /// a few large entries take a new process seconds. Lag counts from the check that first sees an
 /// entry, so a process that was frozen between two writes does not lag.
 final class ApplyLagTracker {
-  /// A replica that is further behind than so many polls is unfit anyway.
+  /// The most polls whose indexes are tracked. A replica that is further behind is unfit anyway.
   private static final int GOALS_MAX = 16;
 
   private record Goal(long index, long sinceNanos) {}
@@ -16,7 +16,7 @@ final class ApplyLagTracker {
   private final Deque<Goal> goals = new ArrayDeque<>();
   private volatile Duration lasts = Duration.ZERO;
 
-  /// For one thread.
+  /// Updates the lag, given the index that should be applied. Only one thread may call this.
   void poll(long appliedIndex, long dueIndex, long nowNanos) {
     if (goals.size() < GOALS_MAX) {
       goals.add(new Goal(dueIndex, nowNanos));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionPolicy {
   private static final Logger LOG = System.getLogger(ElectionPolicy.class.getName());
 
-  /// The followers of a leader hear of its end within milliseconds of each other.
+  /// The pause before the voters are asked again. They notice a lost leader within milliseconds.
   private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(10);
 
   private static final int ASKS_MAX = 10;
@@ -41,13 +41,13 @@ public final class ElectionPolicy {
 
   private record Loss(long term, long atNanos) {}
 
-  /// By shard, when its leader's connection closed last. That says nothing about a later term.
+  /// When, and in which term, the connection from each shard's leader last closed.
   private final Map<Integer, Loss> losses = new ConcurrentHashMap<>();
 
-  /// By shard, since when it has had no leader and this node has left the election to others.
+  /// Since when this node has left the election of each leaderless shard to other replicas.
   private final Map<Integer, Long> yieldsSinceNanos = new ConcurrentHashMap<>();
 
-  /// By shard, the term in which this node has last asked for pre-votes.
+  /// The term in which this node last asked for pre-votes, by shard.
   private final Map<Integer, Long> preVoteTerms = new ConcurrentHashMap<>();
 
   public ElectionPolicy(RaftPeerClient peers, LeaderFitness fitness, Timing timing) {
@@ -56,7 +56,7 @@ public final class ElectionPolicy {
     this.timing = timing;
   }
 
-  /// @throws IOException when the replica is closed
+  /// Reports a replica's log position and its fitness to lead. Throws if the replica is closed.
   public ElectionCandidate candidate(Replica replica) throws IOException {
     TermIndex last = RaftMemberView.lastEntry(replica.view().division());
     long index = last == null ? -1 : last.getIndex();
@@ -68,7 +68,8 @@ public final class ElectionPolicy {
         hasLostLeader(replica));
   }
 
-  /// Silence does not count for a replica that asks for real votes: a rival would split them.
+  /// Whether the replica has lost its leader. Silence does not count while the replica asks for
+  /// real votes, because a rival would split them.
   private boolean hasLostLeader(Replica replica) throws IOException {
     return (losses.get(replica.shard()) instanceof Loss(var term, var atNanos)
             && term == replica.term()
@@ -77,8 +78,8 @@ public final class ElectionPolicy {
         || isStuckInPreVote(replica);
   }
 
-  /// While one voter is silent and another one refuses, Ratis repeats a pre-vote for ever. Such a
-  /// candidate is no rival, and must not keep the replica that can win from standing.
+  /// Whether the replica keeps repeating a pre-vote, as Ratis does while one voter is silent and
+  /// another refuses. Such a candidate must not keep the replica that can win from standing.
   private boolean isStuckInPreVote(Replica replica) throws IOException {
     return Objects.equals(preVoteTerms.get(replica.shard()), replica.term())
         && replica.view().division().getInfo().getRoleInfoProto() instanceof RoleInfoProto role
@@ -97,10 +98,10 @@ public final class ElectionPolicy {
     return all;
   }
 
-  /// Whether a replica whose election timeout has passed leaves the election to a fitter one. Not
-  /// for long: that one may be unable to reach a majority. It also yields when too few answer in
-  /// time, as happens in a process that has just started. Ask before each pre-vote. Blocks for a
-  /// moment.
+  /// Whether a replica whose election timeout has passed leaves the election to a fitter one. It
+  /// yields only for a limited time, because the other may be unable to reach a majority. It also
+  /// yields when too few voters answer in time, as in a process that has just started. Call this
+  /// before each pre-vote. It blocks for a moment.
   public boolean yields(Replica replica) throws IOException {
     preVoteTerms.put(replica.shard(), replica.term());
     if (candidate(replica).isFit()) {
@@ -114,8 +115,8 @@ public final class ElectionPolicy {
             .orElse(true);
   }
 
-  /// Ratis sleeps a whole timeout between two looks at its leader, so it may need two of them to
-  /// notice a silence.
+  /// Looks for a successor in each shard whose leader is silent or unknown. Ratis checks only once
+  /// per election timeout, so it may need two timeouts to notice a silence.
   void poll(Iterable<Replica> replicas) {
     for (Replica replica : replicas) {
       if (replica.view().leaderId() instanceof String leader) {
@@ -129,9 +130,9 @@ public final class ElectionPolicy {
     }
   }
 
-  /// A voter that has restarted or resigned first leaves some time to a successor that was chosen
-  /// by [FirstElection] or [LeadershipTransfer]. If it knows of an election since its last entry,
-  /// it leaves that a whole timeout, so that a slow election is not overtaken by another one.
+  /// Whether a voter that knows no leader has waited long enough to stand. It first leaves some
+  /// time to a successor chosen by [FirstElection] or [LeadershipTransfer]. If it knows of an
+  /// election since its last entry, it waits a whole timeout, so that a slow election can finish.
   private boolean mayStandWithoutLeader(Replica replica) {
     try {
       RaftServer.Division division = replica.view().division();
@@ -151,7 +152,7 @@ public final class ElectionPolicy {
     preferredLeaders = Map.copyOf(peerIds);
   }
 
-  /// The connection on which a peer sent entries or heartbeats to a replica has closed.
+  /// Looks for a successor if the peer whose replication stream has closed was the leader.
   public void closed(Replica replica, String peerId) {
     if (peerId.equals(replica.view().leaderId())) {
       losses.put(replica.shard(), new Loss(replica.term(), System.nanoTime()));
@@ -159,8 +160,9 @@ public final class ElectionPolicy {
     }
   }
 
-  /// Ratis' pre-vote cannot serve here, because followers refuse it for an election timeout after
-  /// their last heartbeat. In its place a majority must say that it has lost the leader, too.
+  /// Stands for election if a majority has lost the leader and this replica is the best candidate.
+  /// Ratis' pre-vote is of no use here: followers refuse it for a timeout after their last
+  /// heartbeat.
   ///
   /// @param leader null if the replica knows none. That can last long, so each poll asks only once
   private void succeed(Replica replica, @Nullable String leader) {
@@ -198,7 +200,7 @@ public final class ElectionPolicy {
     }
   }
 
-  /// Does nothing if another term has begun, or another leader is known by now.
+  /// Starts an election, unless another term has begun or another leader is known by now.
   private static void stand(Replica replica, @Nullable String leader, long term)
       throws IOException {
     RaftServer.Division division = replica.view().division();

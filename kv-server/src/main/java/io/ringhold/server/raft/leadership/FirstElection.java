@@ -24,11 +24,11 @@ public record FirstElection(RaftServer server, RaftPeerClient peers) {
   private static final Duration POLL = Duration.ofMillis(10);
   private static final long ANSWER_TIMEOUT_MS = 500;
 
-  /// By then the shard has elected a leader by itself.
+  /// The longest wait for a majority to open the shard. By then it has elected a leader by itself.
   private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
-  /// Makes this node the leader; returns when the election has begun. What goes wrong is no loss:
-  /// the shard then elects a leader by itself.
+  /// Makes this node stand for election once a majority has opened the shard. A failure does no
+  /// harm, because the shard then elects a leader after its timeout.
   public void begin(int shard, UUID group, List<String> voters) throws InterruptedException {
     Deadline deadline = Deadline.in(WAIT_MAX);
     while (!deadline.isOver()) {
@@ -44,7 +44,7 @@ public record FirstElection(RaftServer server, RaftPeerClient peers) {
     }
   }
 
-  /// This node must be one of them.
+  /// Whether this node and a majority of the voters have opened the shard.
   private boolean isOpenAtMajority(int shard, List<String> voters) {
     List<CompletableFuture<Boolean>> answers =
         voters.stream()

@@ -20,7 +20,7 @@ final class HandoverBackoff {
     this.timing = timing;
   }
 
-  /// Notes a leader's progress, and returns whether it may hand over. For one thread.
+  /// Notes a leader's progress, and returns whether it may hand over. It is not thread-safe.
   ///
   /// @param clientsWait shows a hung node that still commits its own entries, such as those that
   ///   end leases

@@ -25,7 +25,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 public final class LeaderBalancer {
   private static final Logger LOG = System.getLogger(LeaderBalancer.class.getName());
 
-  /// Longer than a stopping node, which has given its leaderships away, stays open.
+  /// The good checks that a transfer needs. They take longer than a stopping node stays open.
   private static final int CHECKS_IN_A_ROW = 10;
 
   private static final int CHECKS_MORE_A_TURN = 3;
@@ -58,8 +58,8 @@ public final class LeaderBalancer {
   public void check(Replica replica) {
     try {
       Map<Integer, List<String>> wishes = preferredLeaders;
-      // It stays with a peer that is doing well, or a better one that comes and goes would hold it
-      // up.
+      // The peer of the current streak goes first. Otherwise a more preferred peer that comes and
+      // goes would keep restarting the count.
       String tried =
           goodChecks.get(replica.shard()) instanceof Streak streak ? streak.peerId() : null;
       String preferred =
@@ -95,15 +95,15 @@ public final class LeaderBalancer {
         && isFit(peerId, replica);
   }
 
-  /// An overloaded node may replicate the log in time and still get to its clients too late.
+  /// Asks the peer whether it is fit. An overloaded node may replicate in time and serve late.
   private boolean isFit(String peerId, Replica replica) {
     return peers.candidates(List.of(peerId), replica.shard()).stream()
         .anyMatch(ElectionCandidate::isFit);
   }
 
-  /// Leading for the first time is slow in a new process. The leaders of the shards that go to one
-  /// node do not know of each other, so each shard has a turn: else all of them would stand still
-  /// together, and for longer.
+  /// Returns how many good checks in a row a shard needs before its transfer. The number is
+  /// staggered among the shards that go to one node, whose leaders do not know of each other. A new
+  /// process leads slowly at first, so the shards would otherwise stall together, and for longer.
   static int checksBefore(int shard, Map<Integer, List<String>> wishes) {
     Optional<String> to = wishes.getOrDefault(shard, List.of()).stream().findFirst();
     long earlier =
@@ -114,7 +114,7 @@ public final class LeaderBalancer {
     return CHECKS_IN_A_ROW + CHECKS_MORE_A_TURN * (int) (earlier % TURNS);
   }
 
-  /// The preferred node has its reasons to give a leadership back, a full disk for one.
+  /// Whether this node gave the shard away lately and got it back, as from a node with a full disk.
   private boolean hasJustComeBack(int shard) {
     Long given = givenAtNanos.get(shard);
     return given != null && System.nanoTime() - given < timing.betweenHandovers().toNanos();

@@ -18,10 +18,10 @@ import org.apache.ratis.server.RaftServer;
 /// Checks whether this node's replicas could serve clients as leaders. Raft cannot tell: its
 /// heartbeats continue while a node starts, and while its event loop, disk or state machine hangs.
 public final class LeaderFitness {
-  /// Not in [Timing]: a disk is no quicker in a test.
+  /// A leader hands over at this apply lag. It is not in [Timing], as tests have no quicker disks.
   private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
-  /// One poll may meet the end of a pause of the whole process.
+  /// A node is stuck after so many polls without serving. One may just follow a process pause.
   private static final int LOOKS_UNTIL_STUCK = 2;
 
   private final RaftNodeHooks node;
@@ -35,7 +35,7 @@ public final class LeaderFitness {
     this.node = node;
   }
 
-  /// For one thread, like [#whyStuck].
+  /// Samples the node's responsiveness and each replica's lag. Call it on [#whyStuck]'s thread.
   void poll(Iterable<Replica> replicas) {
     looksWithoutServing = node.servesClients() ? 0 : looksWithoutServing + 1;
     for (Replica replica : replicas) {
@@ -43,7 +43,7 @@ public final class LeaderFitness {
     }
   }
 
-  /// What is committed, or would be if this leader's own disk had synced it.
+  /// Returns the index that is committed, or would be if this leader's own disk had synced it.
   private static long heldByOthers(Replica replica) {
     try {
       RaftServer.Division division = replica.view().division();
@@ -79,8 +79,8 @@ public final class LeaderFitness {
         && replica.pressure() < 1;
   }
 
-  /// Why another replica should lead in place of this one; empty when nothing is wrong. Ask at each
-  /// poll of a leader, because this also notes its progress.
+  /// Returns why another replica should lead in place of this one, or empty if nothing is wrong.
+  /// Call it at each poll of a leader, because it also records the leader's progress.
   Optional<String> whyStuck(Replica replica) {
     boolean mayHandOver =
         backoffs

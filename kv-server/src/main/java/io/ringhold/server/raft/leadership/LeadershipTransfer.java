@@ -36,7 +36,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
   private static final AtomicLong CALL_IDS = new AtomicLong();
   private static final Duration POLL = Duration.ofMillis(2);
 
-  /// All that this node leads, in parallel; over when all are done.
+  /// Hands over all shards that this node leads, in parallel, and waits for the transfers to end.
   public void handOverAll(Collection<Replica> replicas) {
     List<Thread> transfers =
         replicas.stream()
@@ -52,7 +52,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
     }
   }
 
-  /// To a follower that is alive, if this node leads the shard; to a fit one if there is any.
+  /// Hands a shard that this node leads to a fit follower, or else to any follower that answers.
   void handOver(Replica replica) {
     fit(replica)
         .findFirst()
@@ -60,16 +60,14 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .ifPresent(to -> give(replica, to));
   }
 
-  /// Only to a follower that is fit.
-  ///
-  /// @return the node that took over
+  /// Hands a shard to a fit follower. Returns the node that took over, or empty if none did.
   Optional<String> handOverToFit(Replica replica) {
     return fit(replica).findFirst().filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
   }
 
-  /// To this follower, or to another one if only that is fit.
+  /// Hands a shard to the wanted follower if that is fit, and otherwise to another fit one.
   ///
-  /// @throws IOException also when none is: this leader then goes on serving
+  /// @throws IOException if no follower is fit or the transfer fails
   public void passToFit(Replica replica, String wanted) throws IOException {
     List<String> fit = fit(replica).toList();
     if (fit.isEmpty()) {
@@ -78,14 +76,15 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
     transfer(replica, RaftPeerId.valueOf(fit.contains(wanted) ? wanted : fit.getFirst()));
   }
 
-  /// It must be near, too: nobody takes writes until it has the whole log.
+  /// Returns the fit followers that have nearly caught up. A successor that lags would stop all
+  /// writes until it has the whole log.
   private Stream<String> fit(Replica replica) {
     return peers.candidates(alive(replica, RaftMemberView.NEAR), replica.shard()).stream()
         .filter(ElectionCandidate::isFit)
         .map(ElectionCandidate::peerId);
   }
 
-  /// The followers with a vote, those that have most of the log first; none unless this node leads.
+  /// Returns the voting followers that answer promptly and are not too far behind, the best first.
   private List<String> alive(Replica replica, long entriesBehindMax) {
     try {
       List<String> voters = replica.view().voters();
@@ -111,8 +110,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .map(PeerProgress::peerId);
   }
 
-  /// Ratis refuses the handover of a leader that is not ready, or that waits for a new replica,
-  /// which can take hours. So those two order the election themselves.
+  /// Transfers the leadership to a peer, and returns whether that worked. Ratis refuses this if the
+  /// leader is not ready or waits for a new replica, so that leader orders the election itself.
   private boolean give(Replica replica, String peerId) {
     try {
       RaftServer.Division division = replica.view().division();
@@ -136,8 +135,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
     }
   }
 
-  /// Holds the writes back until the successor has the whole log, or it would refuse to stand.
-  /// Waiting longer than an election takes would gain nothing.
+  /// Pauses writes until the successor has the whole log, which it needs to stand, and steps down.
+  /// It waits no longer than an election would take.
   private void stepDownFor(Replica replica, String successor) throws IOException {
     try {
       replica.commitQueue().awaitRest();
@@ -172,7 +171,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
     transfer(replica, null);
   }
 
-  /// @throws IOException also for a refusal or a timeout, which Ratis only puts into its reply
+  /// Asks Ratis to transfer the leadership, or to step down if `successor` is null. Throws also for
+  /// a refusal or a timeout, which Ratis only reports in its reply.
   public void transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
     var request =
         new TransferLeadershipRequest(

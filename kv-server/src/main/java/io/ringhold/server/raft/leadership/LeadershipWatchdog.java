@@ -19,8 +19,8 @@ import org.apache.ratis.server.RaftServer;
 /// no longer replicate to a follower. A stuck leader hands over instead; see [LeaderFitness].
 ///
 /// Ratis 3.3.0 looks at its followers only while nothing else happens in the group, so a cut-off
-/// leader that still receives writes would never step down by itself. And it may refuse them for
-/// ever, see `HandoverStallTracker`.
+/// leader that still receives writes would never step down by itself. It may also refuse writes for
+/// ever; see `HandoverStallTracker`.
 public final class LeadershipWatchdog {
   private static final Logger LOG = System.getLogger(LeadershipWatchdog.class.getName());
 
@@ -56,7 +56,7 @@ public final class LeadershipWatchdog {
     this.outageLogger = new PeerOutageLogger(timing, reconnector);
   }
 
-  /// For one thread.
+  /// Checks the leadership of all replicas once. Only one thread may call this.
   public void poll() {
     fitness.poll(replicas.get());
     elections.poll(replicas.get());

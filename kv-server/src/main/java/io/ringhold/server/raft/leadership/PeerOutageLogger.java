@@ -37,8 +37,7 @@ final class PeerOutageLogger {
     silences(replicas).forEach(this::note);
   }
 
-  /// For each node that follows this one, the milliseconds since its last answer, whatever the
-  /// shard.
+  /// Returns the milliseconds since each follower's node last answered in any shard.
   private Map<String, Long> silences(Collection<Replica> replicas) {
     Map<String, Long> silences = new TreeMap<>();
     for (Replica replica : replicas) {

@@ -33,7 +33,6 @@ public final class PeerReconnector {
     this(peerId -> RaftConnections.renew(server, peerId), timing, System::nanoTime);
   }
 
-  /// @param renewConnection given a peer id
   PeerReconnector(Consumer<String> renewConnection, Timing timing, LongSupplier nanos) {
     this.silenceNanosMax = timing.peerSilence().toNanos();
     this.renewConnection = renewConnection;
@@ -41,8 +40,8 @@ public final class PeerReconnector {
     this.startedAtNanos = nanos.getAsLong();
   }
 
-  /// A follower answered in Raft `agoMs` ago. That never ends a silence that has begun: heartbeats
-  /// have a connection of their own, and the one for log entries may still be stuck.
+  /// Notes that a follower answered in Raft `agoMs` ago. That never ends a silence that has begun:
+  /// heartbeats have their own connection, and the one for log entries may still be stuck.
   void followed(String peerId, long agoMs) {
     long answered = nanos.getAsLong() - Duration.ofMillis(agoMs).toNanos();
     heardAtNanos.computeIfPresent(
@@ -55,11 +54,11 @@ public final class PeerReconnector {
     return last == null || nanos.getAsLong() - last > silenceNanosMax;
   }
 
-  /// A peer has just answered an RPC.
+  /// Notes that a peer has answered an RPC, and replaces its connection if it had been silent.
   public void heard(String peerId) {
     long now = nanos.getAsLong();
     Long last = heardAtNanos.put(peerId, now);
-    // One that was down when this node started has been silent since then.
+    // A peer that was down when this node started has been silent since then.
     long before = last == null ? startedAtNanos : last;
     if (now - before > silenceNanosMax) {
       // The gap need not be a silence: a node is asked only while it shares a shard with this one.

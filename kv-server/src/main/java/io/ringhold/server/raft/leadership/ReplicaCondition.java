@@ -5,29 +5,28 @@ import java.util.Locale;
 /// What a replica is doing or waiting for. `kv verify` reads these words from the log, to tell why
 /// a shard took no writes.
 enum ReplicaCondition {
-  /// It is being opened, has failed, was deleted, or is a copy that has no vote yet.
+  /// The replica is being opened, has failed, was deleted, or is a copy that has no vote yet.
   CLOSED,
   FOLLOWING,
-  /// It hears no leader, and no majority of the voters answers its node.
+  /// The replica hears no leader, and no majority of the voters answers its node.
   ISOLATED,
-  /// It hears no leader, although a majority of the voters answers its node.
+  /// The replica hears no leader, although a majority of the voters answers its node.
   ELECTING,
-  /// It leads, but no majority has answered its heartbeats lately.
+  /// The replica leads, but no majority has answered its heartbeats lately.
   CONNECTING,
-  /// It leads, and no majority has confirmed the first entry of its term yet.
+  /// The replica leads, and no majority has confirmed the first entry of its term yet.
   FIRST_COMMIT,
-  /// It leads, and has entries that no majority confirms.
+  /// The replica leads, and has entries that no majority confirms.
   COMMITTING,
-  /// It leads, and applies entries that were committed a while ago.
+  /// The replica leads, and applies entries that were committed a while ago.
   REPLAYING,
-  /// It leads, but refuses writes because it hands the shard over.
+  /// The replica leads, but refuses writes because it hands the shard over.
   HANDING_OVER,
-  /// It leads, but requests wait before its node begins to work on them, or its store takes no more
-  /// writes.
+  /// The replica leads, but requests queue on its node, or its store takes no more writes.
   OVERLOADED,
-  /// It leads and commits, but writes wait long behind others.
+  /// The replica leads and commits, but writes wait long behind others.
   QUEUEING,
-  /// It leads and is ready, but no write has reached its log.
+  /// The replica leads and is ready, but no write has reached its log.
   IDLE,
   SERVING;
 
@@ -45,8 +44,8 @@ enum ReplicaCondition {
       boolean isOverloaded,
       boolean areWritesSlow) {}
 
-  /// Under load some entry is always on its way. So an entry counts as waiting only if it was
-  /// waiting at the poll before, too.
+  /// Derives a leader's condition from two polls in a row. Under load some entry is always in
+  /// flight, so an entry counts as waiting only if it was waiting at the earlier poll too.
   static ReplicaCondition of(Leader before, Leader now) {
     if (!now.isAnswered()) {
       return CONNECTING;

@@ -16,16 +16,15 @@ import org.apache.ratis.server.RaftServer;
 
 /// Reconnects to a follower that has stopped responding in Raft while its node answers other RPCs.
 ///
-/// Ratis 3.3.0 never gives up a connection whose other end has vanished without a word, and waits
-/// for it as long as the kernel does. When two new connections did not help, the leadership goes to
-/// a follower that answers: whatever is stuck here is not stuck there.
+/// Ratis 3.3.0 never gives up a connection whose other end has vanished without closing it, and
+/// waits for it as long as the kernel does. When two new connections did not help, the leadership
+/// goes to a follower that answers, because that node has other connections.
 public final class StuckFollowerWatchdog {
   private static final Logger LOG = System.getLogger(StuckFollowerWatchdog.class.getName());
   private static final int REBUILDS_MAX = 2;
 
   private record Follower(int shard, String peerId) {}
 
-  /// @param rebuilds how often the connection was made anew
   private record Tried(int rebuilds, long atNanos) {}
 
   private final RaftServer server;

@@ -12,20 +12,20 @@ import java.util.Set;
 
 /// Keeps further busy shards away from a new process while it is slow with those that it leads.
 ///
-/// It calls their replicas unfit, so each [LeaderBalancer] begins its count again, and the shards
-/// keep their turns. The first shard always comes, because only leading gets that code compiled. A
-/// shard that is idle, stuck or without a leader is never declined.
+/// It reports their replicas as unfit, so each [LeaderBalancer] begins its count again, and the
+/// shards keep their turns. The first shard is always accepted, because only leading gets that code
+/// compiled. A shard that is idle, stuck or without a leader is never declined.
 public final class WarmUpPacer {
-  /// Not in [Timing]: a thread is no quicker in a test.
+  /// The node counts as slow if clients wait longer than this. Tests do not scale it by [Timing].
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofMillis(50);
 
   /// A shard is busy if it applies so many entries between two polls.
   private static final long BUSY_ENTRIES = 5;
 
-  /// One slow poll counts for so many, so that every balancer's next check meets it.
+  /// Shards are declined for so many polls after a slow one, so that every balancer notices.
   private static final int POLLS_DECLINED = 4;
 
-  /// @param lags it has not applied all that was committed at the poll before
+  /// @param lags whether the replica has not applied all that was committed at the poll before
   public record Progress(int shard, long appliedIndex, boolean leads, boolean lags) {}
 
   private final long warmAtNanos;
@@ -37,7 +37,7 @@ public final class WarmUpPacer {
     this.warmAtNanos = nowNanos + timing.warmUp().toNanos();
   }
 
-  /// For one thread.
+  /// Decides anew which busy shards this node declines to lead. Only one thread may call this.
   public void poll(List<Progress> replicas, Duration clientsWait, long nowNanos) {
     if (nowNanos - warmAtNanos >= 0) {
       declined = Set.of();
@@ -58,7 +58,7 @@ public final class WarmUpPacer {
     declined = pollsToDecline > 0 ? busy : Set.of();
   }
 
-  /// Returns what other nodes are told of a replica.
+  /// Returns the replica's report for other nodes, marked as unfit if the shard is declined.
   public ElectionCandidate paced(int shard, ElectionCandidate own) {
     return declined.contains(shard) && !own.hasLostLeader()
         ? new ElectionCandidate(own.peerId(), own.lastTerm(), own.lastIndex(), false, false)

@@ -1,5 +1,5 @@
-/// Who shall lead: elections that prefer a replica which can serve ([ElectionPolicy]), and leaders
-/// that hand over ([LeaderBalancer], [LeadershipWatchdog]).
+/// Leader choice: elections that prefer a replica which can serve ([ElectionPolicy]), and
+/// leadership transfers ([LeaderBalancer], [LeadershipWatchdog]).
 @NullMarked
 package io.ringhold.server.raft.leadership;
 

@@ -17,7 +17,7 @@ public final class AppliedIndex {
     return index;
   }
 
-  /// One thread, rising.
+  /// Publishes a higher index and wakes the waiting threads. Only one thread at a time may call it.
   void advanceTo(long newIndex) {
     index = newIndex;
     // Volatile write before volatile read, and the mirror image in await: one of the two sees the
@@ -33,7 +33,7 @@ public final class AppliedIndex {
     }
   }
 
-  /// @return false when the time is over before `wanted` is applied
+  /// Waits until the index `wanted` is applied. Returns false if the deadline passes first.
   public boolean await(long wanted, Deadline deadline) throws InterruptedException {
     if (index >= wanted) {
       return true;

@@ -9,14 +9,14 @@ import java.util.Deque;
 public final class ApplyRateTracker {
   public static final long NO_LIMIT = 0;
 
-  /// A follower that would need slower writes counts as failed, and slows nobody. Its shard goes on
-  /// without it, as it does when a node is down.
+  /// A follower that would need a lower rate than this counts as failed, and does not slow the
+  /// writers. Its shard goes on without it, as it does when a node is down.
   static final long BYTES_PER_SECOND_MIN = 1 << 20;
 
   /// Writers get this share of the rate at which a follower applies its backlog.
   static final double WRITERS_SHARE = 0.6;
 
-  /// A compaction can stop the applying for seconds, so a shorter measurement says little.
+  /// The shortest measurement that counts, because a compaction can stop the applying for seconds.
   static final Duration MEASURED_MIN = Duration.ofSeconds(4);
 
   static final Duration MEASURED_MAX = Duration.ofSeconds(20);
@@ -28,7 +28,7 @@ public final class ApplyRateTracker {
   /// @param appliedBytes the size of all entries that the follower has applied since it was opened
   /// @param hasBacklog whether its own log has committed entries that it has not applied
   public void sample(long appliedBytes, boolean hasBacklog, long nowNanos) {
-    // The time in which it waits for a leader or for a copy says nothing about its speed.
+    // Time spent waiting for a leader or for a copy says nothing about the follower's speed.
     if (!hasBacklog
         && samples.peekLast() instanceof Sample last
         && last.appliedBytes() == appliedBytes) {
@@ -40,21 +40,20 @@ public final class ApplyRateTracker {
     }
   }
 
-  /// Returns the limit of a follower that is behind.
+  /// Returns the write rate that a lagging follower asks for, in bytes a second, or [#NO_LIMIT].
   public long whileBehind() {
     long limit = writersShare();
     return limit < BYTES_PER_SECOND_MIN ? NO_LIMIT : limit;
   }
 
-  /// Returns the limit of a follower that has kept up so far, from the pressure of its store. The
-  /// limit approaches that rate gradually, because a follower can fall a little behind without
-  /// harm.
+  /// Returns the write rate that a follower asks for while it keeps up, from its store's pressure.
+  /// The limit tightens gradually, because a follower can fall a little behind without harm.
   public long whileCurrent(double pressure) {
     double rate = WriteBackpressure.followerBytesPerSecond(pressure);
     return Double.isInfinite(rate) ? NO_LIMIT : Math.max(Math.round(rate), writersShare());
   }
 
-  /// Returns 0 if the rate is not known yet.
+  /// Returns the writers' share of the measured apply rate, or 0 if that rate is not known yet.
   private long writersShare() {
     long nanos = samples.isEmpty() ? 0 : samples.getLast().atNanos() - samples.getFirst().atNanos();
     if (nanos < MEASURED_MIN.toNanos()) {

@@ -18,7 +18,7 @@ final class BatchDelay {
   /// The entry is proposed early when no command has come for this long.
   private static final long GAP_NANOS_MIN = TimeUnit.MICROSECONDS.toNanos(600);
 
-  /// The weight of the newest commit in the moving average is one in so many.
+  /// The newest sample has a weight of 1/SMOOTHING in the moving averages.
   private static final int SMOOTHING = 8;
 
   private static final double USUAL_SHARE_AWAITED = 0.75;
@@ -29,8 +29,8 @@ final class BatchDelay {
   private double meanExpected;
   private double meanStepShare;
 
-  /// @param expected the commands of the entry, plus those that came while it was under way
-  /// @param stepShare of the entry's commands that belong to transactions across shards
+  /// @param expected the commands of the entry, plus those that came while it was in flight
+  /// @param stepShare the fraction of its commands that belong to transactions across shards
   void applied(int expected, double stepShare, long proposedAtNanos, long nowNanos) {
     meanExpected += (expected - meanExpected) / SMOOTHING;
     meanStepShare += (stepShare - meanStepShare) / SMOOTHING;
@@ -46,8 +46,8 @@ final class BatchDelay {
     return meanStepShare > 0.5;
   }
 
-  /// Returns how long a busy shard can take from one commit to the next, if it has to wait for the
-  /// steps of other shards. Otherwise 0.
+  /// Returns how long a busy shard can take from one commit to the next if most of its commands are
+  /// steps of transactions across shards, and otherwise 0.
   long stepIntervalNanos() {
     return isMostlySteps() && expected > 1 ? 2 * commitNanos : 0;
   }
@@ -56,7 +56,7 @@ final class BatchDelay {
     return commands >= expected;
   }
 
-  /// Returns 0 when the entry is due.
+  /// Returns how much longer the next entry waits for more commands, or 0 when it is due.
   ///
   /// @param firstAtNanos when the oldest of the waiting commands came
   /// @param arrivedAtNanos when the newest of the waiting commands came

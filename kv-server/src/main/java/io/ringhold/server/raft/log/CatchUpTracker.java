@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Tells replicas that are catching up from those that are away or current: their commit index was
 /// far behind, and has risen lately. Only one thread at a time may use it.
 public final class CatchUpTracker {
-  /// A replica takes no entries while it applies a backlog, or while its node restarts.
+  /// A replica whose commit index has not risen for this long is away. A restart can take a while.
   static final Duration AWAY_AFTER = Duration.ofMinutes(1);
 
   /// @param caughtUpAtNanos when the index last rose from far behind, or null

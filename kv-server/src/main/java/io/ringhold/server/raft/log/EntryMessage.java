@@ -27,8 +27,8 @@ final class EntryMessage implements Message {
     return content;
   }
 
-  /// Called right before Ratis appends the entry: from here on it may be committed whatever the
-  /// caller is told.
+  /// Notes that Ratis is about to append the entry. From then on it may be committed, even if the
+  /// proposal reports a failure.
   void markAppended() {
     appended = true;
   }

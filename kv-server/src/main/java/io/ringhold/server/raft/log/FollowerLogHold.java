@@ -5,13 +5,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /// Decides how much log a follower keeps for a checkpoint of its leader that it has not heard of
-/// yet. If the follower is elected, the replica that copies that checkpoint needs the log behind
-/// it. Only one thread at a time may use this class.
+/// yet. If the follower is elected, the replica that copies that checkpoint needs the log after it.
+/// Only one thread at a time may use this class.
 public final class FollowerLogHold {
-  /// The other voters hear of a new checkpoint within this time.
+  /// The time within which the other voters hear of a new checkpoint.
   static final Duration NEWS_TAKES = Duration.ofSeconds(3);
 
-  /// No more than this is kept for a checkpoint that may not even exist.
+  /// The most log that is kept for a checkpoint that may not even exist.
   static final long BYTES_MAX = 32L << 20;
 
   private record Flushed(long index, long atNanos) {}

@@ -28,26 +28,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An idle queue proposes at once; a busy one fills entries of up to [#COMMANDS_PER_ENTRY_MAX]
 /// commands, so one fsync and one round to the followers serve them all. An entry costs the same
-/// processor time whatever it carries: a second one under way would only leave both emptier. For
-/// the same reason the next entry waits a moment for those whose writes were in the last one, as
-/// most of them write again at once ([BatchDelay]).
+/// processor time whatever it carries, so only one is in flight. For the same reason the next entry
+/// waits a moment for the clients of the last one, as most of them write again at once
+/// ([BatchDelay]).
 public final class GroupCommitQueue implements AutoCloseable {
   private static final int COMMANDS_PER_ENTRY_MAX = 256;
   private static final int ENTRY_BYTES_TARGET = 512 * 1024;
   private static final int WAITING_COMMANDS_MAX = 4_096;
   private static final long WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
-  /// How exactly deadlines are kept. A timer for each command would cost as much as its way through
-  /// the queue.
+  /// How often the queue checks for passed deadlines. A timer for each command would cost as much
+  /// as queueing the command.
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// Nobody waits for a transaction's clean-up, so it waits this long for an entry of other
-  /// commands.
+  /// How long a transaction's clean-up, which nobody waits for, waits to share another entry.
   private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// Proposes an entry to the shard's log.
   public interface Proposer {
-    /// What goes wrong is an outcome, the same for each command of the entry.
+    /// Returns an outcome for each command. If the proposal fails, all get the same outcome.
     CompletableFuture<List<Outcome>> propose(LogEntry entry);
   }
 
@@ -61,7 +59,7 @@ public final class GroupCommitQueue implements AutoCloseable {
       return command instanceof Command.Transact(Settle _);
     }
 
-    /// It only waits for some entry, as a snapshot or the read of an expired value does.
+    /// Whether the command writes nothing, and only needs some entry to be committed.
     boolean isEmpty() {
       return command.equals(Command.Write.NOTHING);
     }
@@ -87,17 +85,17 @@ public final class GroupCommitQueue implements AutoCloseable {
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private long queuedBytes;
 
-  /// The queued commands that are no clean-up.
+  /// The number of queued commands, without the clean-ups of transactions.
   private int awaited;
 
-  /// The queued commands that are empty. They add no work to an entry, so they join the next one
-  /// however many others wait. Else a snapshot would need room in all shards at once.
+  /// The number of queued commands that write nothing. They add no work, so they join the next
+  /// entry however full the queue is. Otherwise a snapshot would need room in all shards at once.
   private int empty;
 
   private long firstAwaitedAtNanos;
   private long arrivedAtNanos;
 
-  /// Whether an entry is in the log that was not applied yet, and whose commands it carries.
+  /// Whether a proposed entry has not been applied yet. `underWay` holds its commands.
   private boolean isBusy;
 
   private List<Waiting> underWay = List.of();
@@ -108,15 +106,14 @@ public final class GroupCommitQueue implements AutoCloseable {
   private volatile long stepIntervalNanos;
   private boolean closed;
 
-  /// No entry begins before this.
+  /// The time before which backpressure holds back the next entry.
   private volatile long pausedUntilNanos = System.nanoTime();
 
-  /// The newest one. Until it is answered the queue does not pause, or its lease could end.
+  /// The newest lease renewal. It overrides backpressure until answered, or its lease could end.
   private @Nullable Waiting renewal;
 
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
-  /// @param backpressure the nanoseconds from an entry of so many bytes to the next, see
-  ///   [WriteBackpressure]
+  /// @param backpressure returns the nanoseconds to wait after an entry of a given size in bytes
   public GroupCommitQueue(
       int shard,
       Function<List<Command>, CompletableFuture<List<Outcome>>> log,
@@ -124,12 +121,12 @@ public final class GroupCommitQueue implements AutoCloseable {
     this.shard = shard;
     this.log = log;
     this.backpressure = backpressure;
-    // A virtual thread would wait behind all the writes that wait for it.
+    // A virtual thread would queue behind the threads of all the writes that wait for it.
     Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
   }
 
-  /// Done when the command is applied or surely will not be, or the deadline passes. What depends
-  /// on it runs on a thread of the shard, and must neither block nor submit.
+  /// Queues a command. The result completes when it is applied or refused, or the deadline passes.
+  /// Callbacks on the result run on a thread of the shard, and must neither block nor submit.
   public CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
     Waiting waiting =
         new Waiting(
@@ -144,7 +141,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     return waiting.outcome();
   }
 
-  /// Returns the refusal, if any.
+  /// Adds the command to the queue and returns null, or returns why it is refused.
   private @Nullable Outcome enqueue(Waiting waiting) {
     lock.lock();
     try {
@@ -199,9 +196,9 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Else each write would get its turn just when its client gives up. Only a queue that has
-  /// applied an entry while its first command waited is overloaded: another may have lost its
-  /// majority. Only writes are refused: a lease that is not renewed costs its holder the lock.
+  /// Whether a write is refused because it would get its turn just when its client gives up. That
+  /// needs an entry to have been applied while the oldest command waited: a queue without progress
+  /// may have lost its majority instead. A lease renewal is never refused, or the lease could end.
   private boolean wouldBeLate(Waiting next) {
     Waiting first = queue.peekFirst();
     return first != null
@@ -216,7 +213,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     try {
       for (List<Waiting> group = take(); !group.isEmpty(); group = take()) {
         propose(group);
-        // While the entry is under way, so that no write waits for this call.
+        // This is computed while the entry is in flight, so that no write waits for it.
         long nanos = backpressure.applyAsLong(group.stream().mapToInt(Waiting::bytes).sum());
         pausedUntilNanos = System.nanoTime() + nanos;
       }
@@ -225,7 +222,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// The next group; empty once the queue is closed and nobody waits any more.
+  /// Waits for the commands of the next entry. Returns none once the queue is closed and drained.
   private List<Waiting> take() throws InterruptedException {
     lock.lock();
     try {
@@ -251,7 +248,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     return closed && (!isBusy || underWay.stream().allMatch(waiting -> waiting.outcome().isDone()));
   }
 
-  /// How long to wait for a change before the next entry; 0 when it is time.
+  /// Returns how many nanoseconds to wait before the next entry, or 0 when it is due.
   private long untilNext() {
     if (isBusy) {
       return POLL_NANOS;
@@ -275,7 +272,7 @@ public final class GroupCommitQueue implements AutoCloseable {
         : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
   }
 
-  /// Tells those whose deadline has passed.
+  /// Answers the queued and in-flight commands whose deadline has passed.
   private void endOverdue() {
     if (System.nanoTime() - polledAtNanos < POLL_NANOS) {
       return;
@@ -355,7 +352,7 @@ public final class GroupCommitQueue implements AutoCloseable {
             });
   }
 
-  /// An error that nobody foresaw must not end the queue: all later writes would wait for ever.
+  /// Proposes the commands. An exception fails the result, and does not end the queue's thread.
   private CompletableFuture<List<Outcome>> outcomes(List<Command> commands) {
     try {
       return log.apply(commands);
@@ -399,7 +396,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     return stepIntervalNanos;
   }
 
-  /// Returns when a [#hold] could begin at once.
+  /// Waits until the cool-down after the last pause is over, so that a [#hold] can begin at once.
   public void awaitRest() throws InterruptedException {
     lock.lock();
     try {
@@ -411,8 +408,8 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Proposes nothing until [#release], or until the [ProposalPause] ends by itself. Returns when
-  /// no entry is under way, or it has ended.
+  /// Pauses proposals until [#release], or until the [ProposalPause] ends by itself. Returns when
+  /// no entry is in flight, or when the pause has ended.
   public void hold(Object holder, Duration longest) throws InterruptedException {
     lock.lock();
     try {
@@ -450,7 +447,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     return new Outcome.Refused(Refusal.of(reason, message.formatted(shard)));
   }
 
-  /// What waits is refused; what is under way ends as it ends.
+  /// Refuses the queued commands. An entry that is in flight still gets its outcome.
   @Override
   public void close() {
     List<Waiting> refused;

@@ -54,23 +54,20 @@ public record LogDirectories(Path served, Path parked) {
     DirectoryTrees.force(served);
   }
 
-  /// Whether a parked log has entries. One that has only its votes is the rest of a replica that
-  /// was dropped.
+  /// Whether a parked log has entries. A dropped replica leaves a log with only its term and vote.
   public boolean hasEntries(UUID group) throws IOException {
     return !segments(parkedFiles(group)).isEmpty();
   }
 
-  /// Whether a parked log knows how its replica voted.
+  /// Whether a parked log has the file with its replica's term and vote.
   public boolean hasVotes(UUID group) {
     return Files.exists(parkedFiles(group).resolve(VOTES));
   }
 
-  /// Makes the parked log of a replica whose group begins in the middle: with a state, but without
-  /// entries.
+  /// Creates the parked log of a new group that starts from an existing state, without entries.
   ///
-  /// @param term the last one in which anybody has written to that state: the first leader is
-  ///   elected in a later one
-  /// @param configuration an entry of Ratis' log with the first voters
+  /// @param term the last term that wrote to that state. The first leader is elected in a later one
+  /// @param configuration an encoded Ratis log entry that names the first voters
   public void begin(UUID group, long term, byte[] configuration) throws IOException {
     Path files = parkedFiles(group);
     Files.createDirectories(files);
@@ -81,7 +78,7 @@ public record LogDirectories(Path served, Path parked) {
     DirectoryTrees.force(parked);
   }
 
-  /// No vote yet in this term, and none any more in an earlier one.
+  /// Writes this term without a vote, so that the replica can no longer vote in an earlier term.
   private static void writeVotes(Path file, long term) throws IOException {
     write(file, "term=%d\nvotedFor=\n".formatted(term).getBytes(ISO_8859_1));
   }
@@ -99,11 +96,11 @@ public record LogDirectories(Path served, Path parked) {
     Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /// Cuts what a power cut left torn at the end of a served log before it is opened, and syncs what
-  /// is left.
+  /// Truncates a torn write at the end of a served log and syncs the rest, before the log is
+  /// opened.
   ///
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
-  /// @return the bytes that were cut
+  /// @return the number of bytes that were removed
   /// @throws IOException when entries are gone that had been synced and are not in the tables
   public long mend(UUID group, long durable) throws IOException {
     long synced = synced(group);
@@ -120,29 +117,30 @@ public record LogDirectories(Path served, Path parked) {
     return tail.torn();
   }
 
-  /// A segment is synced before it is closed.
+  /// Repairs the newest segment. A closed segment counts as synced, because it is synced first.
   private static LogTailRepair.Tail mend(Segment newest, long synced) throws IOException {
     boolean closed = newest.last() != Long.MAX_VALUE;
     return LogTailRepair.mend(newest.file(), newest.first(), closed ? newest.last() : synced);
   }
 
-  /// Brings back the voters of a served log if a full disk has cost them, and makes those that a
-  /// snapshot notice has left count as older than all its entries.
+  /// Restores the voters file of a served log if a full disk has emptied it. Voters that came with
+  /// a snapshot notice get an index before all entries of the log.
   ///
-  /// Ratis 3.3.0 stores them under their index in the leader's log, which this one may not have
-  /// reached. An entry before that index makes it forget them and go back to the founders. An entry
-  /// with other voters loses against them after a restart, or at the same index fails the start.
+  /// Ratis 3.3.0 stores such voters under their index in the leader's log, which this log may not
+  /// have reached. An entry before that index would make Ratis go back to the initial voters. An
+  /// entry with other voters would lose against them after a restart, or at the same index fail the
+  /// start.
   ///
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
   public void mendVoters(UUID group, long durable) throws IOException {
     votersFile(group).mend();
-    // Those of an entry that was applied have its term.
+    // Voters from a snapshot notice have term 0. Those from an applied entry have its term.
     if (votersFile(group).read() instanceof LogEntryProto voters
         && voters.getTerm() == 0
         && voters.getIndex() > durable) {
       List<Segment> segments = segments(servedFiles(group));
       long before = segments.isEmpty() ? durable : segments.getFirst().first() - 1;
-      // Ratis takes any index but this one.
+      // Ratis accepts any index except INVALID_LOG_INDEX.
       long index = before == RaftLog.INVALID_LOG_INDEX ? before - 1 : before;
       store(group, voters.toBuilder().setIndex(index).build());
     }
@@ -171,13 +169,13 @@ public record LogDirectories(Path served, Path parked) {
     DirectoryTrees.force(servedFiles(group));
   }
 
-  /// Notes up to where a served log is synced and will never be taken back.
+  /// Records the index up to which a served log is synced and will never be overwritten.
   public void noteSynced(UUID group, long index) throws IOException {
     ChecksummedFile.write(
         servedFiles(group).resolve(SYNCED), List.of(SYNCED_HEADER, "index=" + index));
   }
 
-  /// What was noted of a served log; -1 when nothing was, or nothing that can be read.
+  /// Returns the index that [#noteSynced] last recorded, or -1 if there is no readable record.
   public long synced(UUID group) throws IOException {
     try {
       List<String> lines =
@@ -188,9 +186,8 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Writes all entries of a parked log anew. After an fsync has failed the kernel may show bytes
-  /// that are not on the disk; what can be read is worth something only once it has been synced
-  /// again.
+  /// Rewrites and syncs all segments of a parked log. After a failed fsync, the kernel may return
+  /// bytes that are not on the disk, so the log can be trusted only once it has been written again.
   public void rewriteEntries(UUID group) throws IOException {
     for (Segment segment : segments(parkedFiles(group))) {
       Path copy = segment.file().resolveSibling("rewritten");
@@ -208,22 +205,20 @@ public record LogDirectories(Path served, Path parked) {
         parkedFiles(group), Set.of(VOTES, VotersFile.NAME, VotersFile.COPY, JoinPoint.NAME));
   }
 
-  /// Deletes all of a parked log but its votes: the same disk that joins again must not vote twice.
+  /// Deletes a parked log except its term and vote, so that this disk never votes twice in a term.
   public void discardAllButVotes(UUID group) throws IOException {
     deleteAllBut(parkedFiles(group), Set.of(VOTES));
-    // A group that could not be started may still hold it; the next one needs a lock of its own.
+    // A group that failed to start may still hold this lock file, and the next one needs its own.
     Files.deleteIfExists(parked.resolve(group.toString()).resolve("in_use.lock"));
   }
 
-  /// Makes sure that a served log says in which term its replica has voted last. Ratis 3.3.0 leaves
-  /// an empty file when the disk is full.
+  /// Repairs the term and vote file of a served log, which Ratis 3.3.0 leaves empty on a full disk.
   ///
-  /// Nobody knows then how the replica voted, so its next vote must be in a term that no election
-  /// can have reached: as they take longer than a millisecond, that is the number of those since
-  /// 1970.
+  /// The last vote is then unknown, so the next one must be in a term that no election can have
+  /// reached. An election takes over a millisecond, so the time in ms since 1970 is such a term.
   ///
-  /// @param durableTerm of the last entry in the tables. It may come from an earlier repair, by a
-  ///   clock that was ahead
+  /// @param durableTerm the term of the last entry in the tables. It may come from an earlier
+  ///   repair with a clock that was ahead
   /// @return whether the term had been lost
   public boolean mendVotes(UUID group, long durableTerm) throws IOException {
     Path votes = servedFiles(group).resolve(VOTES);
@@ -269,7 +264,7 @@ public record LogDirectories(Path served, Path parked) {
         .toList();
   }
 
-  /// @param last index of a closed segment's last entry; [Long#MAX_VALUE] while it is written
+  /// @param last the index of a closed segment's last entry; [Long#MAX_VALUE] for the open segment
   private record Segment(Path file, long first, long last) {
     private static final Pattern NAME = Pattern.compile("log_(?:(\\d+)-(\\d+)|inprogress_(\\d+))");
 
@@ -297,7 +292,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Takes a log that is not open back out of Ratis' sight.
+  /// Moves a closed log out of Ratis' storage directory, into the directory of parked logs.
   public void park(UUID group) throws IOException {
     Path log = served.resolve(group.toString());
     if (Files.isDirectory(log)) {
@@ -314,8 +309,8 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Ratis forces no directory; without this a power cut could take a new group's log away from
-  /// under its first votes.
+  /// Syncs the directories of a served log. Ratis syncs none, so a power cut could otherwise lose
+  /// the log of a new group that has already voted.
   public void force(UUID group) throws IOException {
     Path log = served.resolve(group.toString());
     DirectoryTrees.force(log.resolve(FILES));
@@ -323,7 +318,7 @@ public record LogDirectories(Path served, Path parked) {
     DirectoryTrees.force(served);
   }
 
-  /// Bytes of a group's log on disk.
+  /// Returns the size of a served log's files, or 0 if they cannot be listed.
   public long bytes(UUID group) {
     try {
       return DirectoryTrees.children(servedFiles(group)).stream()
@@ -334,7 +329,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Returns 0 for a file that has just been deleted.
+  /// Returns the size of a file, or 0 if it has just been deleted.
   private static long size(Path file) {
     return file.toFile().length();
   }

@@ -2,16 +2,16 @@ package io.ringhold.server.raft.log;
 
 import java.util.function.LongSupplier;
 
-/// What all Raft logs of a node may take of its disk and its heap.
+/// The limits on the disk space and the heap that all Raft logs of a node take together.
 ///
 /// @param spareDiskBytes the free space above the node's reserve. It must not block
 /// @param entries how many entries the logs may hold together
 public record LogLimits(LongSupplier spareDiskBytes, long entries) {
-  /// A replica may keep this much however small its shard or its disk is. A copy has fixed costs,
-  /// and a shard must be able to move away from a full disk.
+  /// The log size that a replica may keep however small its shard or its disk is. A copy has fixed
+  /// costs, and a shard must be able to move away from a full disk.
   public static final long BYTES_MIN = 64L << 20;
 
-  /// Ratis keeps the position and the term of every entry on the heap, whatever its size.
+  /// The heap that Ratis uses for the position and the term of each entry, whatever its size.
   static final long HEAP_BYTES_PER_ENTRY = 320;
 
   private static final int HEAP_SHARE = 8;
@@ -21,10 +21,10 @@ public record LogLimits(LongSupplier spareDiskBytes, long entries) {
     return heapBytes / HEAP_SHARE / HEAP_BYTES_PER_ENTRY;
   }
 
-  /// The logs get half of the space that would be spare without them. The other half is for tables,
-  /// which grow meanwhile.
+  /// Returns the budget of all logs: half of the space that would be spare without them. The other
+  /// half is for tables, which grow meanwhile.
   ///
-  /// @param logBytes what the logs hold now
+  /// @param logBytes the current size of all logs
   public LogBudget budget(long logBytes) {
     return new LogBudget(Math.max(0, spareDiskBytes.getAsLong() + logBytes) / 2, entries);
   }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param durableIndex the last entry whose changes are in this replica's tables
 /// @param peerIndexes the commit index of each other replica, or [#UNKNOWN]
-/// @param holds the indexes from which a replica will go on that copies the shard or catches up.
-///   These are kept whatever a copy would cost, or that replica would have to begin again
+/// @param holds the indexes from which replicas that copy the shard or catch up will continue. The
+///   log is kept from there whatever a copy would cost, or they would have to begin again
 /// @param copyBytes what a copy of the shard would cost
 public record LogRetention(
     LogSizes sizes,
@@ -24,9 +24,9 @@ public record LogRetention(
   /// The index of a replica that this one has not heard of since its start.
   public static final long UNKNOWN = -1;
 
-  /// These entries stay before the last one that all replicas have. Ratis needs one to append the
-  /// next entry to. The others are for a leader that died before its own disk had what its
-  /// followers had committed.
+  /// How many entries are kept before the last one that all replicas have. Ratis needs one to
+  /// append to. The rest are for a leader that died before its own disk had what its followers
+  /// committed.
   public static final long ENTRIES_KEPT_FOR_PEERS = 32;
 
   /// The reason for deleting entries that another replica still needs.
@@ -51,7 +51,7 @@ public record LogRetention(
     long unheld = durableIndex;
     for (long index : holds) {
       if (reaches(firstIndex, index)) {
-        // Ratis appends nothing to a replica whose last entry is the one right before its log.
+        // Ratis appends nothing to a replica whose last entry is right before the leader's log.
         unheld = Math.min(unheld, index - 1);
       }
     }

@@ -14,7 +14,7 @@ public record LogSizes(List<Segment> segments) {
     return bytesAfter(Long.MIN_VALUE);
   }
 
-  /// Returns the end of the newest segment that is closed, or -1.
+  /// Returns the last index of the newest closed segment, or -1.
   public long lastClosedIndex() {
     return segments.stream()
         .mapToLong(Segment::lastIndex)
@@ -23,8 +23,8 @@ public record LogSizes(List<Segment> segments) {
         .orElse(-1);
   }
 
-  /// Returns the end of the oldest segment with which the log has this many bytes, or
-  /// [Long#MAX_VALUE] if it is smaller.
+  /// Returns the last index of the segment at which the sizes, added up from the oldest, reach this
+  /// many bytes. Returns [Long#MAX_VALUE] if the log is smaller.
   public long lastIndexWithin(long bytes) {
     long sum = 0;
     for (Segment segment : segments) {
@@ -44,7 +44,7 @@ public record LogSizes(List<Segment> segments) {
         .sum();
   }
 
-  /// Returns the end of the newest segment that is followed by at least this many bytes, or -1.
+  /// Returns the last index of the newest segment that this many bytes or more follow, or -1.
   public long lastIndexBefore(long bytes) {
     long sum = 0;
     for (Segment segment : segments.reversed()) {

@@ -14,7 +14,7 @@ final class OutcomesMessage implements Message {
     this.outcomes = outcomes;
   }
 
-  /// Only once. Ratis keeps the message for seconds, and transactions answer with values.
+  /// Returns the outcomes and drops them: Ratis keeps a message for seconds, and they can be large.
   List<Outcome> take() {
     List<Outcome> taken = outcomes;
     outcomes = List.of();

@@ -23,8 +23,8 @@ final class ProposalFailures {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    // What decides is not the kind of exception (a deposed leader fails appended entries with
-    // NotLeader) but whether it was appended.
+    // What counts is whether the entry was appended, not the kind of exception: a deposed leader
+    // also fails appended entries with NotLeader.
     if (message.appended()) {
       return new Outcome.Indeterminate(
           "node %s lost the leadership of shard %d while it committed the write (%s); it may still be applied"

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// A pause in which a [GroupCommitQueue] proposes nothing, so that a snapshot can pin all shards at
-/// one moment, or the next leader can catch up. Each pause is short, and is followed by as much
-/// time without one. Times are in nanoseconds.
+/// one moment, or the next leader can catch up. Each pause is short, and is followed by a cool-down
+/// of the same length. Times are in nanoseconds.
 final class ProposalPause {
   /// How long each holder lets the pause last, from its beginning.
   private final Map<Object, Long> holders = new HashMap<>();
@@ -20,18 +20,18 @@ final class ProposalPause {
     until = now;
   }
 
-  /// 0 while the queue may propose.
+  /// Returns the time until the pause ends, or 0 if the queue may propose.
   long left(long now) {
     return Math.max(0, until - now);
   }
 
-  /// How long a new holder has to wait.
+  /// Returns the remaining cool-down that a new holder must wait for, or 0 during a pause.
   long rest(long now) {
     return left(now) > 0 ? 0 : Math.max(0, until + (until - since) - now);
   }
 
-  /// Begins one, or joins the running one. `longest` counts from its beginning, so that a stream of
-  /// holders cannot prolong it.
+  /// Begins a pause, or joins the running one. `longest` counts from the beginning of the pause, so
+  /// that a stream of holders cannot prolong it.
   void join(Object holder, Duration longest, long now) {
     if (left(now) == 0) {
       holders.clear();
@@ -42,7 +42,7 @@ final class ProposalPause {
     holders.put(holder, longest.toNanos());
   }
 
-  /// Lowers what one holder has asked for. The pause still lasts as long as another one asks.
+  /// Lowers one holder's limit. The pause still lasts as long as any other holder asks.
   void shorten(Object holder, Duration longest, long now) {
     if (left(now) > 0 && holders.replace(holder, longest.toNanos()) != null) {
       fitToHolders(now);

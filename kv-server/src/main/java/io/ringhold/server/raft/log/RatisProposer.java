@@ -31,7 +31,7 @@ public final class RatisProposer implements GroupCommitQueue.Proposer {
     this.handoverStall = handoverStall;
   }
 
-  /// Before this, and after [#closed], every entry is refused.
+  /// Starts proposing to this group. Before this call and after [#closed], entries are refused.
   public void opened(RaftServer.Division group) {
     division = group;
   }

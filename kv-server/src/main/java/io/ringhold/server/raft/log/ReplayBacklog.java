@@ -5,14 +5,14 @@ package io.ringhold.server.raft.log;
 final class ReplayBacklog {
   private static final long BYTES_MAX = 24L * 1024 * 1024;
 
-  /// Small writes take minutes to reach [#BYTES_MAX], and a new JVM takes many seconds to apply
-  /// that many.
+  /// The flush limit for a slow stream of small writes. They take minutes to reach [#BYTES_MAX],
+  /// and a new JVM would take many seconds to replay that many.
   private static final Limit TRICKLE = new Limit(1_000, 30_000);
 
-  /// Batches of tiny writes pile up too much in 30 s.
+  /// The flush limit for large batches of tiny writes, of which too many would build up in 30 s.
   private static final Limit FLOOD = new Limit(10_000, 5_000);
 
-  /// A limit needs both its writes and its span, or a busy or a quiet shard would make tiny tables.
+  /// A flush is due when both the count and the time span are reached, so that tables are not tiny.
   private record Limit(long writes, long spanMs) {}
 
   private long bytes;
@@ -20,8 +20,8 @@ final class ReplayBacklog {
   private long firstAtMs;
   private long lastAtMs;
 
-  /// @param entryWrites at least 1. One entry can carry thousands
-  /// @param atMs the shard's time
+  /// @param entryWrites the number of writes in the entry, from one to thousands
+  /// @param atMs the shard's time at the entry
   void add(long entryBytes, long entryWrites, long atMs) {
     firstAtMs = writes == 0 ? atMs : firstAtMs;
     lastAtMs = atMs;

@@ -51,11 +51,11 @@ public final class ShardStateMachine extends BaseStateMachine
     implements Appenders.Owner, Transport.Closing {
   private static final Logger LOG = System.getLogger(ShardStateMachine.class.getName());
 
-  /// Deletes take little memory, so on a quiet shard they would wait for ever for the flush that
-  /// frees the disk.
+  /// A flush is due once this much was deleted. Deletes take little memory, so on a quiet shard
+  /// they would otherwise wait for ever for the flush that frees the disk.
   private static final long DELETED_BYTES_MAX = 1024 * 1024;
 
-  /// To a client that waits for it, it is unknown whether the others have applied its write.
+  /// The reply for an entry that this replica skips. Its clients learn that the outcome is unknown.
   private static final Message WITHOUT_OUTCOME = Message.EMPTY;
 
   private final Shard store;
@@ -68,7 +68,7 @@ public final class ShardStateMachine extends BaseStateMachine
   private final Runnable onInstall;
   private final LogDirectories logs;
 
-  /// Makes one writer of the store out of the thread that applies and callers of [#publishAside].
+  /// Keeps the applying thread and callers of [#publishAside] from writing to the store at once.
   private final ReentrantLock writing = new ReentrantLock();
 
   private volatile @Nullable SnapshotInfo published;
@@ -84,29 +84,29 @@ public final class ShardStateMachine extends BaseStateMachine
   private final Appenders appenders = new Appenders();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  /// Whether an entry could not be applied. Then the replica is closed, and skips all that follow.
-  /// Nothing may be thrown at Ratis 3.3.0: it would never end a group that is closing already.
+  /// Whether an entry could not be applied. The replica then closes and skips all later entries. It
+  /// must not throw: Ratis 3.3.0 would never finish closing a group that is closing already.
   private boolean failed;
 
   private volatile @Nullable Halt halt;
 
-  /// The replica has come to an entry that installs tables. It skips that one and all that follow,
-  /// and must be opened again on the new state.
+  /// Where a replica has stopped at a log entry that installs a restore's tables. It skips that
+  /// entry and all later ones, and must be opened again on the new state.
   ///
-  /// @param version names the upload
+  /// @param version identifies the upload
   public record Halt(long version, LogPosition position, Bytes attachment) {}
 
-  /// Told that the leader thinks that this replica has not reached the beginning of its log.
+  /// Is called when the leader reports that its log begins after this replica's last known entry.
   public interface CatchUpHandler {
-    /// @param answer null when there is nothing to install. Never a position: Ratis would write its
-    ///   log on from there, though that may reach further
+    /// @param answer is completed with null when there is nothing to install. It never gets a
+    ///   position, because Ratis would continue the log from there, although the log may be longer
     void catchUp(String leader, long firstIndex, CompletableFuture<TermIndex> answer);
   }
 
-  /// Makes the replica of the new shard when this one is split.
+  /// Creates this node's replica of the new shard when this shard is split.
   public interface SplitHandler {
-    /// @param term in which the split was written
-    /// @param attachment of the store, from which the new shard begins
+    /// @param term the Raft term in which the split was logged
+    /// @param attachment the encoded shard metadata from which the new shard begins
     void make(Command.Split split, long term, Shard store, Bytes attachment) throws IOException;
   }
 
@@ -197,7 +197,7 @@ public final class ShardStateMachine extends BaseStateMachine
       // A command that changes nothing takes no version, but is replayed, too.
       long writes = Math.max(entry.commands().size(), store.lastSequence() - versionBefore);
       backlog.add(logEntry.getSerializedSize(), writes, store.applied().timestampMs());
-      // Only after a flush may merges leave out what a split has given away.
+      // Compactions may drop the keys that a split gave away only after a flush.
       if (isDivided || isFlushDue()) {
         rotate();
       }
@@ -230,7 +230,7 @@ public final class ShardStateMachine extends BaseStateMachine
     var position =
         new LogPosition(entry.getTerm(), entry.getIndex(), store.applied().timestampMs());
     halt = new Halt(install.version(), position, machine.attachment());
-    // Else they would hear it from the next leader, and need another election.
+    // Otherwise followers would learn of this commit only from the next leader, after an election.
     appenders.tell(entry.getIndex());
     onInstall.run();
   }
@@ -243,7 +243,7 @@ public final class ShardStateMachine extends BaseStateMachine
     return failed || halt != null;
   }
 
-  /// When the last entry with commands was applied, or else this replica opened.
+  /// Returns when the last entry with commands was applied, or else when this replica opened.
   public long appliedAtNanos() {
     return appliedAtNanos;
   }
@@ -283,9 +283,7 @@ public final class ShardStateMachine extends BaseStateMachine
     flushedDeletedBytes = machine.deletedBytes();
   }
 
-  /// Makes the next [#takeSnapshot] begin a flush if much was deleted since the last one.
-  ///
-  /// @return whether it will
+  /// Makes the next [#takeSnapshot] flush if much was deleted lately, and returns whether it will.
   public boolean requestFlushOfDeletes() {
     boolean isDue = machine.deletedBytes() - flushedDeletedBytes >= DELETED_BYTES_MAX;
     rotationRequested = isDue;
@@ -327,8 +325,8 @@ public final class ShardStateMachine extends BaseStateMachine
     appenders.stopForRemovedVoters();
   }
 
-  /// A new leader has voted for itself. That must last before its first entry is in the log, for
-  /// the reason that `RaftCallFilter` gives.
+  /// Makes a new leader's vote for itself durable. This must happen before its first entry is in
+  /// the log, or after a power cut it could vote twice in one term.
   private void keepOwnVote() {
     try {
       logs.force(getGroupId().getUuid());
@@ -355,9 +353,8 @@ public final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Called after a flush, by way of Ratis' snapshot request, to publish what is durable. It
-  /// returns no index, because Ratis would truncate the log there; [#truncateLog] does that
-  /// instead.
+  /// Tells Ratis how far the flushed tables reach. It returns no index, because Ratis would
+  /// truncate the log there; [#truncateLog] does that instead.
   @Override
   public long takeSnapshot() {
     writing.lock();
@@ -373,7 +370,7 @@ public final class ShardStateMachine extends BaseStateMachine
     return RaftLog.INVALID_LOG_INDEX;
   }
 
-  /// Returns the last log index of which Ratis knows that it is in the tables, or -1.
+  /// Returns the last log index that Ratis knows to be in the flushed tables, or -1.
   public long publishedIndex() {
     return published instanceof SnapshotInfo state ? state.getIndex() : RaftLog.INVALID_LOG_INDEX;
   }
@@ -394,10 +391,10 @@ public final class ShardStateMachine extends BaseStateMachine
     truncatedIndex = index;
   }
 
-  /// For a replica that waits for its vote: Ratis 3.3.0 takes no snapshot of it. A leader whose log
-  /// begins behind the tables would offer it a state for ever, though it has applied enough.
-  ///
-  /// Does nothing while an entry is applied, which may wait for room; the leader asks again.
+  /// Does the work of [#takeSnapshot] for a replica that is not a voter yet, of which Ratis 3.3.0
+  /// takes no snapshot. A leader whose log begins after the replica's tables would otherwise offer
+  /// it a snapshot for ever, although it has applied enough. The call does nothing while an entry
+  /// is being applied, which may wait for disk space; the leader asks again.
   public void publishAside(RaftLog log) {
     if (writing.tryLock()) {
       try {
@@ -425,14 +422,14 @@ public final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Before the log loses the entry that names them. Ratis 3.3.0 stores them too, but goes on when
-  /// that fails, and a full disk leaves its file empty. The next start would go back to old voters.
+  /// Stores the voters before the log loses the entry that names them. Ratis 3.3.0 stores them too,
+  /// but ignores a failure, so after a full disk the next start would go back to old voters.
   public synchronized void keepVoters(RaftConfiguration voters) throws IOException {
     logs.keepVoters(getGroupId().getUuid(), voters);
   }
 
-  /// What does not fit stays in the log, and is flushed when there is room. Thrown at Ratis, it
-  /// would close the group.
+  /// Flushes the store, unless the disk is full: the entries then stay in the log until there is
+  /// room. The error is caught because Ratis would close the group.
   private void flushIfThereIsRoom() {
     try {
       store.flush(machine.attachment());
@@ -450,7 +447,7 @@ public final class ShardStateMachine extends BaseStateMachine
             : new DurableState(TermIndex.valueOf(durable.term(), durable.index()));
   }
 
-  /// Also asked of healthy replicas, after the leader has lost sight of them.
+  /// Starts a catch-up. A leader also sends this to a healthy replica after it has lost contact.
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {
@@ -477,8 +474,8 @@ public final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// The base class never completes it for a replica that is behind; nothing here reads through
-  /// Ratis.
+  /// Always fails, because no read goes through Ratis. The base class would never complete the
+  /// result on a replica that is behind.
   @Override
   public CompletableFuture<Message> queryStale(Message request, long minIndex) {
     return CompletableFuture.failedFuture(
@@ -490,19 +487,19 @@ public final class ShardStateMachine extends BaseStateMachine
     return queryStale(request, 0);
   }
 
-  /// A store that could not be read once must not lead: the other replicas hold the same, readable.
+  /// Fails the replica after a read error of its store, so that a replica with intact data leads.
   public void unreadable(StorageException cause) {
     if (!(cause instanceof StorageException.Closed)) {
       onFailure.accept(cause);
     }
   }
 
-  /// An I/O error of the log is final: a replica that went on would vote and confirm with entries
-  /// that its disk does not have.
+  /// Fails the replica after an I/O error of its log. If it went on, it would vote and acknowledge
+  /// with entries that its disk does not have.
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
     onFailure.accept(cause);
-    // The writer of a leader's log goes on to close that log, and would wait 3 s for its own end.
+    // A leader's log writer closes the log next, and would wait 3 s for its own thread to end.
     if (failedEntry != null && Thread.currentThread().getName().contains("RaftLogWorker")) {
       Thread.currentThread().interrupt();
     }

@@ -39,7 +39,7 @@ public final class StateDigests {
             }
           });
 
-  /// Hashes in the background; the snapshot holds the moment still and is closed here.
+  /// Hashes the snapshot on a background thread, and then closes it.
   void compute(
       long index,
       Snapshot snapshot,
@@ -62,7 +62,7 @@ public final class StateDigests {
         });
   }
 
-  /// The digest at a mark, if this replica has applied it since it started and still keeps it.
+  /// Waits for the digest at a marked index. Returns null if it is not kept, has failed or is late.
   public @Nullable Digest await(long index, Deadline deadline) throws InterruptedException {
     CompletableFuture<Digest> digest = byIndex.get(index);
     try {
@@ -76,11 +76,11 @@ public final class StateDigests {
     // Numbers go in as bytes: a hasher would put them with the lowest byte first.
     Hasher sha256 = Hashing.sha256().newHasher();
     long entries = 0;
-    // What has expired some replicas have dropped already.
+    // Expired values are left out, because some replicas have dropped them already.
     long nowMs = snapshot.position().timestampMs();
     try (Cursor cursor = snapshot.scan(StorageKeys.DATA, Direction.FORWARD, nowMs)) {
       while (cursor.next()) {
-        // What belongs to another shard since this one was split, some have dropped already, too.
+        // Keys that a split gave away are left out too, for the same reason.
         if (!StorageKeys.isIn(arc, cursor.key())) {
           continue;
         }

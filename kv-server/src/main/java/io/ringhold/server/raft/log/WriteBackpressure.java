@@ -7,23 +7,23 @@ import java.time.Duration;
 public final class WriteBackpressure {
   private static final double FROM_PRESSURE = 0.5;
 
-  /// Half way from there to refusal. The rate falls without a step, so it settles where compactions
-  /// keep up, on fast disks and on slow ones.
+  /// The write rate at a pressure of 0.75, half way from [#FROM_PRESSURE] to refusal. The rate
+  /// falls smoothly, so it settles where compactions keep up, on fast disks and on slow ones.
   private static final double HALF_WAY_BYTES_PER_SECOND = 16 << 20;
 
-  /// Far below the timeouts of clients. Where that is not slow enough, writes are refused.
+  /// The longest delay, far below client timeouts. If that is not slow enough, writes are refused.
   private static final long NANOS_MAX = Duration.ofMillis(100).toNanos();
 
-  /// The pressure of a follower counts a little less than the leader's own. Otherwise the writers
-  /// would always follow the worst of several replicas that are equally fast.
+  /// What is subtracted from a follower's pressure. Otherwise the writers would always be held to
+  /// the slowest of several replicas that are about equally fast.
   private static final double FOLLOWER_ALLOWANCE = 0.1;
 
-  /// A pause is not interrupted, so a replica that closes or is elected may wait for this time.
+  /// A follower's longest pause between entries. A close or an election does not interrupt it.
   private static final long FOLLOWER_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
   private WriteBackpressure() {}
 
-  /// @param pressure of the store, from 0 to 1
+  /// Returns the leader's delay after an entry of this size, at a store pressure from 0 to 1.
   public static long nanos(double pressure, int entryBytes) {
     return Math.min(NANOS_MAX, (long) (entryBytes * 1e9 / bytesPerSecond(pressure)));
   }

@@ -6,14 +6,14 @@ import java.time.Duration;
 ///
 /// @param reason completes the sentence "The writes of the shard are slowed, because ..."
 public record WriteLimit(double bytesPerSecond, double entriesPerSecond, String reason) {
-  /// A shard never stands still for another replica. Where this is not slow enough, the log is
-  /// truncated when its budget is spent.
+  /// The longest pause between two entries, so that a shard never stops for another replica. If
+  /// that is not slow enough, the log is truncated when its budget is spent.
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
-  /// After its last byte a copy still has to be installed, and the replica has to be opened.
+  /// The time allowed after a copy's last byte for installing it and opening the replica.
   private static final Duration INSTALLATION = Duration.ofSeconds(10);
 
-  /// The rest of the budget covers errors in the estimate of a copy's end.
+  /// The share of the log budget to plan with. The rest covers a wrong estimate of a copy's end.
   private static final double PLANNED_SHARE = 0.8;
 
   /// Returns the rate at which the log reaches its budget no sooner than a copy ends.
@@ -38,7 +38,7 @@ public record WriteLimit(double bytesPerSecond, double entriesPerSecond, String 
             .formatted(node, bytesPerSecond >> 20));
   }
 
-  /// Returns the time from an entry of this size to the next one.
+  /// Returns how long the leader must wait after an entry of this size to stay within the limit.
   long pauseNanos(int entryBytes) {
     double seconds = Math.max(Math.max(1, entryBytes) / bytesPerSecond, 1 / entriesPerSecond);
     return Math.min(PAUSE_MAX.toNanos(), (long) (seconds * 1e9));

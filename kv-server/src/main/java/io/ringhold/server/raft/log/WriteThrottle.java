@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
 /// Applies the [WriteLimit]s of a shard to its log entries, and knows whether one of them is what
 /// keeps the writers from going faster.
 public final class WriteThrottle {
-  /// Limits that nobody renews end by themselves, so that a hanging thread slows no writer for
-  /// ever.
+  /// Limits expire after this time unless renewed, so a hung thread cannot slow writers for ever.
   static final Duration LIMITS_LAST = Duration.ofSeconds(5);
 
-  /// A limit that writers do not reach also yields pauses, but these end before the next entry
-  /// comes. So it slows them only if its pauses fill most of the time.
+  /// A limit counts as slowing the writers only if its pauses fill this share of the time. A limit
+  /// that they do not reach also yields pauses, but those end before the next entry comes.
   private static final double SLOWS_FROM_SHARE = 0.7;
 
   private final LongSupplier nanos;
@@ -36,7 +35,7 @@ public final class WriteThrottle {
     pausedNanos = 0;
   }
 
-  /// Returns the time from an entry of this size to the next one.
+  /// Returns how long to wait after an entry of this size, under the strictest current limit.
   public synchronized long pauseNanos(int entryBytes) {
     if (limits.isEmpty() || nanos.getAsLong() - setAtNanos > LIMITS_LAST.toNanos()) {
       return 0;

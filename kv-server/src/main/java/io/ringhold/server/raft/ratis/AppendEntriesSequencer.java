@@ -22,7 +22,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// - It votes for a candidate that lacks the entries, and then confirms them to the old leader.
 /// - It lets a new leader build on an entry that they will replace, and lets a heartbeat commit
 ///   such an entry.
-/// - Of a request that begins like one of them and reaches further it writes nothing, and then
+/// - It writes nothing of a request that begins like a pending one and reaches further, and then
 ///   confirms all of it.
 ///
 /// Another of its defects is kept out here. It counts a request that names no previous entry as one
@@ -44,22 +44,22 @@ final class AppendEntriesSequencer {
   private final Log log;
   private final Duration timeout;
 
-  /// Of the leader whose entries were the last to come.
+  /// The term of the leader whose entries arrived last.
   private long term;
 
   /// The last index that is being written.
   private long last;
 
-  /// Done when nothing is being written.
+  /// Completes when no entry is being written.
   private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
 
-  /// Done when no request waits.
+  /// Completes when all waiting requests have been passed to Ratis.
   private CompletableFuture<?> handedOver = written;
 
   private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosed;
 
-  /// @param timeout how long a part of an election waits for the disk
+  /// @param timeout how long a vote, an election or a snapshot notice waits for pending writes
   AppendEntriesSequencer(Log log, Duration timeout) {
     this.log = log;
     this.timeout = timeout;
@@ -84,12 +84,12 @@ final class AppendEntriesSequencer {
     handedOver = turn;
     CompletableFuture<AppendEntriesReplyProto> reply = turn.thenCompose(Function.identity());
     written = CompletableFuture.allOf(written, reply).exceptionally(_ -> null);
-    // Not sooner, or the heartbeat that commits these entries could still find them being written.
+    // The reply waits, or the heartbeat that commits these entries could find them being written.
     return written.thenCompose(_ -> reply);
   }
 
-  /// Votes, stands for election or takes a snapshot notice when all entries that have come are in
-  /// the log. Later ones wait.
+  /// Runs a vote, an election or a snapshot notice once all entries that have arrived are in the
+  /// log. Later entries wait until it ends.
   Object between(Election election) throws IOException {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<?> before;
@@ -118,7 +118,7 @@ final class AppendEntriesSequencer {
     return new IOException("the replica was closed before it had written the entries");
   }
 
-  /// The request, without the right to commit anything behind this index.
+  /// Returns the request with its commit index capped at `index`.
   private static AppendEntriesRequestProto upTo(long index, AppendEntriesRequestProto request) {
     return request.toBuilder().setLeaderCommit(Math.min(index, request.getLeaderCommit())).build();
   }
@@ -140,9 +140,9 @@ final class AppendEntriesSequencer {
     }
   }
 
-  /// Ratis refuses a heartbeat whose previous entry was cut from the log, and asks for even older
-  /// entries. Committed entries always match the leader's, so this asks for the first one after
-  /// them.
+  /// Makes a mismatch reply ask for the first uncommitted entry, as committed ones always match.
+  /// Ratis refuses a heartbeat whose previous entry was truncated, and would ask for even older
+  /// ones.
   private static AppendEntriesReplyProto skippingCommitted(AppendEntriesReplyProto reply) {
     return reply.getResult() == AppendResult.INCONSISTENCY
             && reply.getNextIndex() <= reply.getFollowerCommit()

@@ -27,28 +27,29 @@ import org.jspecify.annotations.Nullable;
 
 /// The Ratis log appender that replicates to one follower, extended to resend unconfirmed entries.
 ///
-/// When a connection breaks, Ratis 3.3.0 takes what was under way for sent. A follower that has got
-/// it, but whose answer was lost, confirms it with the next entry only. A new leader takes no
+/// When a connection breaks, Ratis 3.3.0 treats the entries in flight as sent. A follower that got
+/// them, but whose answer was lost, confirms them with the next entry only. A new leader takes no
 /// writes before its first entry is confirmed: so no next one would ever come, and the shard would
 /// stand still although all its replicas are in touch.
 public final class Appender extends GrpcLogAppender {
-  /// An answer that has just come is counted a moment later.
+  /// Unconfirmed entries are resent after this long without a pending request. The delay allows for
+  /// an answer that has arrived and is not counted yet.
   private static final long LOST_AFTER_NANOS = Duration.ofMillis(500).toNanos();
 
-  /// After this time a newer rate is known, which may be higher.
+  /// The longest pause between two catch-up requests. By then a newer rate is known.
   private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
-  /// Ratis wakes no appender when another follower has answered.
+  /// How often held-back entries are rechecked. Ratis wakes no appender for another's answer.
   private static final long HELD_BACK_POLL_MS = 5;
 
-  /// Entries stop gathering for a follower when nothing was committed for so long.
+  /// The shortest time without a commit after which entries stop being batched for a follower.
   private static final long STALL_NANOS_MIN = Duration.ofMillis(5).toNanos();
 
-  /// For this long after a read at any follower, nothing gathers. It is short, because the Java
-  /// client tries a follower a few times a second even if it reads from the leader.
+  /// How long after a follower read entries are sent without batching. It is short, because the
+  /// Java client tries a follower a few times a second even if it reads from the leader.
   private static final long READING_NANOS = Duration.ofMillis(50).toNanos();
 
-  /// The first entry of a new leader ends a change of the voters, though that may not be committed.
+  /// The voters at the election. A new leader's first entry ends a change, even an uncommitted one.
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
   private final WakeupSignal wakeup = new WakeupSignal();
@@ -77,9 +78,9 @@ public final class Appender extends GrpcLogAppender {
     return wakeup;
   }
 
-  /// Ratis 3.3.0 does not replace an appender that has failed if its follower joins, or its leader
-  /// is not ready. Otherwise it takes the follower for one that joins, and does not count what that
-  /// confirms. Only a new term mends that.
+  /// Runs the appender and records a failure, so that the leader steps down. Ratis 3.3.0 does not
+  /// replace a failed appender if its follower is joining or its leader is not ready. Otherwise it
+  /// treats the follower as joining, and ignores its confirmations. Only a new term repairs that.
   @Override
   public void run() throws IOException {
     long term = getServer().getInfo().getCurrentTerm();
@@ -93,12 +94,12 @@ public final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Ratis calls this five times for each entry. Only one of the calls has something to send.
+  /// Wakes the appender only if it has work. Ratis calls this five times for each entry.
   @Override
   public void notifyLogAppender() {
     if (isJoining() && isSilent()) {
-      // Makes Ratis look whether to give the follower up. By itself 3.3.0 does that only when the
-      // shard is idle, and meanwhile refuses handovers and other changes of the voters.
+      // This makes Ratis check whether to give the follower up. By itself 3.3.0 checks only when
+      // the shard is idle, and meanwhile refuses handovers and other changes of the voters.
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
     if (getHeartbeatWaitTimeMs() <= 0 || isJoining() || needsEntriesNow()) {
@@ -163,9 +164,9 @@ public final class Appender extends GrpcLogAppender {
         getFollower().getMatchIndex(), getFollower().getLastRpcResponseTime());
   }
 
-  /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.
-  /// Ratis would say it with the next entry or heartbeat, up to half a second later. Entries then
-  /// do not gather for a while.
+  /// Sends the commit index to a follower that lacks it, because reads wait for it there. Ratis
+  /// would send it with the next entry or heartbeat, up to half a second later. Batching of entries
+  /// for this follower then pauses for a while.
   void tell(long committed) {
     readAtNanos = System.nanoTime();
     if (getFollower().getCommitIndex() < committed) {
@@ -210,10 +211,10 @@ public final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// A follower whose state ends right before this leader's log needs no snapshot. That is so for a
-  /// replica that comes late to a shard that was split off. Ratis 3.3.0 would offer it one for
-  /// ever, although it answers that it has what it needs. That answer counts once, since the
-  /// follower may have gone on by the next time.
+  /// Whether to offer the follower a snapshot. It needs none if its state ends right before this
+  /// leader's log, as when it comes late to a shard that was split off. Ratis 3.3.0 would offer one
+  /// for ever, although the follower answers that it needs none. That answer counts only once,
+  /// because the follower may have advanced by the next time.
   @Override
   public boolean shouldInstallSnapshot(boolean hasSnapshot) {
     FollowerInfo follower = getFollower();
@@ -226,8 +227,9 @@ public final class Appender extends GrpcLogAppender {
     return hasOfferedSnapshot;
   }
 
-  /// Ratis 3.3.0 counts each mismatch as an error. From ten errors on it sleeps a second after
-  /// each, and any outage causes that many. [LogProbeState] would then go back one entry a second.
+  /// Resets Ratis' error count while the search for a common entry advances. Ratis 3.3.0 counts
+  /// each mismatch as an error. From ten errors on, which any outage causes, it sleeps a second
+  /// after each, so the search would go back only one entry a second.
   @Override
   protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
     if (probe.noteMismatch(replyNextIndex, getFollower().getMatchIndex())) {
@@ -236,9 +238,9 @@ public final class Appender extends GrpcLogAppender {
     return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
   }
 
-  /// Entries wait for the answer to a probe, because their refusals would restart the search. A
-  /// follower that catches up also gets one request at a time: each has megabytes, and more of them
-  /// would only take heap, and bandwidth from the other followers.
+  /// Whether entries must be held back. They wait for the answer to a probe, because their refusals
+  /// would restart the search. A follower that catches up gets one request at a time: each has
+  /// megabytes, and more would only take heap, and bandwidth from the other followers.
   private boolean mustWait() {
     boolean oneAtATime = isCatchingUp || probe.isActive(getFollower().getMatchIndex());
     return (oneAtATime && hasPendingDataRequests())
@@ -255,7 +257,7 @@ public final class Appender extends GrpcLogAppender {
     return !mustWait() && super.hasAppendEntries();
   }
 
-  /// Null when there is nothing to send now; see [JointConsensusOrder].
+  /// Builds the next request, or returns null if nothing may be sent; see [JointConsensusOrder].
   @Override
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
@@ -297,7 +299,8 @@ public final class Appender extends GrpcLogAppender {
             .build();
   }
 
-  /// The entry that ends a change to one voter must not overtake the leader's disk either.
+  /// Whether [JointConsensusOrder] limits what this follower is sent. It also does for a follower
+  /// that leaves a single voter behind, as that last entry must not overtake the leader's disk.
   private boolean isOrdered(RaftConfiguration conf) {
     return RaftVoters.isJoint(conf)
         || (conf.getPeer(getFollowerId()) == null
@@ -350,7 +353,7 @@ public final class Appender extends GrpcLogAppender {
     return getLeaderState().isFollowerBootstrapping(getFollower());
   }
 
-  /// Asked by the loop that sends, at least with each heartbeat.
+  /// Also schedules lost entries to be resent. The send loop calls it at least once per heartbeat.
   @Override
   public boolean shouldSendAppendEntries() {
     long now = System.nanoTime();

@@ -11,12 +11,13 @@ import org.apache.ratis.server.RaftServer;
 
 /// The registry of a leader's log appenders: one [Appender] for each follower.
 public final class Appenders {
-  /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
+  /// Gives access to a group's appenders. The state machine implements it, because that is the only
+  /// object of ours that Ratis keeps with a group.
   public interface Owner {
     Appenders appenders();
   }
 
-  /// Limits that nobody renews end by themselves, because the shard may need the follower to
+  /// Rate limits expire after this time unless renewed, as the shard may need the follower to
   /// commit.
   private static final Duration LIMITS_LAST = Duration.ofSeconds(5);
 
@@ -87,7 +88,7 @@ public final class Appenders {
     termOfFailure.accumulateAndGet(term, Math::max);
   }
 
-  /// The last one in which this replica led and could not send its log to a follower, or -1.
+  /// Returns the last term in which this replica led and failed to replicate to a follower, or -1.
   public long termOfFailure() {
     return termOfFailure.get();
   }

@@ -30,8 +30,8 @@ public final class ApplyStopper {
 
   private ApplyStopper() {}
 
-  /// Does not block. A replica that is nearly current still applies what is committed, because
-  /// clients may wait for that.
+  /// Stops the applying of a backlog, without blocking. A replica that is nearly current still
+  /// applies what is committed, because clients may wait for that.
   @SuppressWarnings("unchecked") // Ratis declares the field with this type.
   public static void stopIfBehind(RaftServer.Division replica) {
     long applied = replica.getInfo().getLastAppliedIndex();

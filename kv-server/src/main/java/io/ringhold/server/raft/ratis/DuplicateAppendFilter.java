@@ -12,13 +12,14 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// Intercepts appends of entries that a follower already has. A leader resends them after a lost
 /// response, or when the response to an InstallSnapshot has named the end of the follower's tables.
 ///
-/// Ratis 3.3.0 then forgets the changes of voters behind them, although these stay in the log. With
+/// Ratis 3.3.0 then forgets the changes of voters after them, although these stay in the log. With
 /// its whole log and the old voters, the replica could win an election and undo a move. So Ratis
 /// gets a heartbeat in their place, which checks the leader and commits as much.
 final class DuplicateAppendFilter {
   private DuplicateAppendFilter() {}
 
-  /// Only entries before those of the request may be being written.
+  /// Passes an append to Ratis, as a heartbeat if it would undo a change of the voters. The caller
+  /// ensures that only entries before those of the request are still being written.
   static CompletableFuture<AppendEntriesReplyProto> append(
       RaftServer.Division replica, AppendEntriesRequestProto request) throws IOException {
     RaftServer server = replica.getRaftServer();

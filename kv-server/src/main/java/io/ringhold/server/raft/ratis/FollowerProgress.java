@@ -8,7 +8,7 @@ import org.apache.ratis.util.Timestamp;
 record FollowerProgress(long confirmed, Timestamp answeredAt) {
   /// Whether the leader has a majority with the followers that are ahead of this one.
   ///
-  /// @param voters how many the shard has, the leader too
+  /// @param voters the number of the shard's voters, including the leader
   boolean isSpare(List<FollowerProgress> others, int voters) {
     int ahead = 1;
     for (FollowerProgress other : others) {

@@ -18,7 +18,7 @@ public final class HandoverStallTracker {
 
   public synchronized void refused() {
     long now = System.nanoTime();
-    // Those that are further apart may be of two handovers.
+    // Refusals that are further apart may belong to two different handovers.
     if (!any || now - lastNanos > handover.toNanos()) {
       firstNanos = now;
     }
@@ -26,12 +26,12 @@ public final class HandoverStallTracker {
     lastNanos = now;
   }
 
-  /// A write has met with something else, or what was wrong has been dealt with.
+  /// Ends the measurement, because a write had another outcome or the stall was dealt with.
   public synchronized void end() {
     any = false;
   }
 
-  /// From the first one to the last.
+  /// Returns the time from the first refused write to the last, or zero if there is no stall.
   public synchronized Duration lasted() {
     return any ? Duration.ofNanos(lastNanos - firstNanos) : Duration.ZERO;
   }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores and enforces the log position that a newly added replica must reach before it may vote.
 ///
-/// A replica can miss the entry that makes it a voter, while those who have that entry need its
-/// vote. Raft lets it vote, but Ratis 3.3.0 waits for a leader, who then never comes.
+/// A replica can miss the entry that makes it a voter, while the replicas that have that entry need
+/// its vote. Raft lets it vote, but Ratis 3.3.0 waits for a leader, who then never comes.
 ///
 /// Not every copy may vote, though. Its disk may have been a voter before, and the copy may be
 /// older than entries that the disk confirmed then. So the replica stores the position of the
@@ -52,7 +52,7 @@ public final class JoinPoint {
     }
   }
 
-  /// Whether a replica that does not know of its addition may vote for this candidate.
+  /// Whether a replica that has not heard that it is a voter may vote for this candidate.
   static boolean allows(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
     return isStarting(replica)

@@ -14,18 +14,16 @@ import java.util.stream.LongStream;
 /// have it need that vote. And only one that stays can be sure to be elected, so no other may be
 /// ahead of them all.
 ///
-/// @param before the peer ids of the voters, like `after`
-/// @param index of the change in the log
-/// @param confirmed the last index of each follower
+/// @param before the old voters' peer ids; `after` has the new ones
+/// @param index the index of the change in the log
+/// @param confirmed the match index of each follower
 /// @param flushed the last index that the leader has synced
 record JointConsensusOrder(
     Set<String> before, Set<String> after, long index, Map<String, Long> confirmed, long flushed) {
-  /// For the new voters: nothing is committed while they wait, perhaps for a replica that has died.
+  /// The longest that entries are held back from a new voter, as nothing is committed meanwhile.
   static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
-  /// The last entry that a follower may get now.
-  ///
-  /// @param next the first one that it needs
+  /// Returns the last index that a follower may be sent, given the first one that it needs.
   long lastFor(String follower, long next, Duration waited) {
     Set<String> staying = Sets.intersection(before, after);
     if (after.contains(follower) && waited.compareTo(WAIT_MAX) >= 0) {

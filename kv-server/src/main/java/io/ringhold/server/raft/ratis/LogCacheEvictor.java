@@ -55,8 +55,8 @@ public final class LogCacheEvictor {
 
   private LogCacheEvictor() {}
 
-  /// After a start, Ratis evicts no segment beyond the tables until it has written a new one. So
-  /// the replay of a backlog would keep all of it on the heap. Call this before the log takes
+  /// Lets Ratis evict the stored segments. After a start it evicts none beyond the tables until it
+  /// has written a new one, so a replay would fill the heap. Call this before the log takes
   /// entries.
   public static void allowForStoredSegments(RaftLog log) {
     long lastClosed = (Long) reflect(() -> LAST_CLOSED_INDEX.invoke(CACHE.get(log)));
@@ -64,7 +64,7 @@ public final class LogCacheEvictor {
     var _ = evictable.updateToMax(lastClosed, _ -> {});
   }
 
-  /// Takes the lock of the log if there is a segment to evict.
+  /// Evicts contexts and surplus cached segments. Takes the log's lock if there is such a segment.
   public static void evict(RaftServer.Division replica) {
     contexts(replica).clear();
     RaftLog log = replica.getRaftLog();
@@ -75,13 +75,13 @@ public final class LogCacheEvictor {
     }
   }
 
-  /// The contexts of a leader's own proposals, which clients wait for, are in Ratis'
-  /// `PendingRequests`.
+  /// Returns Ratis' contexts of unapplied entries. A leader's own proposals, which clients wait
+  /// for, are in `PendingRequests` instead.
   static Map<?, ?> contexts(RaftServer.Division replica) {
     return (Map<?, ?>) reflect(() -> CONTEXTS.get(TRANSACTIONS.get(replica)));
   }
 
-  /// Counts only the closed segments.
+  /// Returns the number of closed segments whose entries are cached on the heap.
   static long cachedSegments(RaftLog log) {
     return (Long) reflect(() -> CACHED_SEGMENTS.invoke(CACHE.get(log)));
   }

@@ -11,15 +11,13 @@ import java.util.zip.CRC32C;
 /// Truncates a torn write at the end of a Raft log segment, and leaves any other damage alone.
 ///
 /// Ratis 3.3.0 writes zeros ahead of its records and syncs up to
-/// [RaftSettings#ENTRIES_PER_SYNC_MAX] records at once. After a power cut any sector behind the
-/// last sync may read as zeros, also in front of records that are whole. Nothing of that was
-/// acknowledged by this replica, but Ratis refuses the log. Any other damage may have hit what was
-/// acknowledged: it is left as it is, the log is refused, and the replica must be replaced.
+/// [RaftSettings#ENTRIES_PER_SYNC_MAX] records at once. After a power cut, any sector after the
+/// last sync may read as zeros, even before intact records. This replica acknowledged none of that,
+/// but Ratis refuses the log. Any other damage may have hit acknowledged entries, so the log is
+/// refused and the replica must be replaced. The segment cannot show whether its last entries were
+/// synced, so the caller has to say that.
 ///
-/// Whether the last few entries were synced the segment itself cannot tell: that is what the caller
-/// knows.
-///
-/// A record is `length varint | entry | CRC-32C of both, big-endian`, behind a header of 8 bytes.
+/// After a header of 8 bytes, each record is `length varint | entry | CRC-32C of both, big-endian`.
 /// An entry begins with its term and its index.
 public final class LogTailRepair {
   private static final int HEADER_BYTES = 8;
@@ -30,12 +28,12 @@ public final class LogTailRepair {
   private static final byte TERM_TAG = 0x08;
   private static final byte INDEX_TAG = 0x10;
 
-  /// Of CRC-32C, lowest bit first.
+  /// The CRC-32C polynomial, with the lowest bit first.
   private static final int POLYNOMIAL = 0x82f63b78;
 
   private final byte[] bytes;
 
-  /// End of the last byte that is not zero.
+  /// The offset after the last byte that is not zero.
   private final int dataEnd;
 
   private LogTailRepair(byte[] bytes) {
@@ -47,11 +45,11 @@ public final class LogTailRepair {
     this.dataEnd = end;
   }
 
-  /// How a log ends.
+  /// Describes the end of a log.
   ///
-  /// @param last index of the last entry that can be read
-  /// @param end where that entry ends in its segment
-  /// @param torn bytes behind it that are to be cut
+  /// @param last the index of the last readable entry
+  /// @param end the offset at which that entry ends in its segment
+  /// @param torn the number of bytes after it that are to be truncated
   public record Tail(long last, int end, int torn) {}
 
   public static Tail mend(Path segment, long first, long synced) throws IOException {
@@ -60,8 +58,8 @@ public final class LogTailRepair {
       if (tail.torn() > 0) {
         file.truncate(tail.end());
       }
-      // Ratis confirms to its leader whatever it reads at a start. What a killed process had
-      // written may still be in memory only.
+      // Ratis acknowledges whatever it reads at a start, but the writes of a killed process may
+      // still be only in the page cache.
       file.force(true);
     }
     return tail;
@@ -96,8 +94,7 @@ public final class LogTailRepair {
     return cutShort || lacksASector(bad, Math.min(end, next));
   }
 
-  /// Where the next whole record of an entry behind this index begins; the end of the data when
-  /// there is none.
+  /// Returns the offset of the next intact record with a higher index, or else the end of the data.
   private int nextRecord(int from, long index) {
     int at = from;
     while (at < dataEnd && (indexAt(at) <= index || endOfRecord(at) < 0)) {
@@ -106,7 +103,7 @@ public final class LogTailRepair {
     return at;
   }
 
-  /// Where the record at this place ends; -1 when there is no valid one.
+  /// Returns the end of the record at this offset, or -1 if no valid record begins there.
   private int endOfRecord(int at) {
     int end = claimedEnd(at);
     return end <= bytes.length
@@ -116,8 +113,7 @@ public final class LogTailRepair {
         : -1;
   }
 
-  /// Where the record at this place would end by its length; [Integer#MAX_VALUE] when that is
-  /// behind the file.
+  /// Returns where a record ends by its length field, or [Integer#MAX_VALUE] if beyond the file.
   private int claimedEnd(int at) {
     int entry = behindNumber(at);
     return entry < 0 || number(at) > bytes.length - entry - CHECKSUM_BYTES
@@ -125,7 +121,7 @@ public final class LogTailRepair {
         : entry + (int) number(at) + CHECKSUM_BYTES;
   }
 
-  /// The index of the entry at this place; -1 when none begins here.
+  /// Returns the log index in the record at this offset, or -1 if no entry begins there.
   private long indexAt(int at) {
     int term = behindNumber(at);
     if (term < 0 || term == bytes.length || bytes[term] != TERM_TAG) {
@@ -140,7 +136,7 @@ public final class LogTailRepair {
         : number(index + 1);
   }
 
-  /// A flipped bit is damage, whatever else the record looks like.
+  /// Whether flipping one bit would make the record valid. That is damage, and not a torn write.
   private boolean isOneBitFromWhole(int at) {
     for (int bit = 0; bit < 8 * Math.min(LENGTH_BYTES_MAX, bytes.length - at); bit++) {
       bytes[at + bit / 8] ^= (byte) (1 << bit % 8);
@@ -168,7 +164,7 @@ public final class LogTailRepair {
     return Integer.bitCount(difference) == 1;
   }
 
-  /// Whether one of the sectors between these places is all zeros, from the first place on.
+  /// Whether a sector in this range is all zeros. The first sector is checked only from `from` on.
   private boolean lacksASector(int from, int to) {
     int begin = from;
     while (begin < to) {
@@ -195,7 +191,7 @@ public final class LogTailRepair {
     return ByteBuffer.wrap(bytes).getInt(at);
   }
 
-  /// What follows the number at this place; -1 when there is none.
+  /// Returns the offset after the varint at this offset, or -1 if there is no valid varint.
   private int behindNumber(int at) {
     for (int i = at; i < bytes.length && i < at + NUMBER_BYTES_MAX; i++) {
       if (bytes[i] >= 0) {

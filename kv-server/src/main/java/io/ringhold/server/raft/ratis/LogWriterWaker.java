@@ -31,7 +31,7 @@ record LogWriterWaker(RaftLogBase log) {
     }
   }
 
-  /// Keeps it awake while another thread closes the group.
+  /// Keeps waking the group's log writer while the thread `closer` closes the group.
   static void wakeFor(RaftServer.Division group, Thread closer) {
     try {
       var log = (RaftLogBase) group.getRaftLog();
@@ -47,8 +47,8 @@ record LogWriterWaker(RaftLogBase log) {
     }
   }
 
-  /// With the task to delete no files. An interrupt could break a write, and a closed log has no
-  /// public way to its writer.
+  /// Wakes the writer with a task that deletes no files. An interrupt could break a write, and a
+  /// closed log has no public way to its writer.
   void wake() {
     try {
       PURGE.invoke(WRITER.get(log), NO_FILES);

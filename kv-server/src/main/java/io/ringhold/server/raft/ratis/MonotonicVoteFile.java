@@ -22,7 +22,7 @@ public final class MonotonicVoteFile implements RaftStorageMetadataFile {
     this.file = file;
   }
 
-  /// Must be called before the group starts. Ratis has no public way to replace the file.
+  /// Installs the wrapper, for which Ratis has no public API. Call this before the group starts.
   @SuppressWarnings("unchecked") // Ratis uses the content of the reference only by its interface.
   public static void guard(RaftStorage storage) {
     try {
@@ -52,8 +52,8 @@ public final class MonotonicVoteFile implements RaftStorageMetadataFile {
     return file.getMetadata();
   }
 
-  /// Within a term, one vote may replace another. One of the two is then the replica's own, for a
-  /// candidacy that the other has ended, and either keeps it from voting for a third.
+  /// Stores a higher term, or a vote in the current term. If a vote replaces another, one of them
+  /// is the replica's own, for a candidacy that the other has ended. Either prevents a third vote.
   @Override
   public synchronized void persist(RaftStorageMetadata next) throws IOException {
     long term = file.getMetadata().getTerm();

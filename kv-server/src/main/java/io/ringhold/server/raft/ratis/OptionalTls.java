@@ -18,7 +18,7 @@ record OptionalTls(ProtocolNegotiator tls) implements ProtocolNegotiator {
   @Override
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
     return new ByteToMessageDecoder() {
-      // One of them starts gRPC's negotiation, so they wait for the choice.
+      // The events that are held until the protocol is chosen, as one starts gRPC's negotiation.
       private final List<Object> events = new ArrayList<>();
 
       @Override

@@ -26,11 +26,10 @@ public final class PreVoteStarter {
 
   private PreVoteStarter() {}
 
-  /// A replica must not stand while it writes entries; see [AppendEntriesSequencer]. One that knows
-  /// no leader writes none: Ratis notes the sender of entries as the leader under the same lock,
-  /// and forgets it only in a vote or an election, which both wait for the entries.
-  ///
-  /// @return false if the replica is no follower, knows a leader, or has left this term
+  /// Starts a pre-vote. Returns false if the replica is no follower, knows a leader, or has left
+  /// this term. A replica must not stand while it writes entries ([AppendEntriesSequencer]), and
+  /// one that knows no leader writes none: Ratis notes the sender of entries as the leader under
+  /// the same lock, and forgets it only in a vote or an election, which both wait for the entries.
   public static boolean start(RaftServer.Division replica, long term) {
     synchronized (replica) {
       DivisionInfo info = replica.getInfo();

@@ -25,7 +25,7 @@ record RaftCallDispatcher(RaftNodeHooks hooks)
   private static final Executor MAY_BLOCK =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-call-", 0).factory());
 
-  /// After all other interceptors, so that they run on the chosen thread.
+  /// Installs the dispatcher. Add it after all other interceptors, so they run on its thread.
   void addTo(ServerBuilder<?> server) {
     server.directExecutor().callExecutor(this).intercept(this);
   }
@@ -82,13 +82,14 @@ record RaftCallDispatcher(RaftNodeHooks hooks)
     };
   }
 
-  /// The requests of one leader to one replica, in their order.
+  /// Runs one leader's requests to one replica in order, on the network thread if none will block.
   ///
   /// Ratis blocks a request that changes the replica's term or role, or finds its log busy. A
   /// replica that has just confirmed all earlier entries of this leader has neither to do. At worst
   /// it votes in a handover at that moment, and the request waits for that one sync.
   static final class Flow {
-    /// Far below an election timeout.
+    /// How long after an acknowledged append the next one may run on the network thread. This is
+    /// far below an election timeout.
     static final Duration JUST_NOW = Duration.ofMillis(50);
 
     private final Executor inOrder;

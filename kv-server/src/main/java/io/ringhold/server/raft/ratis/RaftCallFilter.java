@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Ratis 3.3.0 hands calls to a group that is still starting: it begins to follow before it has
 /// read its log, and its start then fails (`previous != null`). A leader that wants to install a
-/// snapshot calls without a pause and hits that moment nearly each time; for the same reason its
-/// notices are answered slowly here.
+/// snapshot calls without a pause and hits that moment nearly each time. To slow that loop, its
+/// notices are answered with a delay.
 public final class RaftCallFilter implements ServerInterceptor {
   private static final long PAUSE_BETWEEN_NOTICES_MS = 50;
 
@@ -60,7 +60,7 @@ public final class RaftCallFilter implements ServerInterceptor {
   private final Consumer<RaftRpcRequestProto> closed;
   private final ObjLongConsumer<ByteString> committed;
 
-  /// Makes it last how a group has voted.
+  /// Makes a group's stored vote durable, by syncing its directories.
   public interface Votes {
     void force(UUID group) throws IOException;
   }
@@ -94,7 +94,7 @@ public final class RaftCallFilter implements ServerInterceptor {
                 .filter(Certificates::acceptsPlaintext)
                 .map(ours -> GrpcUtil.buildSslContextForServer(tls(ours)))
                 .map(InternalProtocolNegotiators::serverTls)
-                // No method reference: the type of the parameter is not public.
+                // A method reference does not compile, because the parameter's type is not public.
                 .ifPresent(tls -> builder.protocolNegotiator(new OptionalTls(tls)));
             RaftPortRpcService.addTo(builder, hooks);
             new RaftCallDispatcher(hooks).addTo(builder.intercept(RaftCallFilter.this));
@@ -112,7 +112,7 @@ public final class RaftCallFilter implements ServerInterceptor {
         .setKeyManager(ours.own())
         .setTrustManager(ours.nodes())
         .setMutualTls(true)
-        // As everywhere else in the node, so that all connections are checked alike.
+        // The rest of the node uses this provider too, so all connections are checked alike.
         .setSslProvider(SslProvider.JDK)
         .setProtocols("TLSv1.3")
         .build();
@@ -171,8 +171,8 @@ public final class RaftCallFilter implements ServerInterceptor {
     };
   }
 
-  /// Ratis lowers `leaderCommit` to what the follower will have. It also ignores the commit indexes
-  /// of a request that does not fit the follower's log, so one that is far behind sees no lag.
+  /// Returns the highest commit index in an append, so that a follower far behind sees its lag.
+  /// Ratis caps `leaderCommit` at the follower's log, and ignores a mismatched request's indexes.
   private static long commitIndex(AppendEntriesRequestProto append) {
     long index = append.getLeaderCommit();
     for (CommitInfoProto replica : append.getCommitInfosList()) {
@@ -202,8 +202,8 @@ public final class RaftCallFilter implements ServerInterceptor {
     };
   }
 
-  /// Ratis forces the file that says how it voted, but not the directory that names this file:
-  /// after a power cut the old one may be back, and the replica would vote twice in one term.
+  /// Makes a granted vote durable. Ratis syncs the vote's file but not its directory, so after a
+  /// power cut the old file could be back, and the replica would vote twice in one term.
   private void keep(RequestVoteReplyProto vote) {
     try {
       votes.force(RaftGroupId.valueOf(vote.getServerReply().getRaftGroupId().getId()).getUuid());
@@ -213,7 +213,7 @@ public final class RaftCallFilter implements ServerInterceptor {
   }
 
   private final class Paced<Q, A> extends SimpleForwardingServerCall<Q, A> {
-    /// Asks only whether an election would be won; nobody has voted then.
+    /// Whether the request is a pre-vote, which casts no vote and so needs no sync.
     boolean isPreVote;
 
     Paced(ServerCall<Q, A> call) {
@@ -238,8 +238,8 @@ public final class RaftCallFilter implements ServerInterceptor {
       super.sendMessage(withoutShutdown(message));
     }
 
-    /// A replica that has missed its own removal would be told to close its group, which looks like
-    /// a failure of its disk. It gets no vote anyway, and its node deletes it.
+    /// Clears the flag that tells a removed replica to close its group, which would look like a
+    /// failure of its disk. That replica gets no vote anyway, and its node deletes it.
     @SuppressWarnings("unchecked") // It stays a message of the same type.
     private A withoutShutdown(A message) {
       return message instanceof RequestVoteReplyProto vote

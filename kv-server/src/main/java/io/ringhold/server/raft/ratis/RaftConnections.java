@@ -8,7 +8,7 @@ import org.apache.ratis.server.RaftServer;
 public final class RaftConnections {
   private RaftConnections() {}
 
-  /// Gives the connection to a peer up and makes a new one at once.
+  /// Closes the connection to a peer and opens a new one, in the background.
   public static void renew(RaftServer server, String peerId) {
     Thread.ofPlatform()
         .daemon()

@@ -33,8 +33,8 @@ public final class RaftGroups {
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(10);
 
-  /// Ratis does nothing while fewer entries than this were applied since the last cut. Its default,
-  /// 1,024, would let 512 MiB of large entries pile up.
+  /// The fewest entries since the last snapshot for which Ratis takes another. Its default, 1,024,
+  /// would let 512 MiB of large entries build up.
   private static final long ENTRIES_SINCE_LAST_MIN = 1;
 
   private final RaftServer server;
@@ -45,8 +45,8 @@ public final class RaftGroups {
     this.server = server;
   }
 
-  /// Waits also when it is interrupted: Ratis would go on opening the group, under a store that its
-  /// owner has closed.
+  /// Opens a group. It waits even when interrupted, because Ratis would go on opening the group
+  /// after the caller had closed its store.
   public void add(ShardGroup group) throws IOException {
     try {
       server
@@ -72,7 +72,7 @@ public final class RaftGroups {
     return RaftPeer.newBuilder().setId(id).setAddress(address).build();
   }
 
-  /// The voters of a group as Ratis writes them down.
+  /// Encodes these voters as a configuration entry of Ratis' log.
   public static byte[] configuration(long term, long index, List<Command.Voter> voters) {
     RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
     for (Command.Voter voter : voters) {
@@ -86,7 +86,7 @@ public final class RaftGroups {
         .toByteArray();
   }
 
-  /// The group still holds its files. They must not be touched before the process has ended.
+  /// Thrown when a group did not close. Its files must not be touched until the process ends.
   public static final class NotClosed extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -95,8 +95,8 @@ public final class RaftGroups {
     }
   }
 
-  /// Waits for [#beginRemoval], also when it is interrupted: until the group is closed nobody may
-  /// open it again. Bounded in time: closing a log of Ratis 3.3.0 can wait for its cache thread,
+  /// Waits for [#beginRemoval], even when interrupted, because nobody may reopen a group before it
+  /// is closed. The wait is bounded: closing a log of Ratis 3.3.0 can wait for its cache thread,
   /// which waits for the log's lock.
   public static void await(CompletableFuture<Void> removal) throws NotClosed {
     try {
@@ -133,8 +133,8 @@ public final class RaftGroups {
     return removed;
   }
 
-  /// Ratis 3.3.0 unregisters a group, describes it for a log line, and only then closes it. The
-  /// description throws if a failed log closes itself at that moment, and the group would run on.
+  /// Unregisters and closes a group. Between the two, Ratis 3.3.0 describes the group for a log
+  /// line. That throws if a failed log closes itself at that moment, and the group would run on.
   private void remove(GroupManagementRequest request, RaftServer.Division division)
       throws IOException {
     try {
@@ -153,9 +153,8 @@ public final class RaftGroups {
     }
   }
 
-  /// A group that closes by itself, on a thread of its own, is removed at once; but only when it is
-  /// closed does it leave its files alone. Until then it may still cut the log to the length that
-  /// it knows, under whoever has opened it again.
+  /// Waits until the group has closed. A group that closes by itself is removed at once, but until
+  /// it is closed it may still truncate its log, even after another opening has begun to use it.
   private static void awaitClosed(RaftServer.Division division) throws InterruptedException {
     while (division.getInfo().getLifeCycleState() != LifeCycle.State.CLOSED) {
       Thread.sleep(POLL);

@@ -9,11 +9,9 @@ import java.util.stream.DoubleStream;
 /// The Raft metrics of this node, over all shards. They live in Micrometer's global registry,
 /// because Ratis asks for its timers before another registry could be passed to it.
 public final class RaftMeters {
-  /// One fsync of a log.
   static final Timer LOG_SYNC =
       latency(Timer.builder("ringhold.raft.log.sync").description("One fsync of a Raft log."));
 
-  /// How well group commit works.
   public static final DistributionSummary ENTRY_COMMANDS =
       DistributionSummary.builder("ringhold.raft.entry.commands")
           .description("Commands that went into one log entry.")
@@ -22,7 +20,7 @@ public final class RaftMeters {
 
   private RaftMeters() {}
 
-  /// One append of entries to a follower: the way there and back, and its fsync.
+  /// Returns the timer for appends to a follower, which covers the round trip and its fsync.
   static Timer append(String follower) {
     return latency(
         Timer.builder("ringhold.raft.append")

@@ -25,7 +25,7 @@ public interface RaftNodeHooks {
   /// that port, so these calls never wait behind theirs.
   Set<String> questions();
 
-  /// Whether a method is an RPC whose answer takes no lock, so that a network thread may give it.
+  /// Whether a method's answer takes no lock, so that a network thread may compute it.
   default boolean isInstant(String method) {
     return false;
   }
@@ -35,8 +35,7 @@ public interface RaftNodeHooks {
     return false;
   }
 
-  /// Must not block.
-  ///
-  /// @param headers gives the value of a header, or nothing
+  /// Answers a call of one of the [#questions], and must not block. `headers` returns the value of
+  /// a header, or an empty string.
   CompletableFuture<byte[]> answer(String method, UnaryOperator<String> headers, byte[] request);
 }

@@ -56,7 +56,7 @@ final class RaftPortRpcService {
         .startCall(call, headers);
   }
 
-  /// Only its place tells the caller which request an answer is for. So a failure ends the call.
+  /// Answers a stream's requests in order. Only the order matches them up, so a failure ends it.
   static final class InOrder implements StreamObserver<byte[]> {
     private final Function<byte[], CompletableFuture<byte[]>> answering;
     private final StreamObserver<byte[]> caller;

@@ -16,20 +16,19 @@ import org.apache.ratis.util.TimeDuration;
 
 /// Builds the configuration of Ratis 3.3.0, and checks its safety-critical settings at startup.
 public final class RaftSettings {
-  /// Bound of one log entry with its frame; a batch of 3 MiB fits with room to spare. A larger
-  /// entry would make Ratis step down.
+  /// The largest log entry with its frame; a batch of 3 MiB fits with room to spare. A larger entry
+  /// would make Ratis step down.
   static final int ENTRY_BYTES_MAX = 4 * 1024 * 1024;
 
-  /// Only these last entries of a log can be unsynced when the power goes, and [LogTailRepair] cuts
-  /// no others. More than a leader has under way, so that only a replica that catches up syncs more
-  /// often for it.
+  /// The most entries per sync. Only so many can be torn by a power cut, and [LogTailRepair] cuts
+  /// no others. It is more than a leader has in flight, so it adds syncs only during a catch-up.
   public static final int ENTRIES_PER_SYNC_MAX = 8;
 
-  /// Ratis keeps every entry of the open segment on the heap, where small entries take several
-  /// times their size on disk. An entry that is larger than a segment is written whole.
+  /// The size of a log segment. It is small, because Ratis keeps the open segment on the heap,
+  /// where small entries take several times their size. A larger entry is still written whole.
   public static final int SEGMENT_BYTES = 2 * 1024 * 1024;
 
-  /// A follower must sync one request within Ratis' timeout of 3 s, also on a slow disk.
+  /// The most entries per request. A follower must sync them within 3 s, even on a slow disk.
   private static final int ENTRIES_PER_APPEND_MAX = 64 * ENTRIES_PER_SYNC_MAX;
 
   private RaftSettings() {}
@@ -48,8 +47,8 @@ public final class RaftSettings {
     return settings;
   }
 
-  /// As the text of a property, Ratis would split the path at commas and replace `${x}` in it, and
-  /// it knows no escape for either.
+  /// Returns properties that hold the storage directory as a file. As text, Ratis would split the
+  /// path at commas and replace `${x}` in it, and it has no escape for either.
   private static RaftProperties storingIn(Path storage) {
     return new RaftProperties() {
       @Override
@@ -86,7 +85,7 @@ public final class RaftSettings {
   private static void log(RaftProperties settings) {
     RaftServerConfigKeys.Log.setSegmentSizeMax(settings, SizeInBytes.valueOf(SEGMENT_BYTES));
     RaftServerConfigKeys.Log.setPreallocatedSize(settings, SizeInBytes.valueOf("1MB"));
-    // Counted in entries, which may have megabytes each.
+    // The purge gap counts entries, which may have megabytes each.
     RaftServerConfigKeys.Log.setPurgeGap(settings, 1);
   }
 

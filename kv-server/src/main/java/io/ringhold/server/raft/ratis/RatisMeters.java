@@ -26,7 +26,7 @@ public final class RatisMeters extends MetricRegistries {
   private static final Timekeeper IGNORED = () -> () -> 0;
   private static final Timekeeper LOG_SYNC = into(RaftMeters.LOG_SYNC);
 
-  /// By Ratis' name for them, which it builds anew for each append.
+  /// The append timers by Ratis' metric name, cached because Ratis asks for one at each append.
   private static final Map<String, Timekeeper> APPENDS = new ConcurrentHashMap<>();
 
   private static Timekeeper into(Timer timer) {

@@ -13,7 +13,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 final class SnapshotNoticeFilter {
   private SnapshotNoticeFilter() {}
 
-  /// No entry may be written between this and the notice's end.
+  /// Removes the voters from a stale notice. No entry may be written until the notice is handled.
   static InstallSnapshotRequestProto withoutOldVoters(
       RaftServer.Division replica, InstallSnapshotRequestProto notice) throws IOException {
     boolean isDeposed = notice.getLeaderTerm() < replica.getInfo().getCurrentTerm();

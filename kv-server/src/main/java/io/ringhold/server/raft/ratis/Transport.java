@@ -45,13 +45,13 @@ public final class Transport implements RpcType {
   private static final String HOOKS = "ringhold.edge";
   private static final String YIELDING = "ringhold.yielding";
 
-  /// Whether the replica of a group leaves an election to others.
+  /// Decides whether the replica of a group leaves an election to others.
   public interface Yielding {
     boolean yields(ByteString groupId) throws IOException;
   }
 
-  /// Implemented by the state machine, which is the only part of ours that Ratis closes with a
-  /// group.
+  /// Signals that a group has closed. The state machine implements it, because that is the only
+  /// object of ours that Ratis closes with a group.
   public interface Closing {
     CompletionStage<Void> closed();
   }
@@ -65,9 +65,9 @@ public final class Transport implements RpcType {
   /// Makes a voter begin an election at once, without a pre-vote. Ratis offers this only to a
   /// leader that has applied its whole log.
   ///
-  /// @param replica that gives the order, to itself or to its follower
-  /// @param leader the candidate's leader, or anybody when it knows none
-  /// @param last must be of the current term, and in the candidate's log
+  /// @param replica the replica that gives the order, to itself or to its follower
+  /// @param leader the candidate's leader, or any peer when it knows none
+  /// @param last an entry of the current term that is in the candidate's log
   /// @return whether the election has begun
   public static boolean orderElection(
       RaftServer.Division replica, RaftPeerId candidate, String leader, TermIndex last)
@@ -98,7 +98,7 @@ public final class Transport implements RpcType {
         .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId()));
   }
 
-  /// Ratis' appenders need its own class.
+  /// Returns the unwrapped gRPC transport, whose class Ratis' appenders require.
   static GrpcServicesImpl ratisOwn(RaftServer.Division replica) {
     return (GrpcServicesImpl) outgoing(replica).rpc();
   }
@@ -161,8 +161,9 @@ public final class Transport implements RpcType {
     }
   }
 
-  /// A candidate whose pre-vote fails follows again, and tries after its next timeout. Ratis' own
-  /// way to pause elections would leave it a candidate that never asks, also after the pause.
+  /// Intercepts outgoing vote requests, and fails them while this node must not stand. The
+  /// candidate then follows until its next timeout. Ratis' own way to pause elections would leave
+  /// it a candidate that never asks for votes, even after the pause.
   private record Outgoing(
       GrpcServices rpc,
       RaftServer server,
@@ -197,7 +198,7 @@ public final class Transport implements RpcType {
     private final VoteRequestCanceller votes;
     private final UnknownCandidateVotes unknownVotes;
 
-    /// By division: one that was closed may never end what it was writing.
+    /// One sequencer for each opening of a group, because a closed one may never finish its writes.
     private final Map<RaftServer.Division, AppendEntriesSequencer> appends =
         Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -250,16 +251,16 @@ public final class Transport implements RpcType {
       };
     }
 
-    /// A replica that was opened while it joins or leaves does not vote in Ratis 3.3.0 until it has
-    /// heard a leader, and without its vote there may never be one. So it gets a heartbeat in the
-    /// name of its last leader or of the candidate, which changes neither its term nor its log, and
-    /// commits nothing.
+    /// Enables a replica to vote that was opened while it joins or leaves. In Ratis 3.3.0 it does
+    /// not vote until it has heard a leader, and without its vote there may never be one. So it
+    /// gets a heartbeat in the name of its last leader or of the candidate, which changes neither
+    /// its term nor its log, and commits nothing.
     private void wake(RequestVoteRequestProto vote) throws IOException {
       RaftRpcRequestProto candidate = vote.getServerRequest();
       RaftServer.Division replica = divisionOf(candidate);
       boolean knowsItsVote =
           replica.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
-              // A living leader comes first, and would be refused after the candidate.
+              // A live leader gets time to call first, as it would be refused after the candidate.
               && replica.getInfo().getRoleInfoProto().getRoleElapsedTimeMs()
                   >= electionMin.toMillis()
               && replica.getRaftConf().getPeer(replica.getId()) != null;
@@ -293,8 +294,8 @@ public final class Transport implements RpcType {
       return sequencer;
     }
 
-    /// Looks the division up each time: an [AppendEntriesSequencer] that held it would never leave
-    /// the map.
+    /// Passes an append to Ratis. It looks the division up each time, because a sequencer that
+    /// referenced it would never leave the weak map.
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
         throws IOException {
       RaftServer.Division replica = divisionOf(request.getServerRequest());

@@ -49,7 +49,7 @@ final class TruncatedVotersRepair {
         : reply.whenComplete((_, _) -> changes.forEach(change -> addIfLogged(replica, change)));
   }
 
-  /// Ratis ignores voters that it has already, and keeps those of a later entry in force.
+  /// Sets the voters of an entry that is in the log. Ratis keeps those of a later entry in force.
   private static void addIfLogged(RaftServer.Division replica, LogEntryProto change) {
     if (replica.getRaftLog().contains(TermIndex.valueOf(change))) {
       try {

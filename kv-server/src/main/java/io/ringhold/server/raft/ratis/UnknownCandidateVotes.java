@@ -41,12 +41,13 @@ final class UnknownCandidateVotes {
         && !RaftVoters.peerIds(replica.getRaftConf()).contains(candidate)
         // A sole voter elects itself without a request that we would see.
         && RaftVoters.halves(replica.getRaftConf()).stream().allMatch(half -> half.size() > 1)
-        // One that has missed its own removal is behind, and must not raise the term.
+        // A candidate that has missed its own removal is behind, and must not raise the term.
         && RaftMemberView.lastEntry(replica) instanceof TermIndex last
         && last.compareTo(TermIndex.valueOf(vote.getCandidateLastEntry())) < 0;
   }
 
-  /// @param term of the replica. It may have voted in that one, also before a restart
+  /// Passes a vote request to Ratis in the replica's own name. A real vote for `term`, the
+  /// replica's own, or an earlier term passes unchanged, because the replica may have voted in it.
   RequestVoteReplyProto inOwnName(long term, RequestVoteRequestProto vote, Voter voter)
       throws IOException {
     if (!vote.getPreVote() && vote.getCandidateTerm() <= term) {
@@ -55,15 +56,14 @@ final class UnknownCandidateVotes {
     RaftRpcRequestProto request = vote.getServerRequest();
     var own = request.toBuilder().setRequestorId(request.getReplyId());
     var reply = voter.answer(vote.toBuilder().setServerRequest(own).build()).toBuilder();
-    // Only now: the replica may have begun to stand in the same term since we read it.
+    // This comes last, as the replica may have begun to stand in the same term since we read it.
     boolean isGranted = reply.getServerReply().getSuccess() && spend(vote);
     reply.getServerReplyBuilder().setRequestorId(request.getRequestorId()).setSuccess(isGranted);
     return reply.build();
   }
 
-  /// Must also be told each request that this node is about to send as a candidate.
-  ///
-  /// @return whether the vote of that term was still free
+  /// Marks the vote of the request's term as used, and returns whether it was still free. It must
+  /// also be called with each request that this node is about to send as a candidate.
   synchronized boolean spend(RequestVoteRequestProto vote) {
     if (vote.getPreVote()) {
       return true;

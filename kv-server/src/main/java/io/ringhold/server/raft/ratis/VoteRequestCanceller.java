@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.Context.CancellableContext;
 final class VoteRequestCanceller {
   private final Map<CancellableContext, RequestVoteRequestProto> open = new ConcurrentHashMap<>();
 
-  /// The term of the first round since the last pre-vote or [Transport#orderElection].
+  /// Each group's term in its first election round since the last pre-vote or ordered election.
   private final Map<RaftGroupIdProto, Long> firstTerms = new ConcurrentHashMap<>();
 
   private final long repeatedRoundMs;
@@ -38,10 +38,10 @@ final class VoteRequestCanceller {
     }
   }
 
-  /// Ratis 3.3.0 repeats an ordered election whenever it times out, with a higher term and without
-  /// a pre-vote. Each round deposes the leader of the voters that hear it. So the calls of the
-  /// second round fail just before its end, which makes the candidate a follower. The first round
-  /// keeps all its time, for voters with slow disks.
+  /// Returns the gRPC context for a vote request. Ratis 3.3.0 repeats an ordered election at each
+  /// timeout, with a higher term and no pre-vote, and each round deposes a leader. So the calls of
+  /// the second round fail just before its end, which makes the candidate a follower. The first
+  /// round keeps all its time, for voters with slow disks.
   private CancellableContext contextOf(RequestVoteRequestProto vote) {
     long term = vote.getCandidateTerm();
     if (vote.getPreVote()) {
@@ -53,15 +53,15 @@ final class VoteRequestCanceller {
     return Context.ROOT.withCancellation();
   }
 
-  /// A candidate of Ratis 3.3.0 answers a rival with a higher term only when its own round has
-  /// ended. By then the rival's round may have timed out.
+  /// Cancels this node's vote requests when a rival has a higher term. A candidate of Ratis 3.3.0
+  /// answers the rival only after its own round, and by then the rival's round may have timed out.
   void giveWayTo(RequestVoteRequestProto rival) {
     if (!rival.getPreVote()) {
       cancelUpTo(groupOf(rival), rival.getCandidateTerm() - 1);
     }
   }
 
-  /// It makes a leader wait in the same way, and nothing is committed meanwhile.
+  /// Cancels this node's vote requests when a leader calls, which would otherwise have to wait.
   void giveWayTo(AppendEntriesRequestProto leader) {
     cancelUpTo(leader.getServerRequest().getRaftGroupId(), leader.getLeaderTerm());
   }

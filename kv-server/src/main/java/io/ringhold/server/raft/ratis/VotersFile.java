@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// The file in which Ratis stores the voters of a replica, and a copy of it.
 ///
 /// Ratis 3.3.0 writes it anew at each snapshot notice, and leaves it empty when the disk is full.
-/// The log may have no entry with voters any more, so the next start would go back to the founders.
+/// The log may have no entry with voters any more, so the next start would go back to the initial
+/// voters.
 ///
-/// @param directory of the files of a log
+/// @param directory the directory with the log's files
 public record VotersFile(Path directory) {
   public static final String NAME = "raft-meta.conf";
   public static final String COPY = NAME + ".copy";
@@ -26,7 +27,7 @@ public record VotersFile(Path directory) {
     return new VotersFile(replica.getRaftStorage().getStorageDir().getCurrentDir().toPath());
   }
 
-  /// Null when Ratis would find none either.
+  /// Returns the entry with the stored voters, or null if the file is missing, empty or invalid.
   public @Nullable LogEntryProto read() throws IOException {
     return read(NAME);
   }
@@ -40,7 +41,7 @@ public record VotersFile(Path directory) {
     }
   }
 
-  /// As a link, which needs no room on the disk. Ratis never writes into a file that exists.
+  /// Saves the file as a hard link, which needs no space. Ratis never writes into an existing file.
   void copy() throws IOException {
     if (read() instanceof LogEntryProto voters && !Objects.equals(voters, read(COPY))) {
       String part = COPY + ".part";
@@ -52,7 +53,7 @@ public record VotersFile(Path directory) {
     }
   }
 
-  /// Before the log is opened.
+  /// Restores the file from its copy if it is unreadable. Call this before the log is opened.
   public void mend() throws IOException {
     if (read() == null && read(COPY) != null) {
       rename(COPY, NAME);

@@ -41,7 +41,6 @@ public final class ReplayedCopies implements AutoCloseable {
   private final Path directory;
   private final Engine engine;
 
-  /// @param root the node's data directory
   public ReplayedCopies(Path root) throws IOException {
     this.root = root;
     this.directory = root.resolve(DIRECTORY);
@@ -49,7 +48,7 @@ public final class ReplayedCopies implements AutoCloseable {
     this.engine = engineIn(directory);
   }
 
-  /// The links that a killed process has left would keep deleted tables on the disk.
+  /// Deletes the copies that a killed process has left, whose links would keep old tables on disk.
   public static void deleteLeftovers(Path root) throws IOException {
     DirectoryTrees.delete(root.resolve(DIRECTORY));
   }
@@ -69,7 +68,7 @@ public final class ReplayedCopies implements AutoCloseable {
     RaftLog log = division.getRaftLog();
     try (var replay = new LogReplay(engine, directory, replica.shard(), replica.store())) {
       RaftConfiguration voters = division.getRaftConf();
-      // The founders are in no file of the log, and the closed replica must report the same voters.
+      // The initial voters are in no file of the log, and a closed replica must report the same.
       if (voters.getLogEntryIndex() != RaftLog.INVALID_LOG_INDEX) {
         replay.noteVoters(LogProtoUtils.toLogEntryProto(voters, null, voters.getLogEntryIndex()));
       }
@@ -117,7 +116,7 @@ public final class ReplayedCopies implements AutoCloseable {
     }
   }
 
-  /// Includes the shards that a split or a move has created, and that the node has not listed yet.
+  /// Returns the shards with files on this disk, including those that the node has not listed yet.
   public static Set<Integer> shardsOnDisk(Path root) throws IOException {
     Set<Integer> shards = new TreeSet<>();
     for (String parent : List.of("shards", "transfers", "uploads")) {
@@ -131,7 +130,7 @@ public final class ReplayedCopies implements AutoCloseable {
     return shards;
   }
 
-  /// The caller closes the store.
+  /// Opens the store of a copy. The caller must close it.
   public Shard open(ShardCopy copy) {
     return engine.openShard(copy.name(), new ShardCompactionFilter(copy.shard()));
   }

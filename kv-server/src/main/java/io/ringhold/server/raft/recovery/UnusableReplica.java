@@ -13,7 +13,7 @@ public final class UnusableReplica extends RuntimeException {
     super(why);
   }
 
-  /// After any other failure, such as a full disk, the replica may be intact.
+  /// Whether a failure proves that the replica is unusable. A full disk, for example, does not.
   public static boolean isProvenBy(Throwable failure) {
     return Throwables.getCausalChain(failure).stream()
         .anyMatch(cause ->

@@ -26,16 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// Runs the attempts of this node to download checkpoints. It decides when an attempt begins and
 /// which node it asks, and cleans up after a copy that does not fit.
 final class CheckpointDownloads {
-  /// To learn the size of a copy, the source reads all of its tables. So a copy that did not fit
-  /// asks again only after this multiple of the time that it took, or when there is room.
+  /// A copy that did not fit asks its source again only after this multiple of the attempt's time,
+  /// or when there is room. To learn the size of a copy, the source reads all of its tables.
   private static final int PAUSE_FACTOR = 20;
 
   /// A checkpoint that lies complete in the staging directory, and that its source still keeps.
   record Download(int shard, String node, CheckpointDescriptor state) {}
 
-  /// A copy that did not fit.
-  ///
-  /// @param trusted until then its size is not asked for again
+  /// A copy that did not fit. Its size is not asked for again until the deadline `trusted`.
   private record Shortage(CopySpace.Need need, Deadline trusted) {}
 
   private final ReplicaTransfers.Options options;
@@ -71,8 +69,8 @@ final class CheckpointDownloads {
     return bytesReceived.sum();
   }
 
-  /// Makes one attempt. All attempts of a shard use one directory. One that is still under way is
-  /// for a replica that has been closed since, so it is interrupted.
+  /// Makes one attempt to download a shard. All attempts of a shard use one directory, so an
+  /// earlier one that still runs, for a replica that has closed since, is interrupted.
   ///
   /// @param fresh what to ask for unless an earlier attempt can be continued
   /// @param local the store of the replica, if there is one
@@ -87,7 +85,7 @@ final class CheckpointDownloads {
     try {
       if (earlier != null) {
         earlier.interrupt();
-        // Also when this one has to give way itself: the next one waits for this one only.
+        // This waits even if interrupted, because the next attempt waits only for this one.
         Uninterruptibles.joinUninterruptibly(earlier);
       }
       return attempt(fresh, local, waiter, progress);
@@ -153,14 +151,14 @@ final class CheckpointDownloads {
     }
   }
 
-  /// See [CheckpointStaging#commit]. Until now another attempt could need the source's checkpoint.
+  /// Commits a download ([CheckpointStaging#commit]), and lets its source free the checkpoint.
   void commit(Download download, Log log, boolean votes) throws IOException {
     staging(download.shard()).commit(download.state().position(), log, votes);
     // The replica is closed meanwhile, and must not wait for another node.
     Thread.startVirtualThread(() -> options.source().close(download.node(), download.state().id()));
   }
 
-  /// Deletes a partial copy, and lets its source free the checkpoint and the log behind it.
+  /// Deletes a partial copy, and lets its source free the checkpoint and the log after it.
   void abandon(int shard) throws IOException {
     shortages.remove(shard);
     CheckpointStaging staging = staging(shard);
@@ -174,7 +172,8 @@ final class CheckpointDownloads {
     staging.clear();
   }
 
-  /// False while other copies run here, because each of them may free the room of an old replica.
+  /// Whether a copy fits only if the old replica is deleted. It is false while other copies run
+  /// here, because each of them may free the room of an old replica.
   boolean fitsOnlyInPlaceOf(Replica replica) {
     CopySpace space = options.space();
     if (!(shortages.get(replica.shard()) instanceof Shortage(var need, var trusted))

@@ -16,10 +16,10 @@ import java.util.function.LongSupplier;
 /// The queues are only in the leader's memory, and no promise depends on them. A transaction never
 /// waits for a younger one, so transactions with several keys cannot wait in a cycle.
 final class ContentionQueues {
-  /// A place is lost this long after its client has last asked or was let in.
+  /// A transaction loses its place this long after it last asked or was let in.
   static final Duration PLACE_KEPT = Duration.ofMillis(1_500);
 
-  /// Further transactions are let in without a place.
+  /// The most places in all queues of a shard. Further transactions are let in without a place.
   static final int PLACES_MAX = 2_000;
 
   private record Place(boolean hasLost, long sinceNanos, CompletableFuture<Boolean> turn) {}
@@ -38,8 +38,8 @@ final class ContentionQueues {
     return queues.containsKey(key);
   }
 
-  /// The result is completed when the transaction may go on. A lost place ahead of it is noticed
-  /// only by later calls, so a client that waits has to ask again from time to time.
+  /// Joins or leaves a key's queue. The result completes when the transaction may go on. Only later
+  /// calls notice an expired place ahead of it, so a waiting client has to ask again periodically.
   synchronized CompletableFuture<Boolean> take(ContentionRequest turn) {
     if (isLapsed(sweptAtNanos)) {
       sweptAtNanos = nanos.getAsLong();
@@ -67,7 +67,8 @@ final class ContentionQueues {
     return result;
   }
 
-  /// Otherwise the queue of a key that many read and few write would never end.
+  /// Lets in all transactions that have lost no conflict. Otherwise the queue of a key that many
+  /// read and few write would never end.
   private static void letNewcomersGo(NavigableMap<Long, Place> queue) {
     queue.values().stream()
         .filter(place -> !place.hasLost())

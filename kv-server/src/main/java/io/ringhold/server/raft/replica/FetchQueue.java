@@ -12,13 +12,13 @@ final class FetchQueue {
   enum Priority {
     /// The fetch waits for its turn.
     NORMAL,
-    /// Its shard takes no writes until it has ended, so it begins at once.
+    /// The shard takes no writes until the fetch has ended, so the fetch begins at once.
     URGENT,
     /// The shard has another leader, whose log may make the fetch needless.
     OBSOLETE
   }
 
-  /// Is asked again and again while a fetch waits.
+  /// Reports the current priority of a fetch. It is polled while the fetch waits.
   interface Waiter {
     Priority priority() throws IOException;
   }
@@ -35,7 +35,7 @@ final class FetchQueue {
     this.period = period;
   }
 
-  /// @throws InterruptedException also when the fetch has become obsolete
+  /// Waits for a turn. Throws [InterruptedException] also when the fetch has become obsolete.
   Turn await(Waiter waiter) throws IOException, InterruptedException {
     for (long waitMs = 0;
         !turns.tryAcquire(waitMs, TimeUnit.MILLISECONDS);

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the writers of a shard from outrunning its replicas. As a follower, a replica reports how
 /// much it can take. As the leader, it slows the writers just enough that its followers catch up,
-/// and that a copy ends while the log behind it is still kept.
+/// and that a copy ends while the log after it is still kept.
 public final class FlowControl {
   private static final Logger LOG = System.getLogger(FlowControl.class.getName());
 
-  /// This is well below the lag at which a shard stops being whole.
+  /// A follower with more lag is behind. This is well below the lag at which it is not current.
   private static final Duration BEHIND_FROM = Duration.ofSeconds(2);
 
-  /// A report passes two periodic tasks and a poll before the leader acts on it.
+  /// The time until the leader acts on a follower's report: two periodic tasks and one poll.
   private static final Duration REPORT_TAKES = Duration.ofSeconds(3);
 
   private final Replica replica;
@@ -44,7 +44,7 @@ public final class FlowControl {
     this.peers = peers;
   }
 
-  /// Returns the time from a log entry of this size to the next one.
+  /// Returns how long the leader must wait after a log entry of this size.
   long pauseNanos(int entryBytes) {
     return throttle.pauseNanos(entryBytes);
   }
@@ -105,11 +105,10 @@ public final class FlowControl {
         : applyRate.whileBehind();
   }
 
-  /// Returns the rate that cannot spend the budget before the leader hears the next report.
-  ///
-  /// Only committed entries count. The follower can apply those without getting any further entry,
-  /// so it never waits for a leader that waits for it. A replica that has halted for a restore
-  /// applies nothing, and needs the log to go on.
+  /// Returns the rate at which this follower may be sent log, so that it stays within its budget
+  /// until the leader hears its next report. Only committed entries count: the follower can apply
+  /// those without any further entry, so it never waits for a leader that waits for it. A replica
+  /// that has halted for a restore applies nothing, and needs the log to go on.
   private long ownLogRate(RaftLog log, LogSizes sizes, LogBudget budget) {
     long committed = log.getLastCommittedIndex();
     long applied = replica.stateMachine().halt() == null ? replica.appliedIndex() : committed;

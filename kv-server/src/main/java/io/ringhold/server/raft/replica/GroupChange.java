@@ -27,10 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Carries out a Raft membership change or a shard split, on the shard's leader.
 ///
-/// Two things make sure that an order that was given long ago, by somebody who no longer decides,
-/// changes nothing: a fence with the order's epoch goes through the shard's log first, and is
-/// refused behind a newer one; and nothing happens unless the voters are those that the order
-/// names.
+/// Two checks make a stale order from a former controller harmless. A fence with the order's epoch
+/// goes through the shard's log first, and is refused after a newer one. And nothing happens unless
+/// the current voters are those that the order names.
 public record GroupChange(RaftServer server, Replica replica, boolean fences) {
   private static final ClientId CLIENT = ClientId.randomId();
   private static final AtomicLong CALL_IDS = new AtomicLong();
@@ -39,9 +38,8 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
     @Nullable String make() throws InterruptedException;
   }
 
-  /// Ratis lets the new peers catch up without a vote before the voters change.
-  ///
-  /// @return what is in the way; null when it is done
+  /// Changes the voters, after new peers have caught up without a vote. Returns null when that is
+  /// done, or else the reason.
   public @Nullable String replaceVoters(
       long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
       throws InterruptedException {
@@ -58,9 +56,9 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
             });
   }
 
-  /// @param flush makes durable what is in memory now, so that it need not be while the shard
-  ///   stands still
-  /// @return what is in the way; null when it is done
+  /// Splits the shard. Returns null when that is done, or else the reason.
+  ///
+  /// @param flush flushes the memtable beforehand, so that the split itself stalls the shard less
   public @Nullable String split(Command.Split order, Runnable flush, Deadline deadline)
       throws InterruptedException {
     return alone(
@@ -84,7 +82,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
         });
   }
 
-  /// One order at a time on this node, so that none slips between another's fence and its change.
+  /// Runs a change under a lock, so that no other order comes between its fence and its effect.
   private @Nullable String alone(Deadline deadline, Change change) throws InterruptedException {
     ReentrantLock turn = replica.votersChange();
     if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
@@ -161,9 +159,9 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
     }
   }
 
-  /// A new leader of Ratis 3.3.0 forgets the old voters of a change that is not committed. That is
-  /// safe only while each old majority meets each new one, so only one voter may come or go. Nodes
-  /// of older builds order more at once, and repeat the order for the rest.
+  /// Returns the next voters on the way to `goal`, with at most one added or removed. A new leader
+  /// of Ratis 3.3.0 forgets the old voters of an uncommitted change, which is safe only if all old
+  /// and new majorities overlap. Older builds order more at once, and then repeat the order.
   private static List<RaftPeer> oneStep(Collection<RaftPeer> voters, List<RaftPeer> goal) {
     List<RaftPeer> coming = goal.stream().filter(peer -> !voters.contains(peer)).toList();
     List<RaftPeer> going = voters.stream().filter(peer -> !goal.contains(peer)).toList();

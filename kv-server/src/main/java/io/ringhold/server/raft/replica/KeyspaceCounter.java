@@ -24,17 +24,17 @@ public final class KeyspaceCounter {
   private static final int PAGE_ROWS = 1_000;
   private static final int PAGE_BYTES = 4 << 20;
 
-  /// Bounds the memory. Small neighbours are joined when there are this many ranges.
+  /// The most cached ranges, to bound the memory. At this number, small neighbours are joined.
   private static final int RANGES_MAX = 512;
 
   private final Arc arc;
   private final Bytes end;
   private final Supplier<Snapshot> snapshots;
 
-  /// Lets one thread read at a time. The writer never takes it, so it never waits for a scan.
+  /// The lock for reading a page. The writer never takes it, so it never waits for a scan.
   private final Object reading = new Object();
 
-  /// By first key. This object guards it, and the two fields below.
+  /// The cached counts by first key. This object's lock guards them and the two fields below.
   private final NavigableMap<Bytes, RangeCount> ranges = new TreeMap<>();
 
   // No key between these two has been written since the last scan began.
@@ -56,7 +56,7 @@ public final class KeyspaceCounter {
     return page.to().equals(end);
   }
 
-  /// Counts from a stored key on, as far as it gets in a few milliseconds.
+  /// Counts the keys from `from` on, as far as it gets in a few milliseconds.
   ///
   /// @throws io.ringhold.storage.StorageException if the store is closed or damaged
   public RangeCount page(Bytes from, long nowMs) {
@@ -132,10 +132,9 @@ public final class KeyspaceCounter {
     }
   }
 
-  /// Must be called before a key is written.
+  /// Corrects or evicts the cached count of a key's range. Call it before the key is written.
   ///
-  /// @param correction gives the count of the key's range after the write, or nothing if that is
-  ///   unknown
+  /// @param correction returns the range's count after the write, or empty if that is unknown
   synchronized void beforeWrite(Bytes key, Function<RangeCount, Optional<RangeCount>> correction) {
     if (key.compareTo(scanFrom) >= 0 && key.compareTo(unchangedTo) < 0) {
       unchangedTo = key;

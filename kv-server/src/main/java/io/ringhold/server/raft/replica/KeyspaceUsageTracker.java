@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /// replaces. That can need the disk. When the lookups take too much of the writer's time, the
 /// ranges that are written are counted again instead.
 public final class KeyspaceUsageTracker {
-  /// Writes stop paying for a count that nobody has asked for in this time.
+  /// A counter is dropped after this time without a request, so that writes stop updating it.
   private static final Duration KEPT = Duration.ofMinutes(10);
 
   /// Lookups may take this long in a row, and after that 1/SHARE of the time.
@@ -38,7 +38,7 @@ public final class KeyspaceUsageTracker {
   private final LongSupplier nanos;
   private final Map<Integer, Asked> byKeyspace = new ConcurrentHashMap<>();
 
-  /// When the lookups so far will be within their share of the time. Only the writer uses it.
+  /// The time at which the past lookups will be back within their share. Only the writer uses it.
   private long paidAtNanos;
 
   /// @param snapshots must wait for a write that has begun, or a count could miss it
@@ -71,7 +71,7 @@ public final class KeyspaceUsageTracker {
     byKeyspace.values().removeIf(asked -> now - asked.atNanos() > KEPT.toNanos());
   }
 
-  /// The listener for [Shard#beforeEachWrite].
+  /// Corrects the counts for a batch that is about to be written; see [Shard#beforeEachWrite].
   public void beforeWrite(WriteBatch batch) {
     if (byKeyspace.isEmpty()) {
       return;

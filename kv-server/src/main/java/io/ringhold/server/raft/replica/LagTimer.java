@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class LagTimer {
   private static final long SAMPLE_EVERY_NANOS = Duration.ofMillis(250).toNanos();
 
-  /// These span more time than a current replica may lag. Beyond them the lag is overestimated.
+  /// The most samples kept. They cover the lag of a current replica; a longer lag is overestimated.
   private static final int SAMPLES_MAX = 64;
 
   private record Sample(long committedIndex, long atNanos) {}
@@ -52,7 +52,7 @@ public final class LagTimer {
     return newest == null ? -1 : newest.committedIndex();
   }
 
-  /// Returns null if the replica has not caught up yet.
+  /// Returns how far the replica is behind in time, or null if it has never caught up.
   public synchronized @Nullable Duration lag() {
     advance();
     return reached == null ? null : Duration.ofNanos(nanos.getAsLong() - reached.atNanos());

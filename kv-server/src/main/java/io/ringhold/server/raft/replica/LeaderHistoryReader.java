@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 record LeaderHistoryReader(Replica replica, ChangeHistory.Query query, Deadline deadline) {
   private static final Duration WAIT = Duration.ofMillis(500);
 
-  /// A leader that is cut off must not report that nothing changes.
+  /// The read level for following the history. A cut-off leader must not report "no changes".
   private static final ReadLevel RECENT = new ReadLevel.Bounded(Duration.ofSeconds(1));
 
   ChangeHistory.Page read(ChangeHistory.Bounds bounds, OptionalInt recorded, long nowMs)
@@ -38,8 +38,8 @@ record LeaderHistoryReader(Replica replica, ChangeHistory.Query query, Deadline 
     }
   }
 
-  /// The waits for all idle shards of a node end at the same moments, so that their reader asks for
-  /// all of them again in one call.
+  /// Returns the end of a wait for changes. It is aligned, so that the waits for all idle shards of
+  /// a node end together, and their reader asks for all of them again in one call.
   private static Deadline endOfWait() {
     long latest = Deadline.in(WAIT).atNanos();
     return new Deadline(latest - Math.floorMod(latest, WAIT.toNanos()));

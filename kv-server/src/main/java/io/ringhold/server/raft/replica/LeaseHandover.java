@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// write right after the release (ADR 20). This only chooses when that write is proposed. The shard
 /// checks it like any other.
 final class LeaseHandover {
-  /// Group commit has filled the entry already. A waiter that does not fit writes by itself.
+  /// The most bytes that waiters' writes add to an entry. A waiter that does not fit writes alone.
   static final int ADDED_BYTES_MAX = 64 * 1024;
 
   /// What a waiter needs of its replica.
@@ -39,7 +39,7 @@ final class LeaseHandover {
     void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException;
   }
 
-  /// @param position of its write in the entry
+  /// @param position the index of the waiter's write among the entry's commands
   private record Successor(Waiter waiter, int position) {}
 
   private final ShardMachine machine;
@@ -68,7 +68,7 @@ final class LeaseHandover {
         } else if (hasGone.getAsBoolean()) {
           throw Errors.clientHasGone();
         } else {
-          // Also when the wait was in vain: this may be a retry, and the holder the caller itself.
+          // It also writes after a timeout: in a retry, the holder may be the caller itself.
           outcome = leader.write(write, deadline);
         }
       }
@@ -78,7 +78,8 @@ final class LeaseHandover {
     }
   }
 
-  /// Only the first of a queue looks at the key, which can also go without a release.
+  /// Waits until the key is free, the waiter is claimed, or the time is up. Only the first waiter
+  /// of a queue watches the key, which can also disappear without a release.
   private void awaitTurn(Leader leader, Waiter waiter, Deadline wait) throws InterruptedException {
     BooleanSupplier isOver = () -> waiter.claimed().get() || time.until(wait) == 0;
     Bytes lease = waiter.name().lease();
@@ -94,7 +95,7 @@ final class LeaseHandover {
     }
   }
 
-  /// Null if the write was refused, and the waiter waits again.
+  /// Waits for a claimed waiter's outcome. Returns null if its write was refused.
   private @Nullable Outcome handedOver(Waiter waiter, Deadline deadline)
       throws InterruptedException {
     while (waiter.claimed().get() && waiter.outcome().get() == null) {
@@ -111,8 +112,10 @@ final class LeaseHandover {
             .formatted(machine.shard()));
   }
 
-  /// @param stamp reads the time only after the waiters are chosen. A lease that began before its
-  ///   client asked would end while that still counts on it
+  /// Proposes the commands, with the next waiter's write after each release of a lease.
+  ///
+  /// @param stamp runs only after the waiters are chosen. A lease that began before its client
+  ///   asked would end while the client still counts on it
   CompletableFuture<List<Outcome>> propose(
       List<Command> gathered, Function<List<Command>, LogEntry> stamp) {
     List<Successor> successors = machine.leases() == 0 ? List.of() : claimSuccessors(gathered);
@@ -149,7 +152,7 @@ final class LeaseHandover {
     return List.copyOf(successors.values());
   }
 
-  /// Returns the outcomes of the other commands.
+  /// Gives each successor its outcome, and returns the outcomes of the other commands.
   private static List<Outcome> answer(List<Successor> successors, List<Outcome> outcomes) {
     List<Outcome> others = new ArrayList<>(outcomes);
     for (Successor next : successors.reversed()) {

@@ -31,12 +31,12 @@ final class LeaseWaitQueues {
   static final Duration PLACE_KEPT = Duration.ofSeconds(2);
   static final int KEPT_PLACES_MAX = 1_024;
 
-  /// What is the same in all calls of one waiting client. A hash, because a value can be large.
+  /// Identifies a waiting client across its calls. It holds a hash, because a value can be large.
   record Name(Bytes lease, @Nullable Bytes client, int holderHash) {}
 
   /// @param claimed set by whoever sends the write to the log, so that only one does
   /// @param wakeup released when the waiter may be the first, was claimed, or its write has ended
-  /// @param outcome of its write, if a release has claimed it
+  /// @param outcome the outcome of its write, if a release has claimed it
   record Waiter(
       Name name,
       long place,
@@ -49,7 +49,7 @@ final class LeaseWaitQueues {
       return claimed.compareAndSet(false, true);
     }
 
-    /// A refused write has left no trace, so the retry of the release may claim it again.
+    /// Wakes the waiter with its write's outcome. After a refusal, the waiter can be claimed again.
     void tell(Outcome ofItsWrite) {
       if (ofItsWrite instanceof Outcome.Refused) {
         claimed.set(false);
@@ -108,7 +108,7 @@ final class LeaseWaitQueues {
     return queueOf(waiter).first().place() == waiter.place();
   }
 
-  /// The first one that still waits.
+  /// Returns the first waiter for a lease that is neither claimed nor gone, or null.
   synchronized @Nullable Waiter next(Bytes lease) {
     for (Waiter waiter : queues.getOrDefault(lease, Collections.emptyNavigableSet())) {
       if (!waiter.claimed().get() && !waiter.hasGone().getAsBoolean()) {

@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogSupervisor {
   private static final Logger LOG = System.getLogger(LogSupervisor.class.getName());
 
-  /// A poll can hang with the disk. Its last result must not slow other nodes' writers for ever.
+  /// How long a poll's result is reported. A hung poll must not slow other nodes' writers for ever.
   private static final Duration RESULT_LASTS = Duration.ofSeconds(5);
 
   private record Log(Replica replica, RaftServer.Division group, LogSizes sizes, LogBudget used) {}
@@ -69,7 +69,7 @@ public final class LogSupervisor {
     void run() throws IOException;
   }
 
-  /// Ratis throws an [IllegalStateException] when its log is closed.
+  /// Runs a step, and ignores the exceptions that Ratis throws when the replica's log is closed.
   private static void unlessClosed(Replica replica, Step step) {
     try {
       step.run();

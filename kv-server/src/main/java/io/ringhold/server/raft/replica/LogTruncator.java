@@ -25,7 +25,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogTruncator {
   private static final Logger LOG = System.getLogger(LogTruncator.class.getName());
 
-  /// The thread that deletes segments also writes the log, so gigabytes go in steps of this size.
+  /// The most log that one truncation deletes, because the deleting thread also writes the log.
   private static final long STEP_BYTES = 256L << 20;
 
   private final Replica replica;
@@ -91,7 +91,7 @@ public final class LogTruncator {
     }
   }
 
-  /// Includes the replicas that are joining, and those that this one has not heard of.
+  /// Returns each replica's commit index by peer id, including joining and unheard replicas.
   private Map<String, Long> commitIndexes(RaftServer.Division division) {
     Map<String, Long> indexes = new HashMap<>();
     replica.view().voters().forEach(voter -> indexes.put(voter, LogRetention.UNKNOWN));
@@ -113,7 +113,8 @@ public final class LogTruncator {
         checkpoints().stream(), ofPeers.stream().flatMap(backlog -> backlog.holds().stream()));
   }
 
-  /// Returns what the other voters must keep. Only the leader knows of a replica that joins.
+  /// Returns the log holds that this replica asks of the other voters. A leader adds those of the
+  /// replicas that catch up, because only it knows of a replica that joins.
   List<LogHold> ownHolds() {
     Stream<Long> led = replica.leads() ? catchingUp.stream() : Stream.empty();
     return Stream.concat(checkpoints().stream(), led.map(index -> new LogHold(index, null)))

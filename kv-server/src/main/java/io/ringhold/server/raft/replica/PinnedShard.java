@@ -32,7 +32,7 @@ public final class PinnedShard implements AutoCloseable {
   /// See [ShardMachine#latestMs].
   private final long latestMs;
 
-  /// Dropped after [#confirm], because intents hold staged values.
+  /// The transactions open at the pin. [#confirm] clears them, because intents hold staged values.
   private volatile Open open;
 
   /// The transactions that were under way in the pinned state.
@@ -54,13 +54,13 @@ public final class PinnedShard implements AutoCloseable {
     this.latestMs = replica.machine().latestMs();
   }
 
-  /// Shows that the replica leads, and moves its time on, so that what has expired is gone.
+  /// Prepares a pin with an empty write, which proves the leadership and lets old values expire.
   public static void ready(Replica replica, Deadline deadline) throws InterruptedException {
     var _ = Errors.written(replica.write(Command.Write.NOTHING, deadline));
     replica.commitQueue().awaitRest();
   }
 
-  /// @param holds whether writes wait for [#confirm]
+  /// Pins the shard's current state. If `holds` is true, its writes wait until [#confirm].
   public static PinnedShard take(Replica replica, Arc arc, boolean holds)
       throws InterruptedException {
     ShardMachine machine = replica.machine();
@@ -83,8 +83,8 @@ public final class PinnedShard implements AutoCloseable {
   }
 
   private static Hold pauseWrites(Replica replica) throws InterruptedException {
-    // Waits out the rest after the previous pause first, so that it does not count towards the
-    // duration of this snapshot.
+    // The cool-down after the previous pause is awaited first, so that it does not count towards
+    // the duration of this snapshot.
     replica.commitQueue().awaitRest();
     var hold = new Hold();
     replica.commitQueue().hold(hold, longestPause(replica));
@@ -113,8 +113,8 @@ public final class PinnedShard implements AutoCloseable {
     return pinned;
   }
 
-  /// A value that has expired under an intent is gone only after its transaction, which the
-  /// snapshot may lack.
+  /// Fails if the shard no longer owns the arc, or if a value has expired under an intent. Such a
+  /// value is gone only after its transaction, which the snapshot may lack.
   private void requireWhole() {
     replica.requireOwner(arc);
     long nowMs = view.snapshot().position().timestampMs();
@@ -125,7 +125,7 @@ public final class PinnedShard implements AutoCloseable {
     }
   }
 
-  /// Of the attempts that had committed here, and may have had intents in other shards.
+  /// Returns fingerprints of the attempts that had committed here and may have intents elsewhere.
   public List<Long> committed() {
     return open.unsettled().stream().map(PinnedShard::fingerprint).toList();
   }
@@ -137,7 +137,7 @@ public final class PinnedShard implements AutoCloseable {
   /// Fails unless the shard was unchanged at some moment during this call. Only that makes the
   /// snapshot safe: the hold just makes it likely.
   ///
-  /// @param committed what all shards have said. Their writes become a part of this one
+  /// @param committed the [#committed] attempts of all shards. Their writes are added to this view
   public void confirm(Set<Long> committed, Deadline deadline) throws InterruptedException {
     try {
       requireUnchanged(deadline);
@@ -171,8 +171,8 @@ public final class PinnedShard implements AutoCloseable {
     }
   }
 
-  /// An intent can go without leaving its version here: with a split, or when its transaction is
-  /// too old to be remembered.
+  /// Whether the intent still exists. It can go without leaving a version here: with a split, or
+  /// when its transaction is too old to be remembered.
   private boolean isStaged(TxnRow.Intent intent) {
     var key = new KeyRange(intent.key(), intent.key().next());
     return replica.machine().ask(shard -> shard.intents(key).anyMatch(intent::equals), false);
@@ -186,7 +186,7 @@ public final class PinnedShard implements AutoCloseable {
             Optional.empty());
   }
 
-  /// Fails with `CLOCKS_DIFFER` if a value in it had expired by one of two clocks.
+  /// Reads a page. Fails with `CLOCKS_DIFFER` if the clocks disagree on whether a value expired.
   public QueryResult.Page page(Query.Scan query) {
     QueryResult.Page page = view.page(query);
     if (page.expiresAtMs() <= latestMs) {

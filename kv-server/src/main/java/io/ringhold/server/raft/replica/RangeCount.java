@@ -5,7 +5,7 @@ import io.ringhold.server.cluster.KeyspaceSize;
 
 /// The number of live keys and their bytes in one range of storage keys, for keyspace quotas.
 ///
-/// @param to the first key behind the range
+/// @param to the first key after the range
 /// @param atMs values that had expired by this time are left out
 /// @param expiresAtMs no counted value expires earlier
 public record RangeCount(Bytes from, Bytes to, KeyspaceSize size, long atMs, long expiresAtMs) {

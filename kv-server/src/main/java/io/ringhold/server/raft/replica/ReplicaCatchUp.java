@@ -34,7 +34,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class ReplicaCatchUp implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ReplicaTransfers.class.getName());
 
-  /// Below the term of any leader.
+  /// Stands for the term of a snapshot notice when there was none. It is below any leader's term.
   private static final long NO_NOTICE = 0;
 
   private final CheckpointDownloads downloads;
@@ -45,7 +45,7 @@ final class ReplicaCatchUp implements AutoCloseable {
   private final RateLimiter oneWarningAMinute = RateLimiter.create(1.0 / 60);
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
 
-  /// Those for which a newer state is on its way. Two would share one directory.
+  /// The replicas whose state is being replaced. A second copy would use the same directory.
   private final Set<Replica> outdated = ConcurrentHashMap.newKeySet();
 
   ReplicaCatchUp(
@@ -61,13 +61,12 @@ final class ReplicaCatchUp implements AutoCloseable {
     this.timing = timing;
   }
 
-  /// The leader's log begins behind what it knows of this replica. When the replica has as much, it
-  /// is only flushed: as soon as its tables reach the leader's log Ratis tells the leader so by
-  /// itself. Otherwise its state is replaced; then it is closed and opened again, and nobody waits
-  /// for the answer any more.
+  /// Handles a leader's notice that its log begins at `firstIndex`. A replica that has applied
+  /// enough is only flushed, and Ratis then tells the leader by itself. Otherwise its state is
+  /// replaced, which closes and reopens it, so that nobody waits for `answer` any more.
   void catchUp(
       Replica replica, String leader, long firstIndex, CompletableFuture<TermIndex> answer) {
-    // One that has halted does not flush, and a leader that sends notices sends no entries.
+    // A halted replica does not flush, and a leader that sends notices sends no entries.
     long firstOfUse =
         replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
             ? Math.max(firstIndex, halt.position().index() + 1)
@@ -115,7 +114,7 @@ final class ReplicaCatchUp implements AutoCloseable {
     thread.start();
   }
 
-  /// Deletes a partial copy if the replica has passed it by the log, as that of a new leader.
+  /// Deletes a partial copy if the replica has got further through the log, as from a new leader.
   void dropNeedlessCopy(Replica replica) throws IOException {
     if (replica.incarnation().isOpen()
         && !outdated.contains(replica)
@@ -131,8 +130,8 @@ final class ReplicaCatchUp implements AutoCloseable {
     }
   }
 
-  /// Opens a replica that has halted on the state behind its [ShardStateMachine.Halt]. Does not
-  /// block. If this try fails, [ReplicaTransfers#poll] makes the next.
+  /// Installs the restored tables at which a replica has halted, and reopens it. Does not block. If
+  /// this try fails, [ReplicaTransfers#poll] makes the next.
   void resume(Replica replica) {
     if (replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
         && replica.incarnation().isOpen()
@@ -157,7 +156,7 @@ final class ReplicaCatchUp implements AutoCloseable {
     }
   }
 
-  /// A replica that has missed the upload asks any other: the leader may have missed it, too.
+  /// Installs the upload, or without it copies a random replica, as the leader may lack it too.
   private void installUpload(Replica replica, ShardStateMachine.Halt halt)
       throws IOException, InterruptedException {
     RestoreUploads uploads = uploadsOfShard.apply(replica.shard());
@@ -221,11 +220,11 @@ final class ReplicaCatchUp implements AutoCloseable {
         : FetchQueue.Priority.NORMAL;
   }
 
-  /// A replica that skipped a change of voters could win an election among the old ones. So it must
-  /// have them from its own log, or from the notices of a leader that knew the state's term. The
-  /// last notices may have been lost, and then the giver of the state knows other voters. The next
-  /// try finds the files that have arrived. The giver need not lead: it names the voters of the
-  /// state's position or later ones, as a leader does.
+  /// Fails unless the replica knows the voters of the fetched state, because one that skipped a
+  /// change could win an election among the old voters. It must have them from its own log, or from
+  /// the notices of a leader that knew the state's term. If the last notices were lost, the source
+  /// of the state names other voters, and the next try reuses the fetched files. The source need
+  /// not lead: like a leader, it names the voters at the state's position or later ones.
   private static void requireVoters(Replica replica, CheckpointDescriptor state, long noticeTerm)
       throws IOException {
     RaftServer.Division division = replica.view().division();
@@ -241,19 +240,18 @@ final class ReplicaCatchUp implements AutoCloseable {
     }
   }
 
-  /// Puts the new state in the place of the old one. The group is closed for that, so that it opens
-  /// on the new state as after a restart: nothing of the old one, in memory or in the log, is left
-  /// to fit.
+  /// Replaces the replica's state with a download. The group is closed for that, and opens on the
+  /// new state as after a restart, so that nothing of the old state remains in memory.
   ///
-  /// The log is kept when it holds the checkpoint's last entry, because what follows it may have
-  /// been confirmed to a leader; otherwise all of it goes (Raft, section 7). While the leader is
-  /// told that a snapshot is being installed Ratis appends nothing; what it had begun to append
-  /// before is looked for again when the log is closed.
+  /// The log is kept if it holds the checkpoint's last entry, because later entries may have been
+  /// acknowledged; otherwise all of it goes (Raft, section 7). Ratis appends nothing during a
+  /// snapshot installation, but may finish an earlier append, so the log is checked again after the
+  /// close.
   private void install(Replica replica, CheckpointDownloads.Download download) throws IOException {
     LogPosition position = download.state().position();
     RaftServer.Division division = replica.view().division();
     RaftLog log = division.getRaftLog();
-    // A copy that never had a vote has an empty log, which begins behind its tables.
+    // A copy that never had a vote has an empty log, which begins after its tables.
     TermIndex last = log.getLastEntryTermIndex();
     long end = last == null ? log.getFlushIndex() : last.getIndex();
     TermIndex inItsPlace = log.getTermIndex(position.index());
@@ -272,7 +270,7 @@ final class ReplicaCatchUp implements AutoCloseable {
         });
   }
 
-  /// Committed or not, either state is whole.
+  /// Commits the download. A failure is only logged, because the old state is then still intact.
   private void commit(CheckpointDownloads.Download download, Log log) {
     try {
       downloads.commit(download, log, true);
@@ -282,7 +280,7 @@ final class ReplicaCatchUp implements AutoCloseable {
     }
   }
 
-  /// Ratis would ask again at once, and again.
+  /// Logs a failed fetch, and fails the answer after a pause, because Ratis would retry at once.
   private void tryLater(Replica replica, Exception why, CompletableFuture<TermIndex> answer) {
     // A lack of room lasts until somebody acts, and `kv health` shows it for each shard.
     boolean isRepeated = why instanceof CopySpace.NoRoom && !oneWarningAMinute.tryAcquire();

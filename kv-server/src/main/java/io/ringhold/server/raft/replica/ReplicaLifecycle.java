@@ -31,10 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs the lifecycle of this node's replica of one shard: it copies, opens, closes, reopens and
 /// deletes it. Each opening creates a new [Replica], which serves the requests.
 ///
-/// Everybody may look at the state, without a lock, and say what has happened; only [#tell] changes
-/// it. What [ReplicaTransitions] then wants to be done takes long, and is done by one thread at a
-/// time: else one that closes a replica could take the log away from under another that opens the
-/// next one.
+/// Any thread may read the state without a lock, and report an event; only [#tell] changes the
+/// state. The work that [ReplicaTransitions] asks for is slow, and runs on one thread at a time.
+/// Otherwise a thread that closes a replica could move the log while another opens the next one.
 public final class ReplicaLifecycle {
   private static final Logger LOG = System.getLogger(ReplicaLifecycle.class.getName());
 
@@ -51,13 +50,13 @@ public final class ReplicaLifecycle {
   private volatile @Nullable Replica replica;
   private volatile boolean isStarting;
 
-  /// What is to be done and nobody has begun; guarded by this object, as all below.
+  /// The work that is due and has not begun. This object's lock guards it and the fields below.
   private @Nullable Work due;
 
   private @Nullable Thread copying;
   private @Nullable Long failedAtNanos;
 
-  /// @param aside runs what must not hold up whoever says that a replica has failed
+  /// @param aside runs slow work in the background, so that reporting a failure does not block
   public ReplicaLifecycle(ShardGroup group, ReplicaLifecycleTasks tasks, Executor aside) {
     this.shard = group.shard();
     this.tasks = tasks;
@@ -69,12 +68,12 @@ public final class ReplicaLifecycle {
     return state;
   }
 
-  /// Null while there is none, and while it is being opened and has no store yet.
+  /// Returns the replica, or null while there is none or its store is not open yet.
   public @Nullable Replica replica() {
     return replica;
   }
 
-  /// Returns false when it made no difference.
+  /// Applies an event to the state, and returns whether the state has changed.
   private synchronized boolean tell(Event event) {
     ReplicaState before = state;
     Next next = ReplicaTransitions.after(before, event);
@@ -104,7 +103,7 @@ public final class ReplicaLifecycle {
     return taken;
   }
 
-  /// Does what is due. Returns why it could not be done.
+  /// Performs the work that is due. Returns why it has failed, or null.
   private @Nullable String doNext() {
     Work what = take();
     Event end = what == null ? null : perform(what);
@@ -134,7 +133,7 @@ public final class ReplicaLifecycle {
     return due != null;
   }
 
-  /// Not on the caller's thread: it may be one of those that the closing waits for.
+  /// Performs the due work in the background, because a close may wait for the caller's thread.
   private void doAllAside() {
     if (isDue()) {
       try {
@@ -145,7 +144,7 @@ public final class ReplicaLifecycle {
     }
   }
 
-  /// Null when nothing follows.
+  /// Performs one piece of work, and returns the event that reports its end, or null for none.
   private @Nullable Event perform(Work what) {
     try {
       switch (what) {
@@ -208,7 +207,7 @@ public final class ReplicaLifecycle {
     return null;
   }
 
-  /// Ends early when something else becomes of the replica.
+  /// Waits before a damaged replica is retried. The wait ends early if its state changes.
   private synchronized @Nullable Event pause() {
     int waiting = state.incarnation();
     Deadline end = Deadline.in(tasks.timing().mendPeriod());
@@ -233,7 +232,7 @@ public final class ReplicaLifecycle {
   }
 
   /// Does the work of [#open] on another thread, when the node starts. The state changes at once,
-  /// so that nobody takes the replica for absent while it waits for its turn.
+  /// so that the replica does not look absent while it waits for its turn.
   public Future<?> start(ShardGroup held, Executor threads) {
     isStarting = true;
     var _ = tell(new Event.Open(), held);
@@ -251,21 +250,19 @@ public final class ReplicaLifecycle {
     return isStarting;
   }
 
-  /// Null also while [#isStarting], so that requests go to other nodes instead of waiting here.
+  /// Like [#replica], but null while [#isStarting], so that requests go to other nodes meanwhile.
   public @Nullable Replica startedReplica() {
     return isStarting ? null : replica;
   }
 
-  /// Makes a replica of a shard that this node does not hold: fetches its state from another node,
-  /// installs it, and opens the group without peers, so that it neither votes nor stands for
-  /// election before the shard's leader has added it. Blocks; an interrupt ends it and leaves
-  /// behind only what the next try need not fetch again. Does nothing when there is a replica.
+  /// Creates a replica of a shard that this node does not hold, and otherwise does nothing. It
+  /// fetches and installs the state of another node, and opens the group without peers, so that it
+  /// neither votes nor stands for election before the leader has added it. It blocks. An interrupt
+  /// ends it, and keeps the fetched files for the next try. At the next start, [#open] opens the
+  /// replica, again without peers.
   ///
-  /// A replica that was copied is opened at the next start by [#open], with no peers again.
-  ///
-  /// @param joined without members
-  /// @param source names the node that leads the shard; null when none is known, and then nothing
-  ///   is done
+  /// @param joined the shard's group, without members
+  /// @param source returns the node that leads the shard. If it returns null, nothing is done
   public void copy(ShardGroup joined, Supplier<@Nullable String> source)
       throws IOException, InterruptedException {
     if (!joined.members().isEmpty()) {
@@ -299,9 +296,8 @@ public final class ReplicaLifecycle {
     }
   }
 
-  /// Makes the replica from the shard that it is split off, and has it opened. Does nothing when
-  /// there is one, or was: the log entry is read again after a restart, while the node opens what
-  /// it holds.
+  /// Creates this replica from its parent shard's store, and has it opened. Does nothing if the
+  /// replica exists or has existed, because a restart replays the split's log entry.
   void splitOff(Command.Split split, long term, Shard store, Bytes attachment) throws IOException {
     if (tasks.hasVotes(group)) {
       return;
@@ -319,7 +315,7 @@ public final class ReplicaLifecycle {
     } finally {
       var _ = tell(made ? new Event.Fetched() : new Event.Stopped());
     }
-    // Not here: the group of the other shard may be closing, and Ratis does one thing at a time.
+    // This runs in the background, as the parent's group may be closing, which would block Ratis.
     doAllAside();
   }
 
@@ -329,34 +325,34 @@ public final class ReplicaLifecycle {
     }
   }
 
-  /// Deletes what a copy has left that did not come to its end. Under the lock, so that no copy and
-  /// no split begins in the same directory meanwhile.
+  /// Deletes the files of an unfinished copy. It holds the lock, so that no copy and no split
+  /// begins in the same directory meanwhile.
   public synchronized void dropPartialCopy() throws IOException {
     if (state instanceof ReplicaState.Absent && !tasks.isOnDisk(group)) {
       tasks.transfers().dropStaging(shard);
     }
   }
 
-  /// From now on it is not called open, so that nobody gives it a vote; [#drop] does the rest.
+  /// Marks the replica as being dropped, so that it is not made a voter. [#drop] does the rest.
   public void giveUp() {
     var _ = tell(new Event.Drop());
   }
 
-  /// Gives a replica up: closes its group and deletes its tables and its log. Its term and vote
-  /// stay for ever, so that the same disk, when it joins the group again, does not vote twice in
-  /// one term. To be repeated when it was cut short.
+  /// Closes the replica's group and deletes its tables and its log. Its term and vote stay for
+  /// ever, so that this disk cannot vote twice in one term if it rejoins. Repeat the call if it
+  /// fails.
   ///
-  /// Only for a replica that is no voter any more. A voter whose log is emptied has confirmed
-  /// entries that it cannot show; with it a majority could elect a leader that lacks them. A
-  /// damaged replica is therefore first taken out of the group's configuration, and then dropped
-  /// and, if it is to live here again, copied and added anew.
+  /// The replica must no longer be a voter. A voter with an emptied log has acknowledged entries
+  /// that it no longer has, and could help to elect a leader that lacks them. So a damaged replica
+  /// is first removed from the voters, then dropped, and then copied and added again if it is
+  /// needed.
   public void drop() throws IOException {
     giveUp();
     doAll();
     awaitDropped();
   }
 
-  /// Whoever was at work on it when it was given up goes on with that.
+  /// Waits for the deletion, which a thread that was already working on the replica may carry out.
   private synchronized void awaitDropped() throws IOException {
     try {
       while (state instanceof ReplicaState.Dropping) {
@@ -387,7 +383,7 @@ public final class ReplicaLifecycle {
         .anyMatch(StorageException.Corruption.class::isInstance);
   }
 
-  /// The replica from one opening to the next. What is said of it later changes nothing.
+  /// One opening of the replica. Events reported through it are ignored after the next opening.
   public final class Incarnation {
     private final int number;
     private volatile Installation newer = () -> {};
@@ -401,7 +397,7 @@ public final class ReplicaLifecycle {
       return state.problemOf(number);
     }
 
-    /// Its log or its store has failed.
+    /// Reports that the replica's log or store has failed, which closes the replica.
     public void failed(Throwable cause) {
       String problem = "failed: " + Causes.message(cause);
       if (fails(number, problem, isDamage(cause))) {
@@ -415,14 +411,14 @@ public final class ReplicaLifecycle {
       }
     }
 
-    /// Closes it for good, as a damaged one, so that it is deleted once it has no vote.
+    /// Closes the replica for good as damaged, so that it is deleted once it is no longer a voter.
     public void quarantine(String problem) {
       if (fails(number, problem, true)) {
         doAllAside();
       }
     }
 
-    /// Ratis has closed its group, see [ReplicaSupervisor].
+    /// Reopens a non-voting replica whose group Ratis has closed; see [ReplicaSupervisor].
     public void hasNoVote() {
       if (tell(new Event.Voteless(number))) {
         LOG.log(Level.INFO, "shard={0} replica opened again: it has no vote in its shard", shard);
@@ -430,7 +426,7 @@ public final class ReplicaLifecycle {
       }
     }
 
-    /// The leader's log begins behind what it knows of this replica.
+    /// Starts a catch-up, because the leader's log begins after this replica's last known entry.
     void behind(String leader, long firstIndex, CompletableFuture<TermIndex> answer) {
       Replica behind = replica;
       if (behind == null || problem() != null) {
@@ -440,7 +436,7 @@ public final class ReplicaLifecycle {
       }
     }
 
-    /// It has come to a log entry that installs tables.
+    /// Starts to install a restore's tables, because the replica has reached their log entry.
     void halted() {
       if (replica instanceof Replica halted) {
         tasks.transfers().catchUps().resume(halted);
@@ -451,7 +447,7 @@ public final class ReplicaLifecycle {
       return state instanceof ReplicaState.Open(var open) && open == number;
     }
 
-    /// Closes it, has a newer state installed and opens it again, unless it is dropped meanwhile.
+    /// Closes the replica, installs a newer state and reopens it, unless it is dropped meanwhile.
     void install(Installation installation) throws IOException {
       newer = installation;
       if (!tell(new Event.Outdated(number))) {

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// The blocking steps of a [ReplicaLifecycle], such as fetching, opening, closing and deleting a
 /// replica. They run on one thread at a time for each replica.
 ///
-/// Opening brings the two halves of a replica, tables and Raft log, together, or says why they do
-/// not fit.
+/// Opening checks that a replica's tables and its Raft log belong together.
 public record ReplicaLifecycleTasks(
     Engine engine,
     RaftGroups groups,
@@ -37,7 +36,7 @@ public record ReplicaLifecycleTasks(
     ReplicaDependencies dependencies) {
   private static final Logger LOG = System.getLogger(ReplicaLifecycleTasks.class.getName());
 
-  /// Room that a log needs to be opened and to grow.
+  /// The free disk space that a log needs to be opened and to grow.
   private static final long FREE_BYTES_MIN = 64L << 20;
 
   private LogDirectories logs() {
@@ -48,14 +47,14 @@ public record ReplicaLifecycleTasks(
     return dependencies.timing();
   }
 
-  /// Whether there is something to open, founded here or copied to its end.
+  /// Whether the disk has a state to open: a store, or a committed copy or upload.
   public boolean isOnDisk(ShardGroup group) throws IOException {
     return engine.shardExists(ShardGroup.storeName(group.shard()))
         || transfers.uploads(group.shard()).isCommitted()
         || transfers.staging(group.shard()).isCommitted();
   }
 
-  /// Fetches what is to be opened, unless it is here.
+  /// Fetches the shard's state from another node, unless the disk has a state to open.
   void fetch(ShardGroup group, String from, TransferProgress progress)
       throws IOException, InterruptedException {
     if (!isOnDisk(group)) {
@@ -63,7 +62,7 @@ public record ReplicaLifecycleTasks(
     }
   }
 
-  /// Whether this node has ever had the replica, whatever has become of it since.
+  /// Whether this node has ever held the replica. Its term and vote outlast its deletion.
   boolean hasVotes(ShardGroup group) {
     return logs().hasVotes(group.id());
   }
@@ -82,8 +81,8 @@ public record ReplicaLifecycleTasks(
             RaftGroups.configuration(term, store.durable().index(), split.voters()));
   }
 
-  /// @param begun is given the replica before its group starts: the replay of its log may fail, and
-  ///   then it must be told; and null when it could not be opened
+  /// @param begun gets the replica before its group starts, so that a failure during the replay of
+  ///   its log can reach it. It gets null if the opening fails
   void open(
       ShardGroup group, ReplicaLifecycle.Incarnation incarnation, Consumer<@Nullable Replica> begun)
       throws IOException {
@@ -108,8 +107,8 @@ public record ReplicaLifecycleTasks(
     }
   }
 
-  /// Opens the store if it and the log are halves of one history. A log without entries is right
-  /// for a store that is new or was just installed, and for no other.
+  /// Opens the store, and checks that it belongs with the log. Only a store that is new or was just
+  /// installed may have a log without entries.
   private Shard openStore(ShardGroup group, CheckpointStaging staging) throws IOException {
     String name = ShardGroup.storeName(group.shard());
     transfers.uploads(group.shard()).finish(engine, name);
@@ -147,8 +146,8 @@ public record ReplicaLifecycleTasks(
     staging.clearIfStale(store.durable());
   }
 
-  /// Starts the group on its log. When anything is wrong the group does not stay: the shard could
-  /// not be opened again before the node restarts.
+  /// Repairs the log and starts the Raft group on it. After a failure the group is removed, or the
+  /// shard could not be opened again before the node restarts.
   private RaftServer.Division join(ShardGroup group, Shard store, CheckpointStaging staging)
       throws IOException {
     logs().serve(group.id());
@@ -164,8 +163,8 @@ public record ReplicaLifecycleTasks(
     try {
       RaftServer.Division division = dependencies.server().getDivision(groupId);
       requireNoGap(division, store.durable());
-      // Before it is open and hears calls: an entry that it confirms must not be in a log that a
-      // power cut takes away.
+      // The directories are synced before the replica takes calls, so that a power cut cannot lose
+      // a log with entries that it has acknowledged.
       logs().force(group.id());
       CheckpointStaging.Installed installed = staging.installed();
       if (installed != null && !installed.votes()) {
@@ -213,8 +212,7 @@ public record ReplicaLifecycleTasks(
     logs().mendVoters(group.id(), next(durable) - 1);
   }
 
-  /// Tables and log are two files of one history: what lies between them would be lost without a
-  /// word.
+  /// Fails if entries are missing between the tables and the log, which would be lost unnoticed.
   private static void requireNoGap(RaftServer.Division division, LogPosition durable)
       throws IOException {
     long logStart = division.getRaftLog().getStartIndex();
@@ -229,9 +227,9 @@ public record ReplicaLifecycleTasks(
     return durable.term() == 0 ? 0 : durable.index() + 1;
   }
 
-  /// Closes a replica's group and its store; the log is parked then.
+  /// Closes a replica's group and its store, and parks its log.
   void close(Replica replica) throws IOException {
-    // Who applies entries may wait there for room on the disk, and the group waits for him.
+    // The applying thread may wait in the store for disk space, and the group waits for it.
     Thread.startVirtualThread(replica.store()::close);
     RaftGroups.await(replica.removal(groups));
     logs().park(replica.group().id());
@@ -247,7 +245,7 @@ public record ReplicaLifecycleTasks(
     LOG.log(Level.INFO, "shard={0} replica is opened again", group.shard());
   }
 
-  /// All but term and vote, see [ReplicaLifecycle#drop].
+  /// Deletes all files of the replica except its term and vote; see [ReplicaLifecycle#drop].
   void delete(ShardGroup group) throws IOException {
     logs().park(group.id());
     transfers.uploads(group.shard()).drop();

@@ -23,7 +23,7 @@ public final class ReplicaRegistry {
   private final Function<ShardGroup, ReplicaLifecycle> absent;
   private final Map<Integer, ReplicaLifecycle> byShard = new ConcurrentSkipListMap<>();
 
-  /// The same, for Ratis, which knows no shards.
+  /// The lifecycles by Raft group id, which is how Ratis names a shard.
   private final Map<ByteString, ReplicaLifecycle> byGroup = new ConcurrentHashMap<>();
 
   public ReplicaRegistry(Function<ShardGroup, ReplicaLifecycle> absent) {
@@ -74,7 +74,7 @@ public final class ReplicaRegistry {
         .toList();
   }
 
-  /// Shards that this node should serve and does not, and why.
+  /// Returns the shards that this node should serve and does not, each with the reason.
   public Map<Integer, String> quarantined() {
     Map<Integer, String> quarantined = new TreeMap<>();
     byShard.forEach((shard, local) -> {
@@ -86,7 +86,7 @@ public final class ReplicaRegistry {
     return quarantined;
   }
 
-  /// Interrupts whoever copies any other shard.
+  /// Interrupts the copies of all shards except these.
   public void copyOnly(Set<Integer> shards) {
     byShard.forEach((shard, local) -> {
       if (!shards.contains(shard)) {
@@ -95,9 +95,8 @@ public final class ReplicaRegistry {
     });
   }
 
-  /// Those of the quarantined shards whose replica here cannot be mended: it has to be replaced.
-  /// That is for the cluster controller: as long as it is a voter, nobody may empty it
-  /// ([ReplicaLifecycle#drop]).
+  /// Returns the shards whose replica here is damaged. The cluster controller has to replace them,
+  /// because a replica must not be emptied while it is a voter; see [ReplicaLifecycle#drop].
   public Set<Integer> damaged() {
     return byShard.entrySet().stream()
         .filter(local -> local.getValue().state() instanceof ReplicaState.Damaged)

@@ -4,32 +4,31 @@ import org.jspecify.annotations.Nullable;
 
 /// The lifecycle state of this node's replica of a shard; see [ReplicaTransitions].
 public sealed interface ReplicaState {
-  /// Counts how often the replica was opened since the node started. What an earlier one says, or
-  /// is said of it, is old news.
+  /// How often the replica was opened since the node started. Events that name an earlier
+  /// incarnation are ignored.
   int incarnation();
 
   record Absent(int incarnation) implements ReplicaState {}
 
-  /// Its state is fetched from another node, and then opened for the first time.
+  /// The replica's state is being fetched from another node, and is then opened for the first time.
   record Copying(int incarnation, long bytesDone, long bytesTotal) implements ReplicaState {}
 
-  /// @param quarantine why it was closed before, or has failed while it was opened
-  /// @param failed what comes next when it has failed while it was opened: a group that is starting
-  ///   cannot be closed
+  /// @param quarantine why the replica was closed before, or why it has failed during this opening
+  /// @param failed the next state if it has failed meanwhile, as a starting group cannot be closed
   record Opening(int incarnation, @Nullable String quarantine, @Nullable Closing failed)
       implements ReplicaState {}
 
   record Open(int incarnation) implements ReplicaState {}
 
-  /// It serves nothing, for a reason.
+  /// A state in which the replica serves nothing. `problem` says why.
   sealed interface Closed extends ReplicaState {
     String problem();
   }
 
-  /// Its Raft group and its store are being closed.
+  /// The replica's Raft group and its store are being closed.
   record Closing(int incarnation, String problem, Then then) implements Closed {}
 
-  /// What comes when a replica is closed.
+  /// What happens to a replica after it has closed.
   enum Then {
     STAY_CLOSED,
     MEND,
@@ -38,18 +37,18 @@ public sealed interface ReplicaState {
     INSTALL
   }
 
-  /// Closed after a failure; waits until the disk has room, and is then opened again.
+  /// The replica was closed after a failure. It is opened again when the disk has room.
   record Failed(int incarnation, String problem) implements Closed {}
 
-  /// Its Raft group did not close, and still holds its files.
+  /// The replica's Raft group did not close, and still holds its files.
   record Stuck(int incarnation, String problem) implements Closed {}
 
-  /// To be made anew from the others: it could not be opened, or fails again and again.
+  /// The replica could not be opened or keeps failing, so it has to be rebuilt from the others.
   record Damaged(int incarnation, String problem) implements Closed {}
 
   record Dropping(int incarnation) implements ReplicaState {}
 
-  /// Why the node does not serve the shard though it should; null when it does, or need not.
+  /// Returns why the node does not serve a shard that it should serve, or null if nothing is wrong.
   default @Nullable String quarantine() {
     return switch (this) {
       case Absent _, Copying _, Open _, Dropping _ -> null;
@@ -59,7 +58,7 @@ public sealed interface ReplicaState {
     };
   }
 
-  /// Why an incarnation has stopped for good; null while it serves, or is being opened.
+  /// Returns why an incarnation has stopped for good, or null while it serves or is being opened.
   default @Nullable String problemOf(int which) {
     if (which != incarnation()) {
       return "it was opened again";

@@ -35,7 +35,7 @@ public final class ReplicaStats {
     this.lagTimer = new LagTimer(replica::appliedIndex, System::nanoTime);
   }
 
-  /// How the replica stands; asks nobody.
+  /// Returns the replica's current status from local state, without any RPC.
   public ReplicaReport report() {
     String problem = replica.problem();
     RaftServer.Division division = problem == null ? replica.view().divisionOrNull() : null;
@@ -65,8 +65,8 @@ public final class ReplicaStats {
         division == null ? Map.of() : bytesMissing(division, peers, store));
   }
 
-  /// A replica whose log has all committed entries does not trail by time alone. An entry that is
-  /// slow to apply delays all replicas alike, and their nodes must not all become unready for it.
+  /// Whether the replica is too far behind. Lag in time does not count if its log has all committed
+  /// entries: a slow entry delays all replicas alike, and must not make all their nodes unready.
   private boolean trailsLeader(ReplicaLag lag, RaftLog log) {
     if (replica.leads()) {
       return trailsBySize(lag);
@@ -76,8 +76,8 @@ public final class ReplicaStats {
         && !replica.view().hearsNoLeader(LEADER_SILENCE);
   }
 
-  /// A follower that has not caught up since its start or its copy began may know only an old
-  /// commit index, so its log proves nothing.
+  /// Whether a follower is too far behind. Until it has caught up once since its start or its copy,
+  /// it may know only an old commit index, so its log proves nothing.
   static boolean followerTrails(ReplicaLag lag, long lastLogIndex, long committedIndex) {
     boolean onlyHasToApply = lag.time() != null && lastLogIndex >= committedIndex;
     return onlyHasToApply ? trailsBySize(lag) : !lag.isCurrent();
@@ -87,8 +87,8 @@ public final class ReplicaStats {
     return !new ReplicaLag(lag.entries(), lag.bytes(), Duration.ZERO).isCurrent();
   }
 
-  /// A follower does not know the size of entries that it has not received. It takes them to be as
-  /// large as those in its own log.
+  /// Estimates the lag in entries, bytes and time. Entries that a follower has not received are
+  /// assumed to be as large as those in its own log.
   private ReplicaLag lag(RaftServer.Division division, long logBytes) {
     noteOwnCommits();
     RaftLog log = division.getRaftLog();
@@ -98,8 +98,8 @@ public final class ReplicaStats {
     return new ReplicaLag(entries, bytes, lagTimer.lag());
   }
 
-  /// A new leader has no match indexes yet, but knows from its predecessor how far each follower
-  /// had committed. A follower that the log no longer reaches also needs the tables.
+  /// Returns the bytes that each follower lacks, with the tables if the log no longer reaches it. A
+  /// new leader has no match indexes yet, so it uses the commit indexes known from its predecessor.
   private Map<String, Long> bytesMissing(
       RaftServer.Division division, List<ReplicaReport.PeerProgress> peers, ShardStats store) {
     Map<String, Long> reached = new HashMap<>();
@@ -126,7 +126,7 @@ public final class ReplicaStats {
     return lagTimer;
   }
 
-  /// A leader hears of its commit index from nobody, so this must be called periodically.
+  /// Feeds a leader's own commit index to its lag timer. This must be called periodically.
   public void noteOwnCommits() {
     if (replica.view().divisionOrNull() instanceof RaftServer.Division division
         && division.getInfo().isLeader()) {
@@ -134,8 +134,8 @@ public final class ReplicaStats {
     }
   }
 
-  /// Entries that the shard has committed, as far as this replica has heard, and that it has not
-  /// applied; -1 when it is closed or just being opened.
+  /// Returns how many entries this replica knows to be committed and has not applied, or -1 if it
+  /// is not open.
   public long lag() {
     try {
       long committed =

@@ -18,19 +18,18 @@ public final class ReplicaSupervisor {
 
   private final LogDirectories logs;
 
-  /// What was noted last; only the one thread that looks uses it.
+  /// The commit index that was last recorded for each shard. Only the polling thread uses it.
   private final Map<Integer, Note> notes = new HashMap<>();
 
   public ReplicaSupervisor(LogDirectories logs) {
     this.logs = logs;
   }
 
-  /// Ratis closes a group by itself, for instance when it could not apply or flush, and says so
-  /// only in its log.
+  /// Reopens or fails a replica whose group Ratis has closed, and else records its commit index.
   ///
-  /// It also closes the group of a replica without a vote when it hears no leader any more: of one
-  /// that has been voted out, but also of one that catches up to get its vote, or is just given it,
-  /// when the leader dies under it.
+  /// Ratis closes a group when it could not apply or flush, and only logs that. It also closes the
+  /// group of a non-voter that hears no leader. That may be a removed voter, or a joining replica
+  /// whose leader has died.
   public void poll(Replica replica) {
     try {
       RaftServer.Division division = replica.view().division();
@@ -54,9 +53,9 @@ public final class ReplicaSupervisor {
 
   private record Note(long index, boolean isOfLastPoll) {}
 
-  /// Ratis commits only what is synced here. So the next opening may replay the log up to the note,
-  /// and `LogTailRepair` must keep that part. A note costs two fsyncs, so a busy log gets one only
-  /// at every other poll.
+  /// Records the commit index, up to which the log is synced. The next opening may replay that far,
+  /// and `LogTailRepair` must keep that part. A record costs two fsyncs, so a busy log gets one
+  /// only at every other poll.
   private void noteSynced(Replica replica, long index) throws IOException {
     Note last = notes.getOrDefault(replica.shard(), new Note(-1, false));
     if (last.isOfLastPoll()) {
@@ -67,8 +66,8 @@ public final class ReplicaSupervisor {
     }
   }
 
-  /// While voters change, a vote counts only for those who are in both configurations. A replica
-  /// that was copied here knows none until its shard's leader has added it.
+  /// Whether the replica is a voter, which during a change means in both configurations. A copied
+  /// replica knows no configuration until its leader has added it.
   static boolean votes(RaftConfiguration configuration, RaftPeerId self) {
     return RaftVoters.halves(configuration).stream()
         .allMatch(half -> half.contains(self.toString()));

@@ -36,7 +36,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ReplicaTransfers.class.getName());
 
   /// @param root the node's data directory
-  /// @param source how other nodes are asked
+  /// @param source the client that reads checkpoints from other nodes
   /// @param bytesPerSecond what this node may send, all transfers together; 0 means no limit
   /// @param space the room on this node's disk
   public record Options(
@@ -85,7 +85,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     return new RestoreUploads(root.resolve("uploads").resolve(ShardGroup.storeName(shard)));
   }
 
-  /// What is kept for other nodes, for the service that they ask.
+  /// Returns the checkpoints that this node serves to other nodes.
   public CheckpointProvider checkpoints() {
     return checkpoints;
   }
@@ -99,11 +99,10 @@ public final class ReplicaTransfers implements AutoCloseable {
     return downloads.bytesReceived();
   }
 
-  /// Keeps a checkpoint of a shard for a reader. It holds everything that this replica had applied
-  /// when it was asked, memtable included.
+  /// Opens a checkpoint of a shard for a reader, and returns its id in [#checkpoints]. A new one
+  /// holds everything that this replica has applied, including the memtable.
   ///
-  /// @param indexMin refuses when this replica has not applied as much
-  /// @return its id in [#checkpoints]
+  /// @param indexMin the log index that the checkpoint must reach, or the call fails
   public String open(int shard, UUID group, long indexMin, String reader) throws IOException {
     Replica replica = replicas.apply(shard);
     if (replica == null || replica.problem() != null || !replica.group().id().equals(group)) {
@@ -122,7 +121,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     return checkpoints.open(storeName, group, replica.store(), () -> flush.accept(replica), reader);
   }
 
-  /// For the reader of a checkpoint that is open already: so they are no older than it.
+  /// Returns a shard's voters as text. Call it after [#open], so they are as new as the checkpoint.
   public String voters(int shard) throws IOException {
     if (replicas.apply(shard) instanceof Replica replica) {
       return RaftVoters.text(replica.view().division().getRaftConf());
@@ -139,7 +138,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     return checkpoints.openForBackup(replica.store(), () -> flush.accept(replica), reader);
   }
 
-  /// False while the replica is closed, because it may open again with its log.
+  /// Whether a store's log begins after this index. False for a closed replica, which may reopen.
   private boolean isCutPast(String store, long index) {
     return replicas.apply(ShardGroup.shardOf(store)) instanceof Replica replica
         && replica.problem() == null
@@ -162,7 +161,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     }
   }
 
-  /// Whether the state that a replica needs does not fit beside it, but would fit in its place.
+  /// Whether the state that a replica needs fits on the disk only if the replica is deleted first.
   public boolean fitsOnlyInPlaceOf(Replica replica) {
     return downloads.fitsOnlyInPlaceOf(replica);
   }
@@ -188,8 +187,8 @@ public final class ReplicaTransfers implements AutoCloseable {
     }
   }
 
-  /// Sets the speed of what other nodes fetch, and goes on with what a restore has left here. It is
-  /// called for each replica, again and again.
+  /// Sets the speed of the replica's outgoing checkpoints, resumes a restore, and deletes obsolete
+  /// copies and uploads. It is called periodically for each replica.
   public void poll(Replica replica) {
     for (CheckpointProvider.InUse checkpoint :
         checkpoints.inUse(ShardGroup.storeName(replica.shard()))) {

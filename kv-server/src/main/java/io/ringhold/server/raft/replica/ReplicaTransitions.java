@@ -15,24 +15,24 @@ import org.jspecify.annotations.Nullable;
 
 /// The pure function from a [ReplicaState] and an event to the next state and the work to do.
 ///
-/// There is never more than one work to be done: the next is asked for when the one before has
-/// ended. What happens in a state that has no use for it changes nothing.
+/// At most one piece of work is pending: the next is requested when the previous one has ended. An
+/// event that does not apply to the current state is ignored.
 final class ReplicaTransitions {
   private static final Duration ONE_FAILURE_IN = Duration.ofHours(1);
 
   private ReplicaTransitions() {}
 
-  /// What takes long.
+  /// The slow steps that a transition can request.
   enum Work {
     OPEN,
     CLOSE,
-    /// A full disk is no damage; it may take a person to mend it.
+    /// Waits until the disk has room. A full disk is not damage, but may need an operator.
     AWAIT_ROOM,
-    /// What the disk refuses now it may allow later.
+    /// Waits before a retry, because a disk error may be temporary.
     PAUSE,
-    /// An fsync is never tried again: what can be read of the log is written and synced anew.
+    /// Rewrites and syncs the readable log, because a failed fsync must never just be retried.
     REWRITE_LOG,
-    /// A newer state takes the place of the replica's own.
+    /// Replaces the replica's state with a newer one.
     INSTALL,
     DELETE
   }
@@ -47,21 +47,21 @@ final class ReplicaTransitions {
 
     record Fetched() implements Event {}
 
-    /// Its log or its store has failed.
+    /// The replica's log or store has failed.
     ///
-    /// @param sinceLast how long ago it failed before that, not counting damage
+    /// @param sinceLast the time since its previous failure that was not damage
     record Fails(int incarnation, String problem, boolean damage, Duration sinceLast)
         implements Event {}
 
-    /// Ratis has closed its group because it has no vote and hears no leader.
+    /// Ratis has closed the group, because the replica is no voter and hears no leader.
     record Voteless(int incarnation) implements Event {}
 
-    /// The leader's log does not reach back to it, and a newer state was fetched.
+    /// The leader's log does not reach back to the replica, and a newer state was fetched.
     record Outdated(int incarnation) implements Event {}
 
     record Room(int incarnation) implements Event {}
 
-    /// The pause is over.
+    /// The pause before a damaged replica is retried has ended.
     record Retry(int incarnation) implements Event {}
 
     record Drop() implements Event {}
@@ -71,11 +71,11 @@ final class ReplicaTransitions {
     /// @param damage whether the files are damaged, so that another try is in vain
     record Broke(Work work, String why, boolean damage) implements Event {}
 
-    /// Whoever copied or opened it was interrupted.
+    /// The copying or opening of the replica has ended early, as after an interrupt.
     record Stopped() implements Event {}
   }
 
-  /// @param work null when nothing is to be done, or something is being done already
+  /// @param work null if there is nothing to do, or other work is still running
   record Next(ReplicaState state, @Nullable Work work) {}
 
   static Next after(ReplicaState now, Event event) {
@@ -103,7 +103,7 @@ final class ReplicaTransitions {
     };
   }
 
-  /// When it could not be opened the next try goes on with what was fetched.
+  /// The transitions from `Copying`. If the opening fails, the next try reuses the fetched state.
   private static @Nullable Next copying(Copying now, Event event) {
     int n = now.incarnation();
     return switch (event) {
@@ -140,13 +140,13 @@ final class ReplicaTransitions {
     };
   }
 
-  /// A failure that comes from an earlier incarnation says nothing about this one: a read that
-  /// began before the replica was replaced may fail after it.
+  /// The transitions from `Open`. A failure of an earlier incarnation is ignored, because a read
+  /// that began before the replica was replaced may fail after that.
   private static @Nullable Next open(int n, Event event) {
     return switch (event) {
       case Event.Fails fails when fails.incarnation() == n ->
           new Next(closingAfter(fails), Work.CLOSE);
-      // Open, it waits to be dropped, or for the next leader to give it a vote.
+      // Once reopened, it waits to be dropped, or for the next leader to make it a voter.
       case Event.Voteless(var which) when which == n ->
           new Next(new Closing(n, "it has no vote in its shard", Then.OPEN_AGAIN), Work.CLOSE);
       case Event.Outdated(var which) when which == n ->
@@ -156,12 +156,12 @@ final class ReplicaTransitions {
     };
   }
 
-  /// A replica that has failed must neither vote nor confirm another entry: it is closed at once.
+  /// Returns the state after a failure. The replica closes at once, so that it neither votes nor
+  /// acknowledges another entry. A damaged replica stays closed, because reopening cannot repair
+  /// it.
   ///
-  /// Opening it again reads everything anew from the disk. Damage does not heal by that. A failure
-  /// that comes back within the hour is probably a bad disk: such a replica is to be made anew, and
-  /// is opened again only after a pause. Making it anew takes a majority, and the shard may have
-  /// none without it.
+  /// A second failure within an hour probably means a bad disk, so the replica is to be rebuilt. It
+  /// is still reopened after a pause: rebuilding takes a majority, which may need this replica.
   private static Closing closingAfter(Event.Fails fails) {
     Then then =
         fails.damage()
@@ -219,8 +219,8 @@ final class ReplicaTransitions {
     return new Next(new Dropping(n), Work.CLOSE);
   }
 
-  /// Whatever was under way, nothing is deleted before it is closed. What could not be dropped has
-  /// to be dropped again before anything else becomes of it.
+  /// The transitions from `Dropping`. The replica is always closed before it is deleted. If either
+  /// step fails, it counts as damaged and has to be dropped again.
   private static @Nullable Next dropping(int n, Event event) {
     return switch (event) {
       case Event.Done(var work) when work == Work.DELETE -> new Next(new Absent(n), null);

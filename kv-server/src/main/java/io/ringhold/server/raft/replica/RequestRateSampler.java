@@ -32,14 +32,14 @@ final class RequestRateSampler {
   private final Supplier<RandomGenerator> random;
   private final long openedAtNanos;
 
-  /// By minute since it was opened.
+  /// The samples of each minute, keyed by the minutes since the replica was opened.
   private final TreeMap<Long, Samples> samples = new TreeMap<>();
 
   private static final class Samples {
     private int reads;
     private int writes;
 
-    /// With the sign flipped, so that they sort like the ring.
+    /// The sampled key hashes, with the sign bit flipped so that they sort in ring order.
     private final long[] hashes = new long[HASHES_A_MINUTE];
 
     LongStream kept() {
@@ -60,7 +60,7 @@ final class RequestRateSampler {
     this.openedAtNanos = nanos.getAsLong();
   }
 
-  /// A batch or a transaction is one request.
+  /// Samples a write. A batch or a transaction counts as one request.
   void count(Command command) {
     if (!isSampled()) {
       return;
@@ -76,7 +76,7 @@ final class RequestRateSampler {
     }
   }
 
-  /// A scan without a `{tag}` is left out: it asks every shard, so a split would only add to it.
+  /// Samples a read. A scan without a `{tag}` is skipped: it asks every shard, so no split helps.
   void count(Query query) {
     if (isSampled()) {
       switch (query) {
@@ -119,7 +119,7 @@ final class RequestRateSampler {
         border(past));
   }
 
-  /// Newest first. Nobody changes them any more.
+  /// Returns the samples of the completed minutes, newest first. They no longer change.
   private synchronized List<Samples> pastMinutes() {
     long now = minute();
     Samples none = new Samples();
@@ -130,8 +130,8 @@ final class RequestRateSampler {
     return past;
   }
 
-  /// The hash nearest to the middle of the requests, if at least 30 % lie on each side. It has to
-  /// divide those of each minute, too: a split does not help with one hot key after another.
+  /// Returns the hash nearest to the middle of the requests, if at least 30 % lie on each side. It
+  /// must also divide each minute's requests: a split does not help with one hot key after another.
   private static OptionalLong border(List<Samples> minutes) {
     long[] hashes = minutes.stream().flatMapToLong(Samples::kept).sorted().toArray();
     int best = 0;

@@ -24,8 +24,7 @@ public interface ShardReplica {
   /// when the deadline passes. Whatever depends on it must not block.
   CompletableFuture<Outcome> propose(Command command, Deadline deadline);
 
-  /// Returns why the disks of the other voters have no room for such a write, or null. Does not
-  /// block.
+  /// Returns the refusal for a write that the other voters have no room for, or null. Never blocks.
   @Nullable Refusal noRoomOnFollowers(DiskUse use);
 
   /// Does not block. It answers on another thread, when the state is as fresh as the level asks.
@@ -34,7 +33,7 @@ public interface ShardReplica {
 
   /// Waits in line for the key of a lease, writes the put that acquires it, and waits for that.
   ///
-  /// @param wait when it stops waiting, and writes whether the key is free or not
+  /// @param wait the deadline of that wait, after which it writes whether the key is free or not
   /// @throws io.ringhold.server.failure.Failure when the caller has gone, and nothing was written
   Outcome acquire(Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException;
@@ -46,10 +45,10 @@ public interface ShardReplica {
   /// out of date.
   boolean isLocked(Bytes key, boolean writes);
 
-  /// The next page of the shard's history. The shard goes on recording for a while.
+  /// Returns the next page of the shard's change history, and extends its recording for a while.
   ///
-  /// @throws io.ringhold.server.failure.Failure when there is none
   /// @param recorded the keyspace that the shard shall go on recording; empty for all
+  /// @throws io.ringhold.server.failure.Failure when the page cannot be read
   ChangeHistory.Page history(
       ChangeHistory.Query query,
       ChangeHistory.Bounds bounds,

@@ -16,7 +16,7 @@ public final class WriteLatencyProbe {
     this.nanos = nanos;
   }
 
-  /// Two threads may both begin to follow a command. Each then gives a true measurement.
+  /// Starts to time a command, unless one is being timed. A race that times two does no harm.
   void submitted(CompletableFuture<?> outcome) {
     if (!isFollowing && !outcome.isDone()) {
       long since = nanos.getAsLong();
@@ -30,8 +30,7 @@ public final class WriteLatencyProbe {
     }
   }
 
-  /// The time of the last command that it followed, or of the present one if that is longer
-  /// already.
+  /// Returns the latency of the last timed command, or of the current one if that is longer.
   public Duration latency() {
     return Duration.ofNanos(Math.max(lastNanos, isFollowing ? nanos.getAsLong() - sinceNanos : 0));
   }

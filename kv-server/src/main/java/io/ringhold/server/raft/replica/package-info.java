@@ -1,4 +1,4 @@
-/// [ReplicaLifecycle] owns what the node has of one shard, as long as it has anything; [Replica]
+/// [ReplicaLifecycle] owns this node's data of one shard from creation to deletion; [Replica]
 /// serves it while it is open.
 @NullMarked
 package io.ringhold.server.raft.replica;
