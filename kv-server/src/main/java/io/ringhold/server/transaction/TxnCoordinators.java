@@ -52,7 +52,7 @@ public final class TxnCoordinators {
   private static final Duration IDLE_AFTER = Duration.ofMillis(100);
 
   /// The most conditions that [#seemsOutdated] checks. Each copies a value, outside of any budget.
-  private static final int CHECKS_LOOKED_AT_MAX = 8;
+  private static final int CONDITIONS_PEEKED_MAX = 8;
 
   /// @param written the result of each write; empty unless the transaction has committed
   public record Answered(
@@ -213,7 +213,7 @@ public final class TxnCoordinators {
         && shards.routes().forWrite(shard, false) instanceof Route.Local(Replica replica)
         && txn.conditions().stream()
             .filter(check -> shards.shardOfStored(check.key()) == shard)
-            .limit(CHECKS_LOOKED_AT_MAX)
+            .limit(CONDITIONS_PEEKED_MAX)
             .filter(check -> !(check instanceof TxnCondition.IfCount))
             .anyMatch(check -> !check.fits(peek(replica, check.key())));
   }

@@ -286,7 +286,7 @@ public final class TestCluster implements AutoCloseable {
     node.engine().close();
   }
 
-  /// A node's way into the log, without the bound that its lane keeps.
+  /// A node's way into the log, without the bound that its group commit queue keeps.
   GroupCommitQueue.Proposer proposer(String node) {
     return Objects.requireNonNull(proposers.get(node));
   }

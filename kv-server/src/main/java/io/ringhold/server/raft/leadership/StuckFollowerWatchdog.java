@@ -54,7 +54,7 @@ public final class StuckFollowerWatchdog {
           tried.put(key, new Tried(rebuilds, System.nanoTime()));
           // The peer is asked first, and may take a second to answer.
           Thread.ofVirtual()
-              .name("wedged-" + replica.shard())
+              .name("stuck-follower-" + replica.shard())
               .start(() -> treat(replica, key, rebuilds));
         }
       }

@@ -9,7 +9,7 @@ import java.util.Deque;
 /// Only one thread at a time may use this class.
 public final class FollowerLogHold {
   /// The time within which the other voters hear of a new checkpoint.
-  static final Duration NEWS_TAKES = Duration.ofSeconds(3);
+  static final Duration REPORT_DELAY = Duration.ofSeconds(3);
 
   /// The most log that is kept for a checkpoint that may not even exist.
   static final long BYTES_MAX = 32L << 20;
@@ -27,7 +27,7 @@ public final class FollowerLogHold {
     }
     recentlyFlushed.add(new Flushed(durableIndex, nowNanos));
     Flushed earlier = recentlyFlushed.removeFirst();
-    while (nowNanos - recentlyFlushed.getFirst().atNanos() > NEWS_TAKES.toNanos()) {
+    while (nowNanos - recentlyFlushed.getFirst().atNanos() > REPORT_DELAY.toNanos()) {
       earlier = recentlyFlushed.removeFirst();
     }
     recentlyFlushed.addFirst(earlier);

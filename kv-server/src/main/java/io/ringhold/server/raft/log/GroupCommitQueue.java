@@ -122,7 +122,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     this.log = log;
     this.backpressure = backpressure;
     // A virtual thread would queue behind the threads of all the writes that wait for it.
-    Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
+    Thread.ofPlatform().daemon().name("group-commit-" + shard).start(this::run);
   }
 
   /// Queues a command. The result completes when it is applied or refused, or the deadline passes.

@@ -102,13 +102,13 @@ public record LogDirectories(Path served, Path parked) {
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
   /// @return the number of bytes that were removed
   /// @throws IOException when entries are gone that had been synced and are not in the tables
-  public long mend(UUID group, long durable) throws IOException {
+  public long repairTail(UUID group, long durable) throws IOException {
     long synced = synced(group);
     List<Segment> segments = segments(servedFiles(group));
     LogTailRepair.Tail tail =
         segments.isEmpty()
             ? new LogTailRepair.Tail(-1, 0, 0)
-            : mend(segments.getLast(), Math.max(durable, synced));
+            : repairTail(segments.getLast(), Math.max(durable, synced));
     if (Math.max(tail.last(), durable) < synced) {
       throw new IOException(
           "its Raft log in %s can be read up to index %d and had been synced up to %d: what is missing may have been acknowledged; replace the replica"
@@ -118,9 +118,9 @@ public record LogDirectories(Path served, Path parked) {
   }
 
   /// Repairs the newest segment. A closed segment counts as synced, because it is synced first.
-  private static LogTailRepair.Tail mend(Segment newest, long synced) throws IOException {
+  private static LogTailRepair.Tail repairTail(Segment newest, long synced) throws IOException {
     boolean closed = newest.last() != Long.MAX_VALUE;
-    return LogTailRepair.mend(newest.file(), newest.first(), closed ? newest.last() : synced);
+    return LogTailRepair.repair(newest.file(), newest.first(), closed ? newest.last() : synced);
   }
 
   /// Restores the voters file of a served log if a full disk has emptied it. Voters that came with
@@ -132,8 +132,8 @@ public record LogDirectories(Path served, Path parked) {
   /// start.
   ///
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
-  public void mendVoters(UUID group, long durable) throws IOException {
-    votersFile(group).mend();
+  public void repairVoters(UUID group, long durable) throws IOException {
+    votersFile(group).repair();
     // Voters from a snapshot notice have term 0. Those from an applied entry have its term.
     if (votersFile(group).read() instanceof LogEntryProto voters
         && voters.getTerm() == 0
@@ -220,7 +220,7 @@ public record LogDirectories(Path served, Path parked) {
   /// @param durableTerm the term of the last entry in the tables. It may come from an earlier
   ///   repair with a clock that was ahead
   /// @return whether the term had been lost
-  public boolean mendVotes(UUID group, long durableTerm) throws IOException {
+  public boolean repairVotes(UUID group, long durableTerm) throws IOException {
     Path votes = servedFiles(group).resolve(VOTES);
     if (!Files.exists(votes)
         || Files.readString(votes, ISO_8859_1)

@@ -7,10 +7,10 @@ final class ReplayBacklog {
 
   /// The flush limit for a slow stream of small writes. They take minutes to reach [#BYTES_MAX],
   /// and a new JVM would take many seconds to replay that many.
-  private static final Limit TRICKLE = new Limit(1_000, 30_000);
+  private static final Limit SLOW_WRITES = new Limit(1_000, 30_000);
 
   /// The flush limit for large batches of tiny writes, of which too many would build up in 30 s.
-  private static final Limit FLOOD = new Limit(10_000, 5_000);
+  private static final Limit FAST_WRITES = new Limit(10_000, 5_000);
 
   /// A flush is due when both the count and the time span are reached, so that tables are not tiny.
   private record Limit(long writes, long spanMs) {}
@@ -34,7 +34,7 @@ final class ReplayBacklog {
   }
 
   boolean isSlowToReplay() {
-    return reaches(TRICKLE) || reaches(FLOOD);
+    return reaches(SLOW_WRITES) || reaches(FAST_WRITES);
   }
 
   private boolean reaches(Limit limit) {

@@ -52,7 +52,7 @@ public final class LogTailRepair {
   /// @param torn the number of bytes after it that are to be truncated
   public record Tail(long last, int end, int torn) {}
 
-  public static Tail mend(Path segment, long first, long synced) throws IOException {
+  public static Tail repair(Path segment, long first, long synced) throws IOException {
     Tail tail = examine(Files.readAllBytes(segment), first, synced);
     try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
       if (tail.torn() > 0) {

@@ -54,7 +54,7 @@ public record VotersFile(Path directory) {
   }
 
   /// Restores the file from its copy if it is unreadable. Call this before the log is opened.
-  public void mend() throws IOException {
+  public void repair() throws IOException {
     if (read() == null && read(COPY) != null) {
       rename(COPY, NAME);
     }

@@ -10,7 +10,7 @@ final class WakeupSignal extends AwaitForSignal {
   private final Semaphore signals = new Semaphore(0);
 
   WakeupSignal() {
-    super("bell");
+    super("appender-wakeup");
   }
 
   @Override

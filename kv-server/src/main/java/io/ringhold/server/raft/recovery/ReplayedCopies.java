@@ -100,8 +100,8 @@ public final class ReplayedCopies implements AutoCloseable {
     logs.serve(group.id());
     try (Shard original = stores.openShard(name, new ShardCompactionFilter(group.shard()));
         var replay = new LogReplay(engine, directory, group.shard(), original)) {
-      var _ = logs.mend(group.id(), replay.nextIndex() - 1);
-      logs.votersFile(group.id()).mend();
+      var _ = logs.repairTail(group.id(), replay.nextIndex() - 1);
+      logs.votersFile(group.id()).repair();
       replay.noteVoters(logs.votersFile(group.id()).read());
       for (Path file : logs.segmentFiles(group.id())) {
         LogSegment.readSegmentFile(

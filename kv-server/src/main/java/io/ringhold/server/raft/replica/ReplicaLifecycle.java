@@ -134,7 +134,7 @@ public final class ReplicaLifecycle {
   }
 
   /// Performs the due work in the background, because a close may wait for the caller's thread.
-  private void doAllAside() {
+  private void doAllInBackground() {
     if (isDue()) {
       try {
         aside.execute(this::doAll);
@@ -227,7 +227,7 @@ public final class ReplicaLifecycle {
   public void open(ShardGroup held) {
     if (tell(new Event.Open(), held)) {
       var _ = doNext();
-      doAllAside();
+      doAllInBackground();
     }
   }
 
@@ -240,7 +240,7 @@ public final class ReplicaLifecycle {
         () -> {
           var _ = doNext();
           isStarting = false;
-          doAllAside();
+          doAllInBackground();
         },
         threads);
   }
@@ -285,7 +285,7 @@ public final class ReplicaLifecycle {
       var _ = tell(fetched ? new Event.Fetched() : new Event.Stopped());
     }
     String problem = doNext();
-    doAllAside();
+    doAllInBackground();
     if (state instanceof ReplicaState.Absent) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
@@ -316,7 +316,7 @@ public final class ReplicaLifecycle {
       var _ = tell(made ? new Event.Fetched() : new Event.Stopped());
     }
     // This runs in the background, as the parent's group may be closing, which would block Ratis.
-    doAllAside();
+    doAllInBackground();
   }
 
   synchronized void stopCopying() {
@@ -407,14 +407,14 @@ public final class ReplicaLifecycle {
                 + " replicas: {1}",
             shard,
             problem);
-        doAllAside();
+        doAllInBackground();
       }
     }
 
     /// Closes the replica for good as damaged, so that it is deleted once it is no longer a voter.
     public void quarantine(String problem) {
       if (fails(number, problem, true)) {
-        doAllAside();
+        doAllInBackground();
       }
     }
 
@@ -422,7 +422,7 @@ public final class ReplicaLifecycle {
     public void hasNoVote() {
       if (tell(new Event.Voteless(number))) {
         LOG.log(Level.INFO, "shard={0} replica opened again: it has no vote in its shard", shard);
-        doAllAside();
+        doAllInBackground();
       }
     }
 

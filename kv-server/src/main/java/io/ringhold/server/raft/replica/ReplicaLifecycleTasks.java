@@ -151,7 +151,7 @@ public record ReplicaLifecycleTasks(
   private RaftServer.Division join(ShardGroup group, Shard store, CheckpointStaging staging)
       throws IOException {
     logs().serve(group.id());
-    mend(group, store.durable());
+    repairLog(group, store.durable());
     try {
       groups.add(group);
     } catch (IOException e) {
@@ -193,14 +193,14 @@ public record ReplicaLifecycleTasks(
     }
   }
 
-  private void mend(ShardGroup group, LogPosition durable) throws IOException {
-    if (logs().mendVotes(group.id(), durable.term())) {
+  private void repairLog(ShardGroup group, LogPosition durable) throws IOException {
+    if (logs().repairVotes(group.id(), durable.term())) {
       LOG.log(
           Level.WARNING,
           "shard={0} its Raft log had lost the term of its last vote, as on a full disk; its next vote will be in a term that nobody has used",
           group.shard());
     }
-    long cut = logs().mend(group.id(), next(durable) - 1);
+    long cut = logs().repairTail(group.id(), next(durable) - 1);
     if (cut > 0) {
       LOG.log(
           Level.WARNING,
@@ -209,7 +209,7 @@ public record ReplicaLifecycleTasks(
           group.shard(),
           cut);
     }
-    logs().mendVoters(group.id(), next(durable) - 1);
+    logs().repairVoters(group.id(), next(durable) - 1);
   }
 
   /// Fails if entries are missing between the tables and the log, which would be lost unnoticed.

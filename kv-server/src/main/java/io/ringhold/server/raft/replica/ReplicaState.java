@@ -31,8 +31,8 @@ public sealed interface ReplicaState {
   /// What happens to a replica after it has closed.
   enum Then {
     STAY_CLOSED,
-    MEND,
-    MEND_LATER,
+    REPAIR,
+    REPAIR_LATER,
     OPEN_AGAIN,
     INSTALL
   }

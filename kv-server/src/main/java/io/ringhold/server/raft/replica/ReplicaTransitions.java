@@ -166,7 +166,7 @@ final class ReplicaTransitions {
     Then then =
         fails.damage()
             ? Then.STAY_CLOSED
-            : fails.sinceLast().compareTo(ONE_FAILURE_IN) > 0 ? Then.MEND : Then.MEND_LATER;
+            : fails.sinceLast().compareTo(ONE_FAILURE_IN) > 0 ? Then.REPAIR : Then.REPAIR_LATER;
     return new Closing(fails.incarnation(), fails.problem(), then);
   }
 
@@ -177,8 +177,8 @@ final class ReplicaTransitions {
       case Event.Done _ ->
           switch (now.then()) {
             case STAY_CLOSED -> new Next(new Damaged(n, problem), null);
-            case MEND_LATER -> new Next(new Damaged(n, problem), Work.PAUSE);
-            case MEND -> new Next(new Failed(n, problem), Work.AWAIT_ROOM);
+            case REPAIR_LATER -> new Next(new Damaged(n, problem), Work.PAUSE);
+            case REPAIR -> new Next(new Failed(n, problem), Work.AWAIT_ROOM);
             case OPEN_AGAIN -> new Next(new Opening(n + 1, problem, null), Work.OPEN);
             case INSTALL -> new Next(new Opening(n + 1, null, null), Work.INSTALL);
           };
@@ -209,7 +209,7 @@ final class ReplicaTransitions {
       case Event.Open() -> new Next(new Opening(n + 1, now.problem(), null), Work.OPEN);
       case Event.Copy() -> new Next(new Copying(n + 1, 0, 0), null);
       case Event.Retry(var which) when which == n ->
-          new Next(new Closing(n, now.problem(), Then.MEND), Work.CLOSE);
+          new Next(new Closing(n, now.problem(), Then.REPAIR), Work.CLOSE);
       case Event.Drop() -> dropping(n);
       case Event _ -> null;
     };

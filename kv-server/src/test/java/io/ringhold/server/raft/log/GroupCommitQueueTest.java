@@ -31,7 +31,7 @@ class GroupCommitQueueTest {
   private static final int WAITING = 4_096;
   private static final int KIB = 1024;
 
-  /// After a larger entry the lane pauses for an hour.
+  /// After a larger entry the queue pauses for an hour.
   private static final int PAUSING_BYTES = 2 * KIB * KIB;
 
   private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);

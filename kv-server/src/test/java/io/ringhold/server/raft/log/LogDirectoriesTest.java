@@ -77,7 +77,7 @@ class LogDirectoriesTest {
     Path votes = served(ONE).resolve("current/raft-meta");
     long before = System.currentTimeMillis();
     Files.writeString(votes, "#Thu Dec 24 19:06:02 UTC 2026\n");
-    assertThat(logs.mendVotes(ONE, 7)).isTrue();
+    assertThat(logs.repairVotes(ONE, 7)).isTrue();
     Properties mended = new Properties();
     mended.load(new StringReader(Files.readString(votes)));
     assertThat(Long.parseLong(mended.getProperty("term"))).isGreaterThanOrEqualTo(before);
@@ -85,14 +85,14 @@ class LogDirectoriesTest {
 
     long ofAClockThatWasAhead = 2 * before;
     Files.writeString(votes, "");
-    assertThat(logs.mendVotes(ONE, ofAClockThatWasAhead)).isTrue();
+    assertThat(logs.repairVotes(ONE, ofAClockThatWasAhead)).isTrue();
     mended.load(new StringReader(Files.readString(votes)));
     assertThat(Long.parseLong(mended.getProperty("term"))).isGreaterThan(ofAClockThatWasAhead);
 
     Files.writeString(votes, "#\nterm=7\nvotedFor=b\n");
-    assertThat(logs.mendVotes(ONE, 7)).isFalse();
+    assertThat(logs.repairVotes(ONE, 7)).isFalse();
     assertThat(votes).content().contains("term=7", "votedFor=b");
-    assertThat(logs.mendVotes(new UUID(0, 3), 7)).isFalse();
+    assertThat(logs.repairVotes(new UUID(0, 3), 7)).isFalse();
   }
 
   @ParameterizedTest
@@ -110,18 +110,18 @@ class LogDirectoriesTest {
     assertThat(served(ONE).resolve("current/synced"))
         .content()
         .startsWith("ringhold synced log 1\nindex=2\ncrc32c=");
-    assertThat(logs.mend(ONE, -1)).isZero();
+    assertThat(logs.repairTail(ONE, -1)).isZero();
 
     Files.write(segment, Arrays.copyOf(log.toByteArray(), log.size() - 10));
     assertThatIOException()
-        .isThrownBy(() -> logs.mend(ONE, -1))
+        .isThrownBy(() -> logs.repairTail(ONE, -1))
         .withMessageContaining("can be read up to index 1 and had been synced up to 2");
     // What the tables have is not missing.
-    assertThat(logs.mend(ONE, 2)).isZero();
+    assertThat(logs.repairTail(ONE, 2)).isZero();
 
     Files.delete(segment);
     assertThatIOException()
-        .isThrownBy(() -> logs.mend(ONE, 1))
+        .isThrownBy(() -> logs.repairTail(ONE, 1))
         .withMessageContaining("can be read up to index -1");
   }
 

@@ -54,8 +54,8 @@ class LogTailRepairTest {
   }
 
   /// The bytes that are cut when nothing is known of what was synced.
-  private long mend() throws IOException {
-    return LogTailRepair.mend(segment, 0, -1).torn();
+  private long repair() throws IOException {
+    return LogTailRepair.repair(segment, 0, -1).torn();
   }
 
   @Test
@@ -76,11 +76,11 @@ class LogTailRepairTest {
       byte[] torn = sound.clone();
       Arrays.fill(torn, at, torn.length, (byte) 0);
       Files.write(segment, torn);
-      assertThat(mend()).as("torn at %d", at).isPositive();
+      assertThat(repair()).as("torn at %d", at).isPositive();
       assertThat(Files.readAllBytes(segment)).isEqualTo(Arrays.copyOf(sound, begin));
       // And a file that really ends there.
       Files.write(segment, Arrays.copyOf(sound, at));
-      assertThat(mend()).as("cut at %d", at).isPositive();
+      assertThat(repair()).as("cut at %d", at).isPositive();
       assertThat(Files.readAllBytes(segment)).isEqualTo(Arrays.copyOf(sound, begin));
     }
   }
@@ -100,7 +100,7 @@ class LogTailRepairTest {
     damaged[last] = 0;
     boolean oneBit = Integer.bitCount(sound[last] & 0xff) <= 1;
     Files.write(segment, damaged);
-    assertThat(mend() == 0).isEqualTo(oneBit);
+    assertThat(repair() == 0).isEqualTo(oneBit);
   }
 
   @Test
@@ -114,7 +114,7 @@ class LogTailRepairTest {
         .filter(end -> end >= sector && end < ends.getLast())
         .forEach(end -> torn[end] = 0);
     Files.write(segment, torn);
-    assertThat(mend()).isPositive();
+    assertThat(repair()).isPositive();
     assertThat(Files.readAllBytes(segment)).isEqualTo(Arrays.copyOf(sound, begin));
   }
 
