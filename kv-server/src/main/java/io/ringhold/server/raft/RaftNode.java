@@ -409,8 +409,7 @@ public final class RaftNode implements AutoCloseable {
     return local == null ? new ReplicaState.Absent(0) : local.state();
   }
 
-  /// Whether the Raft server still runs. If it has closed itself, as after a very long pause of the
-  /// process, only a restart helps.
+  /// Whether the Raft server still runs. If it has closed itself, only a restart helps.
   public boolean isAlive() {
     LifeCycle.State state = server.getLifeCycleState();
     return !state.isClosingOrClosed() && state != LifeCycle.State.EXCEPTION;
