@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 
 /// Role-based access control: a cluster's users and roles, and the permission checks on them.
 ///
-/// @param roles by name, with what each permits
-/// @param users by name
+/// @param roles the grants of each role, by role name
+/// @param users the users, by name
 public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> users) {
   public static final AccessPolicy NONE = new AccessPolicy(Map.of(), Map.of());
 
@@ -20,9 +20,9 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
     users = Map.copyOf(users);
   }
 
-  /// @param roles their names
-  /// @param passwords hashes as of [#hash], newest first. Passwords are generated and long, so that
-  ///   nobody can guess them from a hash that is quick to make
+  /// @param roles the names of the user's roles
+  /// @param passwords hashes from [#hash], newest first. Passwords are generated and long, so a
+  ///     fast hash function is safe
   public record User(List<String> roles, List<String> passwords, Quota quota) {
     public User {
       roles = List.copyOf(roles);
@@ -30,14 +30,14 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
     }
   }
 
-  /// SHA-256 as hexadecimal digits.
+  /// Returns the SHA-256 of a password in hexadecimal.
   public static String hash(String password) {
     return Hashing.sha256().hashString(password, StandardCharsets.UTF_8).toString();
   }
 
   public boolean isPasswordOf(String user, String password) {
     User known = users.get(user);
-    // Hashes may be compared in any time: how far one is right tells nothing about the password.
+    // No constant-time comparison is needed: a partial match of a hash reveals no password.
     return known != null && known.passwords().contains(hash(password));
   }
 
@@ -50,7 +50,7 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
     return anyOf(caller, grant -> grant.covers(wanted, keyspace, key));
   }
 
-  /// One grant has to cover the whole range.
+  /// Whether a single grant of the caller gives the permission for the whole key range.
   public boolean permits(Identity caller, Permission wanted, String keyspace, KeyRange keys) {
     return anyOf(caller, grant -> grant.covers(wanted, keyspace, keys));
   }
@@ -64,7 +64,7 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
     return has(caller, grant -> grant.overlaps(Permission.AUDIT, keyspace, keys));
   }
 
-  /// Whoever is trusted or is an administrator may do everything.
+  /// Whether any grant of the caller matches. Trusted callers and administrators always pass.
   private boolean anyOf(Identity caller, Predicate<Grant> wanted) {
     return caller.isTrusted()
         || has(caller, grant -> grant.permission() == Permission.ADMIN || wanted.test(grant));

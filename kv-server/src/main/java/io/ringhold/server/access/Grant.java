@@ -5,8 +5,8 @@ import io.ringhold.bytes.KeyRange;
 
 /// One permission of a role.
 ///
-/// @param keyspace its name, or [#EVERY_KEYSPACE]; for the cluster as a whole empty
-/// @param keys keys of users, without their keyspace
+/// @param keyspace a keyspace's name, or [#EVERY_KEYSPACE]; empty for a cluster-wide permission
+/// @param keys the range of user keys, without the keyspace's prefix
 public record Grant(Permission permission, String keyspace, KeyRange keys) {
   public static final String EVERY_KEYSPACE = "*";
 

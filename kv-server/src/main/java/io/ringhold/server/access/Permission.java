@@ -2,15 +2,15 @@ package io.ringhold.server.access;
 
 /// What a role may let its users do.
 public enum Permission {
-  /// Read keys. What tells whether a key exists needs it too: a condition, or a delete.
+  /// Read keys. Conditions and deletes need it too, because they reveal whether a key exists.
   READ(true),
   /// Put and delete keys.
   WRITE(true),
   /// Permits nothing: the user's reads and writes of these keys go to the audit log.
   AUDIT(true),
-  /// See how the cluster is: its nodes, shards, keyspaces and their sizes.
+  /// See the state of the cluster: its nodes, shards, keyspaces and their sizes.
   OBSERVE(false),
-  /// Everything, also to give permissions.
+  /// Do everything, including granting permissions.
   ADMIN(false);
 
   private final boolean isForKeys;
@@ -19,7 +19,6 @@ public enum Permission {
     this.isForKeys = isForKeys;
   }
 
-  /// Whether it is given for keys, and not for the cluster as a whole.
   public boolean isForKeys() {
     return isForKeys;
   }

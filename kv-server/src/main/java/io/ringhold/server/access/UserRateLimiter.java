@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 /// in advance. So a request of any size can pass, and the next one is refused until that is paid
 /// off.
 public final class UserRateLimiter {
-  /// A user that was idle may use the quota of so much time at once.
+  /// The burst allowance: a user that was idle may use the quota of this much time at once.
   private static final long BURST_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Supplier<AccessPolicy> access;
   private final LongSupplier nanoTime;
   private final Map<String, Account> accounts = new ConcurrentHashMap<>();
 
-  /// Says when everything that the user has used is paid off, by `nanoTime`.
+  /// A user's consumption, as the `nanoTime` values at which the quota will have covered it.
   private record Account(Quota quota, long operationsPaidAt, long bytesPaidAt) {}
 
   public UserRateLimiter(Supplier<AccessPolicy> access, LongSupplier nanoTime) {
@@ -48,7 +48,7 @@ public final class UserRateLimiter {
     }
   }
 
-  /// A changed quota begins with a new account.
+  /// Charges a request to the caller's quota. A change of the quota resets the account.
   public void charge(Identity caller, int operations, LongSupplier bytes) {
     Quota quota = quotaOf(caller);
     if (quota.equals(Quota.NONE)) {

@@ -1,5 +1,5 @@
-/// Who a caller is, and what it may do. Knows nothing of protocols: whoever takes requests says who
-/// makes them.
+/// The identities of callers and their permissions. The package is independent of protocols: the
+/// code that receives a request authenticates its caller.
 @NullMarked
 package io.ringhold.server.access;
 

@@ -28,11 +28,11 @@ import java.util.Optional;
 record ClusterEntry(ServerConfig config, NodeHolder holder) {
   private static final Logger LOG = System.getLogger(ClusterEntry.class.getName());
 
-  /// A mounted ConfigMap follows a change within about a minute.
+  /// How long a node waits for its zone. A mounted ConfigMap is updated within about a minute.
   private static final Duration ZONE_TIMEOUT = Duration.ofSeconds(60);
 
-  /// As configured, else from [ClusterInfo]. When that says nothing in time, the node stays where
-  /// the cluster knows it to be: without its zone it would take part in no spread over zones.
+  /// Returns the configured zone, or else the one in [ClusterInfo]. If that names none in time, the
+  /// node keeps its zone from the cluster document, so that it still counts in zone spreading.
   String zone(NodeSettings settings, ClusterView view, String storeId)
       throws IOException, InterruptedException {
     if (!settings.zone().isEmpty() || config.machine().isEmpty()) {
@@ -53,7 +53,7 @@ record ClusterEntry(ServerConfig config, NodeHolder holder) {
     return before;
   }
 
-  /// Blocks until the node belongs to the cluster: because it has before, founds it, or is let in.
+  /// Blocks until the node belongs to the cluster: it is a member already, founds it, or joins it.
   Optional<InitialCluster> enter(
       NodeSettings settings,
       Member self,
@@ -89,9 +89,8 @@ record ClusterEntry(ServerConfig config, NodeHolder holder) {
     return roster;
   }
 
-  /// What the node knows of the cluster is enough to see that it cannot come back like this. A disk
-  /// that was removed may still be needed while it votes in shards that have not been moved yet;
-  /// after that it is nobody's.
+  /// Refuses the start if the stored document already shows that the cluster would refuse the node.
+  /// A removed disk may start while it holds replicas, because shards may still need its vote.
   private static void requireWelcome(ClusterState state, Member self, ReplicaManifest manifest)
       throws StartRefused {
     if (state.has(self.storeId(), Member.State.REMOVED)) {

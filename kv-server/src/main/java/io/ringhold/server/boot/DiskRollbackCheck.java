@@ -55,7 +55,7 @@ final class DiskRollbackCheck implements AutoCloseable {
   }
 
   /// Compares marks with the other members, and goes on doing so until it is closed. Returns false,
-  /// and stores the finding, if their first answers show that the disk was set back.
+  /// and stores the finding, if their first answers show that the disk was rolled back.
   ///
   /// @param stop is told why the node must stop if a later answer shows it
   boolean passes(PeerClients peers, Timing timing, Consumer<String> stop) throws IOException {

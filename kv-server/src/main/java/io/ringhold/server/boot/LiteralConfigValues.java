@@ -20,7 +20,7 @@ public final class LiteralConfigValues implements ConfigSourceInterceptor {
   private static final Pattern PATHS_AND_NAMES =
       Pattern.compile("ringhold\\.(.*-dir|cluster|node|zone|machine)");
 
-  /// What Java makes of bytes that are no text in its locale.
+  /// The replacement character, which Java uses for bytes that it cannot decode in its locale.
   private static final char UNDECODABLE = 0xfffd;
 
   @Override
@@ -34,19 +34,19 @@ public final class LiteralConfigValues implements ConfigSourceInterceptor {
         : found;
   }
 
-  /// The value of a setting that Quarkus reads as this text.
+  /// Escapes a text so that Quarkus' expression expansion turns it back into the same text.
   static String escaped(String text) {
     return text.replace("$", "\\$");
   }
 
-  /// @throws StartRefused if the path would be another one than was typed
+  /// @throws StartRefused if Java would use another path than the one that was given
   static Path path(String setting, String text) throws StartRefused {
     try {
       if (text.indexOf(UNDECODABLE) < 0) {
         return Path.of(text);
       }
     } catch (InvalidPathException _) {
-      // said below
+      // The exception below reports it.
     }
     throw new StartRefused(
         "%s is '%s', which is no path in %s, the character set of this locale. Start the node with LC_ALL=C.UTF-8, and give it a path in UTF-8"

@@ -117,8 +117,8 @@ final class NodeBoot {
     }
   }
 
-  /// Returns false if the disk was found set back, was replaced, or has the outcome of a recovery.
-  /// The start then begins again with what is on the disk.
+  /// Starts the node on a data directory. Returns false if the disk was rolled back, was replaced,
+  /// or has the outcome of a recovery. The start then begins again with what is on the disk.
   private boolean startOn(DataDirectory data, DiskGuard disk, NodeSettings configured)
       throws IOException, StartRefused, InterruptedException {
     Path root = configured.dataDirectory();
@@ -233,7 +233,7 @@ final class NodeBoot {
                     new CopySpace(disk::freeBytes, disk::criticalBytes)),
                 InstantSource.system()));
     events.connect(raft);
-    // Before the first entry: one of an older format would end leases by the clock.
+    // This must precede the first log entry: one in an older format would end leases by the clock.
     raft.use(view.state().featureLevel());
     started(new NodeMeters(Metrics.globalRegistry, raft, engine, disk));
     started(new DiskSpaceMonitor(disk, raft::giveLeadershipsAway)).start();
@@ -359,7 +359,7 @@ final class NodeBoot {
               pins.sweep();
             });
     started(new TransactionMeters(Metrics.globalRegistry, raft, pins::count));
-    // Through the holder, so that open watches end when the node stops.
+    // The resolver goes through the holder, so that open watches end when the node stops.
     var keyspaces =
         new KeyspaceResolver(
             self.name(),

@@ -44,8 +44,8 @@ public class NodeLifecycle {
       ProcessExit.install();
     }
     health.serving(false);
-    // Founding waits for the other nodes, and they ask this one through its services: so not on
-    // this thread.
+    // Founding waits for the other nodes, which call this node's services, so it needs a thread of
+    // its own.
     booting =
         new BootThread(
             () -> {
@@ -56,8 +56,8 @@ public class NodeLifecycle {
     booting.start();
   }
 
-  /// Before the time for which a stopping node stays open, unready. Calls that still come to it are
-  /// passed on to the new leaders.
+  /// Begins to transfer leaderships at the start of the shutdown delay, in which the node is
+  /// unready but still answers. Calls that still arrive are forwarded to the new leaders.
   void onDelay(@Observes ShutdownDelayInitiatedEvent event) {
     health.serving(false);
     boot.beginToStop();

@@ -12,8 +12,8 @@ import java.util.List;
 /// This node's identity and bootstrap settings, parsed from [ServerConfig] and validated.
 ///
 /// @param founders the nodes that found the cluster
-/// @param self this node, one of them or not
-/// @param zone may be empty
+/// @param self this node, which need not be a founder
+/// @param zone the node's failure domain; may be empty
 record NodeSettings(
     ServerConfig config,
     String cluster,
@@ -96,7 +96,7 @@ record NodeSettings(
         cluster, node, zone, config.shards(), config.replication(), founders);
   }
 
-  /// Nodes that may know the cluster already.
+  /// Returns the addresses of the nodes that may know the cluster already.
   List<String> seeds() {
     return founders.stream()
         .filter(member -> !member.equals(self))

@@ -30,7 +30,7 @@ public final class OneLineLogs implements Filter {
 
   private static final PatternFormatter MESSAGE = new PatternFormatter("%s");
 
-  /// Its lines quote the keys of users, which must stay as they are.
+  /// The audit log's category. Its lines quote the keys of users, so they are never rewritten.
   private static final String AUDIT = "audit";
 
   private static final String GRPC = "io.grpc.";

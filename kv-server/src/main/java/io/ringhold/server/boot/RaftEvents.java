@@ -37,7 +37,7 @@ final class RaftEvents implements EngineListener {
   public void failed(String shard, StorageException cause) {
     RaftNode node = raft;
     if (cause instanceof StorageException.DiskFull) {
-      // It is tried again and again; once is enough until a flush succeeds.
+      // The flush is retried again and again, so log only once until one succeeds.
       if (full.add(shard)) {
         LOG.log(Level.ERROR, "store={0} {1}", shard, Causes.withContext(cause));
       }

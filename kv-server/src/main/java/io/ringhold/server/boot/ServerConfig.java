@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// The node's configuration, `ringhold.*` or `RINGHOLD_*`; handed on as values, so that nothing
-/// else knows where it comes from.
+/// The node's configuration, `ringhold.*` or `RINGHOLD_*`. Other packages get plain values, so that
+/// they do not depend on its source.
 @StaticInitSafe
 @ConfigMapping(prefix = "ringhold")
 public interface ServerConfig {
@@ -21,7 +21,7 @@ public interface ServerConfig {
   @WithDefault("node-0")
   String node();
 
-  /// Directory for all that the node keeps. No default outside of dev mode.
+  /// The directory for all of the node's data. It has no default outside of dev mode.
   Optional<String> dataDir();
 
   /// `name=grpcHost:port/raftHost:port`, comma separated: the nodes that found the cluster, the
@@ -32,7 +32,7 @@ public interface ServerConfig {
   /// `grpcHost:port/raftHost:port` at which the others reach a node that joins.
   Optional<String> advertise();
 
-  /// What fails together with this node, such as a rack or an availability zone.
+  /// The node's failure domain, such as a rack or an availability zone.
   Optional<String> zone();
 
   /// Directory with files about the cluster, which may change while the node runs. See
@@ -42,11 +42,11 @@ public interface ServerConfig {
   /// The deprecated name of [#clusterInfoDir].
   Optional<String> factsDir();
 
-  /// The machine that the node runs on, whose zone is looked up there when no zone is given.
+  /// The machine that the node runs on. Without a zone, its zone is read from [#clusterInfoDir].
   Optional<String> machine();
 
-  /// Parts that the keys are spread over; fixed when the cluster is founded. May be left out, also
-  /// later: see [io.ringhold.server.membership.ClusterBootstrap.Plan].
+  /// The number of shards that a new cluster is founded with. It may be left out, also later: see
+  /// [io.ringhold.server.membership.ClusterBootstrap.Plan].
   OptionalInt shards();
 
   /// Replicas of each shard of a new cluster. Later only `kv replication` changes the number.
@@ -72,16 +72,16 @@ public interface ServerConfig {
   @WithDefault("7700")
   int managementPort();
 
-  /// Directory with the node's certificate and key, and with who may vouch for others. Without one
-  /// everything goes over the network in plain text, and whoever reaches a port may do everything.
-  /// See [io.ringhold.server.tls.Certificates].
+  /// The directory with the node's certificate, its key and the trusted CAs. Without one everything
+  /// goes over the network in plain text, and whoever reaches a port may do everything. See
+  /// [io.ringhold.server.tls.Certificates].
   Optional<String> tlsDir();
 
   /// See [io.ringhold.server.tls.PlaintextPolicy].
   @WithDefault("refuse")
   String plaintext();
 
-  /// Below this much free disk the node takes no writes.
+  /// The free disk space in MiB below which the node refuses writes.
   @WithDefault("256")
   long diskFreeMibMin();
 
@@ -89,7 +89,7 @@ public interface ServerConfig {
   /// heap.
   OptionalLong logEntriesMax();
 
-  /// What flushes and compactions may write together; 0 for no limit.
+  /// The MiB per second that flushes and compactions may write together; 0 means no limit.
   @WithDefault("256")
   int compactionMibPerSecond();
 
@@ -97,7 +97,7 @@ public interface ServerConfig {
   @WithDefault("60")
   int historyMinutes();
 
-  /// How much of them each shard keeps.
+  /// How many MiB of changes each shard keeps for watchers and backups.
   @WithDefault("256")
   int historyMib();
 
@@ -112,7 +112,7 @@ public interface ServerConfig {
   @WithDefault("0.01")
   double tracingSampleRatio();
 
-  /// For tests: see [io.ringhold.server.time.Timing].
+  /// The factor by which tests scale all timeouts: see [io.ringhold.server.time.Timing].
   @WithDefault("1")
   double timeoutScale();
 }

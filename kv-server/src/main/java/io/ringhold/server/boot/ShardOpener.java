@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /// Opens the replicas of a starting node side by side, in the background.
 final class ShardOpener implements AutoCloseable {
-  /// Each opening checks a whole log segment, which takes memory and processor time.
+  /// How many replicas open at once. Each checks a whole log segment, which takes memory and CPU.
   private static final int THREADS = 4;
 
   private final ExecutorService threads =

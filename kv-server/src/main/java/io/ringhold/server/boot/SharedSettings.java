@@ -57,7 +57,7 @@ public class SharedSettings {
         });
   }
 
-  /// Earlier releases start with such a value, so an upgrade must not refuse it.
+  /// Only warns of an invalid value: earlier releases start with it, so an upgrade must too.
   private static void warnIfInvalid(String plaintext) {
     try {
       var _ = PlaintextPolicy.of(plaintext);

@@ -27,7 +27,7 @@ public final class TelemetrySettings implements ConfigSourceFactory {
       return List.of(
           new PropertiesConfigSource(settings, "telemetry", WebTls.ABOVE_APPLICATION_PROPERTIES));
     } catch (StartRefused e) {
-      // Quarkus would say it with a stack trace.
+      // Quarkus would report the error with a stack trace.
       throw ProcessExit.refuseStart(e.why());
     }
   }

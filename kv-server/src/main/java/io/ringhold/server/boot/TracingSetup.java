@@ -43,14 +43,13 @@ class TracingSetup implements VertxOptionsCustomizer {
     return OpenTelemetrySdk.builder().setTracerProvider(tracers.build()).build();
   }
 
-  /// The extension's tracer would record URLs, which contain keys. Its metrics only serve that
-  /// tracer.
+  /// Turns off the extension's Vert.x tracer, which would record URLs with keys, and its metrics.
   @Override
   public void accept(VertxOptions options) {
     options.setTracingOptions(null).setMetricsOptions(new MetricsOptions());
   }
 
-  /// With the extension's sampler, each counter and timer would look for a current span.
+  /// Turns off exemplars, for which each counter and timer would look up the current span.
   @Produces
   static Optional<ExemplarSampler> noExemplars() {
     return Optional.empty();

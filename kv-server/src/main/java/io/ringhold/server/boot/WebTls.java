@@ -21,7 +21,7 @@ public final class WebTls implements ConfigSourceFactory {
       return List.of();
     }
     try {
-      // Quarkus, which reads them first, would say it with a stack trace.
+      // Quarkus reads the files first, and would report an error with a stack trace.
       Certificates.requireUsable(LiteralConfigValues.path("ringhold.tls-dir", directory));
     } catch (StartRefused e) {
       throw ProcessExit.refuseStart(e.why());

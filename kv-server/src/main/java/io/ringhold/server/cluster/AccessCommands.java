@@ -17,10 +17,10 @@ import java.util.regex.Pattern;
 public final class AccessCommands {
   private static final Pattern ROLE = Pattern.compile("[a-z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?");
 
-  /// Also those of service accounts and of e-mail addresses.
+  /// The pattern of user names. It also allows names of service accounts and e-mail addresses.
   private static final Pattern USER = Pattern.compile("[A-Za-z0-9][-_.:/@A-Za-z0-9]{0,252}");
 
-  /// Whoever has a certificate for this is called so in the log.
+  /// The names that the log uses for the holders of admin and node certificates.
   private static final Set<String> TRUSTED = Set.of("admin", "node");
 
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
@@ -44,7 +44,6 @@ public final class AccessCommands {
     return new AccessCommands(state);
   }
 
-  /// Creates a role or changes it.
   public ClusterDecision setRole(String name, List<Grant> grants) {
     if (!ROLE.matcher(name).matches()) {
       return refused(
@@ -81,7 +80,7 @@ public final class AccessCommands {
         : refused("ROLE_IN_USE", "role %s is still given to %s", name, String.join(", ", users));
   }
 
-  /// Creates a user, who has no password, or changes the roles of one.
+  /// Creates a user without a password, or changes the roles of an existing user.
   public ClusterDecision setUser(String name, List<String> roles) {
     if (!USER.matcher(name).matches()) {
       return refused(
@@ -105,8 +104,8 @@ public final class AccessCommands {
     return withUser(name, new AccessPolicy.User(distinct, before.passwords(), before.quota()));
   }
 
-  /// @param hash as of [AccessPolicy#hash]
-  /// @param only whether the password before it stops working at once
+  /// @param hash the password's hash, from [AccessPolicy#hash]
+  /// @param only whether the previous password stops working at once
   public ClusterDecision addPassword(String user, String hash, boolean only) {
     AccessPolicy.User before = access.users().get(user);
     if (before == null) {
@@ -175,7 +174,7 @@ public final class AccessCommands {
         : new ClusterDecision.Accepted(after);
   }
 
-  /// What was given for a keyspace does not hold for a later one of the same name.
+  /// Removes a keyspace's grants, so that they do not apply to a later keyspace of the same name.
   static AccessPolicy withoutKeyspace(AccessPolicy access, String keyspace) {
     Map<String, List<Grant>> roles = new TreeMap<>(access.roles());
     roles.replaceAll((_, grants) ->

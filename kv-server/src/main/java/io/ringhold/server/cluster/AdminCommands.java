@@ -18,12 +18,12 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return new AdminCommands(state, nowMs);
   }
 
-  /// What was observed of the nodes, just now.
+  /// The current observations of the nodes.
   ///
-  /// @param answering store ids of the disks that answer
-  /// @param bytesHeld bytes of tables on each disk whose node serves
-  /// @param bytesFree beyond the reserve, of each disk whose node serves
-  /// @param leaderless shards of which no node knows a leader
+  /// @param answering the store ids of the disks that answer
+  /// @param bytesHeld the size of the tables on each disk whose node serves
+  /// @param bytesFree the free space above the reserve on each disk whose node serves
+  /// @param leaderless the shards for which no node knows a leader
   public record Facts(
       List<String> answering,
       Map<String, Long> bytesHeld,
@@ -99,8 +99,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return members.stream().map(Member::zone).distinct().count();
   }
 
-  /// Moves away from the node that can be cancelled are; those that cannot go on, and what they
-  /// took is not brought back.
+  /// Ends a drain and cancels the moves off the node, as far as they can still be cancelled.
+  /// Replicas that have moved are not brought back.
   public ClusterDecision undrain(String node) {
     return ofMember(
         node,
@@ -114,7 +114,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
         });
   }
 
-  /// The node keeps its replicas and its votes, leads nothing and gets no requests.
+  /// Begins a node's maintenance. It keeps its votes, but leads no shard and gets no requests.
   public ClusterDecision beginMaintenance(String node) {
     return ofMember(
         node,
@@ -159,7 +159,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
                 : refused("NOT_IN_MAINTENANCE", "node %s is not in maintenance", node));
   }
 
-  /// Cancels those of the moves that can still be cancelled.
+  /// Cancels the selected moves, as far as they can still be cancelled.
   ClusterState cancelled(ClusterState from, Predicate<Move> which) {
     MoveQueue moves = from.moves();
     for (Move move : moves.open()) {
@@ -170,8 +170,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return from.withMoves(moves).asOneChangeOf(state);
   }
 
-  /// @param holds what the node says that it still holds; null when it could not be asked
-  /// @param named shards whose group still names the disk, or could not be asked
+  /// @param holds the shards that the node still reports to hold; null if it could not be asked
+  /// @param named the shards whose Raft group still lists the disk, or could not be asked
   public ClusterDecision remove(String node, @Nullable List<Integer> holds, List<Integer> named) {
     return ofMember(
         node,
@@ -231,8 +231,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
         });
   }
 
-  /// @param with name of the node that takes over; empty for the disk that waits under the same
-  ///   name
+  /// @param with the node that takes over; empty for the new disk that waits under the same name
   public ClusterDecision replace(String node, String with, Facts facts) {
     ClusterDecision decision = replaceByForce(node, with, facts);
     if (decision instanceof ClusterDecision.Refused) {
@@ -251,7 +250,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
             node);
   }
 
-  /// Also gives up the last complete replica of an AVAILABLE shard.
+  /// Like [#replace], but even if that loses the last complete replica of an AVAILABLE shard.
   public ClusterDecision replaceByForce(String node, String with, Facts facts) {
     return ofMember(
         node,
@@ -311,8 +310,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
         move -> move.touches(lost.storeId()));
   }
 
-  /// The new disk takes what the lost one holds, or will hold once the moves are through that can
-  /// no longer be cancelled; and what was to come to it.
+  /// Plans moves to the new disk for the shards that the lost disk holds or is certain to get, and
+  /// for those that were planned to move to the lost disk.
   private ClusterState replaced(ClusterState freed, Member lost, Member next) {
     List<Move> more = new ArrayList<>();
     String reason = "replace " + lost.name();
@@ -331,7 +330,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return freed.withPlanned(more).asOneChangeOf(state);
   }
 
-  /// Splits shards first when some are missing.
+  /// Plans a rebalance. If the cluster has too few shards, it splits shards first.
   public ClusterDecision rebalance() {
     boolean splits =
         Split.missing(state) > 0 && state.split() == null && state.moves().open().isEmpty();
@@ -342,7 +341,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return RebalancePlanner.planned(from, reason, nowMs).asOneChangeOf(state);
   }
 
-  /// @param shardBytes what a copy of each shard takes
+  /// @param shardBytes the size of one replica of each shard
   public ClusterDecision setReplication(int replicas, Facts facts, Map<Integer, Long> shardBytes) {
     return new ReplicationChange(state, replicas, facts, shardBytes).decide(nowMs);
   }
@@ -377,8 +376,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
         : refused("UNKNOWN_MOVE", "there is no move %d", id);
   }
 
-  /// @param atOnce 0 = as it was
-  /// @param bytesPerSecond null = as it was
+  /// @param atOnce the number of concurrent moves; 0 leaves it unchanged
+  /// @param bytesPerSecond the rate limit of each node's copies; null leaves it unchanged
   public ClusterDecision limit(int atOnce, @Nullable Long bytesPerSecond) {
     if (atOnce == MoveQueue.AUTOMATIC && !state.allows(Feature.AUTOMATIC_MOVE_LIMIT)) {
       return refused(

@@ -17,10 +17,10 @@ public record AvailableHealth(List<Shard> shards, List<String> advice) {
   /// A replica of a node that answers.
   public record Open(String storeId, String keyspace, int shard, boolean catchingUp) {}
 
-  /// @param complete store ids of the open replicas that are not still being filled
-  /// @param behind those of them that catch up
+  /// @param complete the store ids of the open replicas that are not still being filled
+  /// @param behind the store ids of the complete replicas that are catching up
   /// @param catchingUp whether any replica has not compared itself with all others since it was
-  ///   opened or cut off
+  ///     opened or cut off
   public record Shard(
       String keyspace,
       int shard,

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 
 /// The conflict policy, quorums and replica sets of an AVAILABLE keyspace in the cluster document.
 ///
-/// @param secret signs the contexts of clients; hexadecimal
-/// @param shards by number; their arcs are [#SHARDING]
+/// @param secret the key that signs the contexts of clients, in hexadecimal
+/// @param shards the replica sets, indexed by shard; [#SHARDING] has their hash ranges
 public record AvailableLayout(
     ConflictPolicy policy, Quorums quorums, String secret, List<ReplicaSet> shards) {
   /// These shards are never split. With N = 3 they spread over up to 24 nodes.
@@ -38,7 +38,7 @@ public record AvailableLayout(
             complete.stream().noneMatch(other -> !other.equals(storeId) && answers.test(other)));
   }
 
-  /// Without the secret.
+  /// Leaves out the secret.
   @Override
   public String toString() {
     return policy + " " + quorums + " " + shards;

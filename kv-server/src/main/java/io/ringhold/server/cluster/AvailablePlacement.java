@@ -19,10 +19,10 @@ import java.util.stream.IntStream;
 public final class AvailablePlacement {
   private AvailablePlacement() {}
 
-  /// A replica has found that the change which a shard's set began in `epoch` can end.
+  /// A replica's report that the change of its replica set, which began in `epoch`, can end.
   public record Settled(int keyspaceId, int shard, long epoch) {}
 
-  /// Fits the replicas to the members, within the same epoch. Every new document passes through it.
+  /// Adjusts the replica sets of each new document to its members, without raising the epoch.
   public static ClusterState follow(ClusterState state) {
     return state.withKeyspacesInPlace(changed(state, (_, available) -> follow(state, available)));
   }
@@ -56,7 +56,7 @@ public final class AvailablePlacement {
     return rest;
   }
 
-  /// The shards of a keyspace that the document after `state` creates.
+  /// Returns the replica sets of a new keyspace, which the document after `state` creates.
   static List<ReplicaSet> first(ClusterState state, int n) {
     List<List<String>> nowhere = Collections.nCopies(AvailableLayout.SHARDING.shards(), List.of());
     return place(nowhere, state.active(), n).stream()
@@ -64,8 +64,8 @@ public final class AvailablePlacement {
         .toList();
   }
 
-  /// A node that has just joined gets nothing before a rebalance gives it STRONG shards, unless it
-  /// is needed to reach N. A node in maintenance hands on the shards that have no other replica.
+  /// Returns the target disks of each shard. A new node gets none before a rebalance gives it
+  /// STRONG shards, unless it is needed to reach N. With N = 1, a node in maintenance gets none.
   private static List<List<String>> plan(ClusterState state, AvailableLayout available) {
     int n = available.quorums().n();
     List<Member> takers =
@@ -123,8 +123,8 @@ public final class AvailablePlacement {
         next.equals(state.keyspaces()) ? state : state.withKeyspaces(next, state.nextId()));
   }
 
-  /// The last complete replica is never given up: the shard would come back empty, and nobody would
-  /// notice.
+  /// Whether a lost replica is removed from its set. The last complete replica never is, because
+  /// the shard would come back empty and nobody would notice.
   private static boolean isToGiveUp(ReplicaSet set, String storeId, long lostThrough) {
     return set.actorOn(storeId)
         .filter(actor -> actor.incarnation() <= lostThrough && !set.from().equals(List.of(actor)))
@@ -141,7 +141,6 @@ public final class AvailablePlacement {
         .toList();
   }
 
-  /// Names of the AVAILABLE keyspaces that meet a condition.
   public static List<String> where(ClusterState state, Predicate<AvailableLayout> condition) {
     return state.keyspaces().stream()
         .filter(keyspace -> !keyspace.dropped())

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// A split cannot be undone and makes log entries smaller. So it must give work to a node that led
 /// nothing, which also limits the number of these splits to the number of nodes.
 public final class BusyLeaderSplitPolicy {
-  /// A node is busy from this share of its processors on.
+  /// The share of its processor time from which a node counts as busy.
   private static final double BUSY = 0.7;
 
-  /// With fewer writes the entries themselves cost the most, and two shards would write twice as
-  /// many of them.
+  /// The minimum of writes per log entry for a split. With fewer, the entries themselves cost the
+  /// most, and two shards would write twice as many.
   private static final int WRITES_PER_ENTRY = 48;
 
-  /// Fewer reads or writes do not keep even a small node busy.
+  /// The minimum request rate for a split. A lower rate does not keep even a small node busy.
   private static final int REQUESTS_PER_SECOND = 2_000;
 
   private record Leadership(String store, int shard, Arc arc) {}
@@ -48,7 +48,7 @@ public final class BusyLeaderSplitPolicy {
 
   /// Compares the loads with those of a minute ago. Calls in between are ignored.
   ///
-  /// @param loads by store id
+  /// @param loads the load of each node, by store id
   public void observe(ClusterState state, Map<String, NodeLoad> loads, long nowNanos) {
     long elapsed = nowNanos - lastAtNanos;
     if (!last.isEmpty() && elapsed < minuteNanos) {

@@ -7,10 +7,10 @@ import com.google.errorprone.annotations.FormatString;
 public sealed interface ClusterDecision {
   record Accepted(ClusterState next) implements ClusterDecision {}
 
-  /// Nothing is changed.
+  /// A refused command, which has changed nothing.
   ///
-  /// @param reason in capitals, for programs
-  /// @param message what is the matter and what to do, for people
+  /// @param reason an upper-case code for programs
+  /// @param message what is wrong and what to do, for people
   record Refused(String reason, String message) implements ClusterDecision {}
 
   @FormatMethod

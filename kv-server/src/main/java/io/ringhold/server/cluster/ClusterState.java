@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// The cluster document: members, shard placement, keyspaces, users and moves, in the meta group.
 ///
 /// @param epoch counts every change of the document, from 1
-/// @param featureLevel what every member's build understands; features above it stay off
+/// @param featureLevel the level that every member's build supports; features above it stay off
 /// @param replication how many replicas each shard should have, given enough nodes
 /// @param placement the disks that hold each shard (the index is the shard); the first one is
-///   preferred as its leader
+///     preferred as its leader
 /// @param sharding which keys belong to which shard
 /// @param metaVoters the disks that hold the meta group
-/// @param split the shard that is being split, if one is
-/// @param nextId of the next move or keyspace
+/// @param split the split in progress, if there is one
+/// @param nextId the id that the next move or keyspace gets
 public record ClusterState(
     String cluster,
     String clusterId,
@@ -37,7 +37,7 @@ public record ClusterState(
     MoveQueue moves,
     @Nullable Split split,
     long nextId) {
-  /// Stands for the meta group where a shard is meant.
+  /// The shard number that stands for the meta group.
   public static final int META = -1;
 
   public ClusterState {
@@ -70,17 +70,16 @@ public record ClusterState(
     return members.stream().filter(member -> member.storeId().equals(storeId)).findFirst();
   }
 
-  /// The member with this disk, unless it was removed or still waits.
+  /// Returns the member with this disk, unless the disk was removed or still waits to be admitted.
   public Optional<Member> member(String storeId) {
     return store(storeId).filter(Member::belongs);
   }
 
-  /// Whether the cluster knows this disk, and has it in this state.
   public boolean has(String storeId, Member.State state) {
     return store(storeId).filter(member -> member.state() == state).isPresent();
   }
 
-  /// The member that goes by this name now.
+  /// Returns the current member with this node name.
   public Optional<Member> node(String name) {
     return belonging().filter(member -> member.name().equals(name)).findFirst();
   }
@@ -99,7 +98,7 @@ public record ClusterState(
     return store(storeId).map(Member::name).orElse(storeId);
   }
 
-  /// All that a disk holds, the meta group included.
+  /// Returns all shards that a disk holds, including the meta group.
   public List<Integer> shardsOf(String storeId) {
     return IntStream.range(META, shards()).filter(at -> isPlaced(at, storeId)).boxed().toList();
   }
@@ -113,7 +112,7 @@ public record ClusterState(
     return Optional.empty();
   }
 
-  /// Those that replicas may be put on.
+  /// Returns the members that replicas may be placed on.
   public List<Member> active() {
     return members.stream().filter(Member::takesReplicas).toList();
   }
@@ -134,7 +133,7 @@ public record ClusterState(
     return (int) Math.min(replicas, members.stream().map(Member::name).distinct().count());
   }
 
-  /// The next document. Everything else is as it was.
+  /// Returns the next document, which differs only in its members and its epoch.
   ClusterState withMembers(List<Member> next) {
     return next(draft -> draft.members = next);
   }
@@ -154,9 +153,9 @@ public record ClusterState(
     return next(draft -> draft.moves = next);
   }
 
-  /// Behind the moves that are open.
+  /// Returns the next document, with these moves queued behind the open ones.
   ///
-  /// @param more numbered from [#nextId]
+  /// @param more the new moves, numbered from [#nextId]
   ClusterState withPlanned(List<Move> more) {
     List<Move> open = new ArrayList<>(moves.open());
     open.addAll(more);
@@ -198,7 +197,7 @@ public record ClusterState(
     });
   }
 
-  /// Within the same epoch.
+  /// Returns this document with other keyspaces, without raising the epoch.
   ClusterState withKeyspacesInPlace(List<Keyspace> next) {
     return next(draft -> {
       draft.keyspaces = next;
@@ -225,7 +224,7 @@ public record ClusterState(
     });
   }
 
-  /// What several steps have made of `before` is one change.
+  /// Sets the epoch to the one after that of `before`, so that several steps count as one change.
   ClusterState asOneChangeOf(ClusterState before) {
     return next(draft -> draft.epoch = before.epoch + 1);
   }
@@ -250,7 +249,7 @@ public record ClusterState(
         draft.nextId);
   }
 
-  /// All that can change.
+  /// A mutable copy of the fields that can change from one document to the next.
   private final class Draft {
     private long epoch = ClusterState.this.epoch + 1;
     private int featureLevel = ClusterState.this.featureLevel;

@@ -110,7 +110,7 @@ public final class ClusterStateCodec {
         .collect(Collectors.joining(","));
   }
 
-  /// Sorted, so that equal documents are equal as text.
+  /// Encodes users and roles in sorted order, so that equal documents have equal text.
   private static List<String> access(AccessPolicy access) {
     List<String> lines = new ArrayList<>();
     new TreeMap<>(access.roles())
@@ -165,7 +165,7 @@ public final class ClusterStateCodec {
     List<String> texts = Arrays.stream(fields).map(String::valueOf).toList();
     String line = String.join("\t", texts);
     if (!texts.stream().allMatch(ClusterStateCodec::isOneField)) {
-      // Nobody could read the document any more, and nobody could mend it.
+      // Nobody could read the document any more, and nobody could repair it.
       throw new IllegalArgumentException("a fact with a tab or a line end: " + line);
     }
     return line;
@@ -175,7 +175,7 @@ public final class ClusterStateCodec {
     return text.chars().noneMatch(c -> c == '\t' || c == '\n' || c == '\r');
   }
 
-  /// Whether what a member says of itself fits into the document.
+  /// Whether the fields that a member reports about itself can be encoded in the document.
   static boolean canBeWritten(Member member) {
     return Stream.of(
             member.name(),
@@ -187,7 +187,7 @@ public final class ClusterStateCodec {
         .allMatch(ClusterStateCodec::isOneField);
   }
 
-  /// @throws IllegalArgumentException when it was written by a version that this one does not know
+  /// @throws IllegalArgumentException if the document has a format that this version does not know
   public static ClusterState decode(String text) {
     List<String[]> lines = text.lines().skip(1).map(line -> line.split("\t", -1)).toList();
     if (!text.startsWith(HEADER + "\n") || lines.isEmpty()) {

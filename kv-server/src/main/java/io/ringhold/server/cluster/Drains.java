@@ -7,8 +7,8 @@ import java.util.Optional;
 public final class Drains {
   private Drains() {}
 
-  /// The document with new moves for a node that holds replicas although no move is open. The last
-  /// move that ends plans them itself, but not one that a command has cancelled.
+  /// Returns the document with new moves for a draining node that holds replicas although no move
+  /// is open. Usually the last move plans them when it ends, but a cancelled move does not.
   public static Optional<ClusterState> resumed(ClusterState state, long nowMs) {
     return Optional.of(state)
         .filter(now -> now.moves().open().isEmpty())

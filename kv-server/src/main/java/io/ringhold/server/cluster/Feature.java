@@ -10,18 +10,18 @@ public enum Feature {
   CLUSTER_DOCUMENT(1),
   /// A shard remembers a limited amount of answers. Older builds cannot read such log entries.
   LIMITED_ANSWERS(2),
-  /// Older builds do not know the log entry that splits a shard.
+  /// Shard splits. Older builds do not know the log entry that splits a shard.
   SPLITS(3),
-  /// Older builds would lose the users when they write the document.
+  /// Users and roles. Older builds would lose them when they write the document.
   USERS(4),
   /// Older builds would lose the quotas of keyspaces, and do not know the permission to audit.
   QUOTAS_AND_AUDIT(5),
   /// Watch, leases and backup. Older builds cannot read their log entries.
   HISTORY_AND_LEASES(6),
-  /// Older builds would take such a keyspace for a STRONG one.
+  /// AVAILABLE keyspaces. Older builds would treat them as STRONG ones.
   AVAILABLE_KEYSPACES(7),
-  /// Log entries tell how sure their time is, and how much has really passed. Older builds cannot
-  /// read them.
+  /// Log entries say how certain their time is, and how much time has really passed. Older builds
+  /// cannot read them.
   CLOCKS_IN_ENTRIES(8),
   /// Older builds cannot read the log entry of an increment or another edit, and do not tell which
   /// keys of a batch existed.
@@ -41,8 +41,8 @@ public enum Feature {
   /// Older builds would go back to two moves at once when they write the document.
   AUTOMATIC_MOVE_LIMIT(12),
 
-  /// Older builds neither keep the marks by which a disk that was set back is found, nor heed the
-  /// note that it must not vote.
+  /// Older builds neither keep the marks that reveal a disk rollback, nor obey the marker file that
+  /// forbids such a disk to vote.
   DISK_MARKS(12),
 
   /// The values that transactions check count towards what one log entry may read. Older builds

@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// nodes are slower than one. So it is split only together with moves that take one half to idle
 /// nodes (ADR 34).
 public final class HotShardSplitPolicy {
-  /// Requests a second: about half of the puts that a shard takes in docs/reference/performance.md.
+  /// The requests per second that make a shard hot: about half of the puts that a shard takes in
+  /// docs/reference/performance.md.
   private static final long HOT = 5_000;
 
-  /// A node is idle beside a shard whose leader has so many times its load.
+  /// A node counts as idle if the hot shard's leader has this many times its load.
   private static final int IDLE = 3;
 
-  /// @param words for people, to follow "shard 2 is" or "it is"
-  /// @param splitting the document in which it is being split; null if it stays as it is
+  /// @param words a description for people, which completes "shard 2 is" or "it is"
+  /// @param splitting the document in which the shard is being split; null if it is not split
   public record Verdict(int shard, String words, @Nullable ClusterState splitting) {}
 
   private record Disk(Node node, Burden burden) {}
@@ -48,7 +49,7 @@ public final class HotShardSplitPolicy {
     this.obstacle = loads.obstacle().orElse(null);
   }
 
-  /// Of each shard that was hot in the last minute, the hottest first.
+  /// Returns a verdict for each shard that was hot in the last minute, the hottest first.
   public static List<Verdict> of(ShardLoads loads, long nowMs) {
     List<Integer> hot =
         IntStream.range(0, loads.shards().size())
@@ -134,14 +135,14 @@ public final class HotShardSplitPolicy {
     return arc.contains(border) && border != arc.start();
   }
 
-  /// Two for each node, and those that the data needs. Else a load that wanders would add shards
-  /// for ever.
+  /// Returns the limit on shards: two for each node, plus those that the data size needs. Without
+  /// it, a load that shifts between keys would add shards for ever.
   private long shardsMax() {
     return 2L * disks.size()
         + weights.stream().mapToLong(ShardWeight::bytes).sum() / (SizeSplitPolicy.MAX / 2);
   }
 
-  /// As many replicas as idle nodes can take, the leader's first.
+  /// Plans moves of as many of the shard's replicas as idle nodes can take, the leader's first.
   private List<Move> toIdleNodes(int shard) {
     List<Node> nodes = state.activeDisks();
     List<Node> idle = idle(shard);
@@ -164,7 +165,7 @@ public final class HotShardSplitPolicy {
     return moves;
   }
 
-  /// Those with the fewest shards first, so that the counts stay even if they can.
+  /// Returns the idle nodes, those with the fewest replicas first, so that the counts stay even.
   private List<Node> idle(int shard) {
     return disks.stream()
         .filter(disk -> !state.isPlaced(shard, disk.node().name()))

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// A named namespace of keys with its own limits, quota and mode. A storage key is the keyspace's
 /// 4-byte id followed by the user's key; ids are never reused.
 ///
-/// @param dropped its name is free, its keys are still being deleted
-/// @param full it had reached its quota when it was last counted, and takes no puts
-/// @param available null for a STRONG keyspace; has no shards for a dropped one
+/// @param dropped whether it was dropped: its name is free, and its keys are still being deleted
+/// @param full whether it had reached its quota at the last count, and so refuses puts
+/// @param available the layout; null for a STRONG keyspace, and without shards for a dropped one
 public record Keyspace(
     String name,
     int id,
@@ -26,7 +26,7 @@ public record Keyspace(
     @Nullable AvailableLayout available) {
   public static final String DEFAULT = "default";
 
-  /// A STRONG one without a quota.
+  /// Creates a STRONG keyspace without a quota.
   public Keyspace(String name, int id, int keyBytesMax, int valueBytesMax, boolean dropped) {
     this(name, id, keyBytesMax, valueBytesMax, dropped, KeyspaceSize.NONE, false, null);
   }
@@ -39,7 +39,7 @@ public record Keyspace(
     return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, next, isFull, available);
   }
 
-  /// @param keyBytes 0 = as it is; the same for values
+  /// Returns the keyspace with new size limits. A limit of 0 leaves that limit unchanged.
   Keyspace withLimits(int keyBytes, int valueBytes) {
     int keys = keyBytes == 0 ? keyBytesMax : keyBytes;
     int values = valueBytes == 0 ? valueBytesMax : valueBytes;
@@ -59,7 +59,7 @@ public record Keyspace(
     return available == null ? Mode.STRONG : Mode.AVAILABLE;
   }
 
-  /// Why its mode refuses a verb, and what to do instead; empty if it takes it.
+  /// Returns why the keyspace's mode refuses an operation and what to do, or empty if it allows it.
   public Optional<String> refusal(OperationContract verb) {
     return verb.refusal(mode())
         .map(refusal ->
@@ -79,12 +79,12 @@ public record Keyspace(
     return StorageKeys.userKey(storageKey);
   }
 
-  /// All of its keys.
+  /// Returns the range of all storage keys of this keyspace.
   public KeyRange range() {
     return KeyRange.prefix(prefix());
   }
 
-  /// @param to empty for all behind `from`
+  /// @param to the end of the range; empty for all keys from `from` on
   public KeyRange range(Bytes from, Bytes to) {
     return new KeyRange(storageKey(from), to.length() == 0 ? range().to() : storageKey(to));
   }

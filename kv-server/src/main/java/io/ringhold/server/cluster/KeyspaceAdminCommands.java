@@ -29,17 +29,17 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
   /// restored.
   private static final int RESTORE_MARKERS_MAX = 8;
 
-  /// Each has eight shards with a Merkle tree and with room for hints.
+  /// The limit on AVAILABLE keyspaces. Each has eight shards with a Merkle tree and room for hints.
   private static final int AVAILABLE_MAX = 16;
 
-  /// Largest key and value that the server takes at all.
+  /// The largest key and value that the server accepts in any keyspace.
   public record Ceiling(int keyBytes, int valueBytes) {}
 
   public static KeyspaceAdminCommands on(ClusterState state, Ceiling ceiling) {
     return new KeyspaceAdminCommands(state, ceiling);
   }
 
-  /// @param keyBytesMax 0 = that of the server; the same for values
+  /// Creates a keyspace. A size limit of 0 stands for the server's limit.
   public ClusterDecision create(String name, int keyBytesMax, int valueBytesMax) {
     if (!NAME.matcher(name).matches()) {
       return refused(
@@ -54,7 +54,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     boolean forgets = state.allows(Feature.LARGE_DATA);
     int places = placesWith(name);
     if (forgets && next.size() >= places) {
-      // Its place is taken, but not its id. An AVAILABLE one stays for wasAvailable.
+      // Reuse a dropped keyspace's slot, but not its id. AVAILABLE ones stay for wasAvailable.
       state.keyspaces().stream()
           .filter(old -> old.dropped() && old.mode() == Mode.STRONG)
           .limit(next.size() - places + 1)
@@ -77,7 +77,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     return within(created, next, state.nextId() + 1);
   }
 
-  /// How long the list of keyspaces may be once it has this new one.
+  /// Returns how long the list of keyspaces may be once it includes a new one of this name.
   private int placesWith(String name) {
     Stream<String> existing =
         state.keyspaces().stream().filter(one -> !one.dropped()).map(Keyspace::name);
@@ -86,13 +86,13 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     return KEYSPACES_MAX + (int) Math.min(markers, RESTORE_MARKERS_MAX);
   }
 
-  /// Where keys of dropped keyspaces may lie. An old state names no key of a newer keyspace,
-  /// because ids only rise.
+  /// Returns the ranges in which keys of dropped keyspaces may lie. With an old `state` they
+  /// include no key of a newer keyspace, because ids only rise.
   public static List<KeyRange> droppedKeys(ClusterState state) {
     if (state.keyspaces().size() < KEYSPACES_MAX) {
       return state.keyspaces().stream().filter(Keyspace::dropped).map(Keyspace::range).toList();
     }
-    // A full list may have forgotten some, and stays full. They lie between those that exist.
+    // A full list stays full, and may omit dropped keyspaces. Their ids lie between existing ones.
     IntStream existing =
         state.keyspaces().stream().filter(one -> !one.dropped()).mapToInt(Keyspace::id).sorted();
     int[] ids = IntStream.concat(existing, IntStream.of(Math.toIntExact(state.nextId()))).toArray();
@@ -111,9 +111,9 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
 
   /// Makes a keyspace AVAILABLE in the change that creates it.
   ///
-  /// @param created what [#create] has decided
-  /// @param n 0 = the replication of the cluster
-  /// @param r 0 = a majority of N; the same for `w`
+  /// @param created the result of [#create]
+  /// @param n the number of replicas; 0 stands for the cluster's replication factor
+  /// @param r the read quorum; 0 stands for a majority of N, as it does for `w`
   public ClusterDecision available(
       ClusterDecision created, ConflictPolicy policy, int n, int r, int w, String secret) {
     if (!(created instanceof ClusterDecision.Accepted(var next))) {
@@ -145,7 +145,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
         });
   }
 
-  /// @param n 0 = as it was; the same for `r` and `w`
+  /// Changes N, R and W of an AVAILABLE keyspace. A 0 leaves that number unchanged.
   public ClusterDecision setQuorums(String name, int n, int r, int w) {
     Keyspace old = state.keyspace(name).orElse(null);
     if (old == null) {
@@ -201,7 +201,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
                     .asOneChangeOf(state)));
   }
 
-  /// @param keyBytesMax 0 = as it was; the same for values
+  /// Changes the size limits of a keyspace's keys and values. A 0 leaves that limit unchanged.
   public ClusterDecision limit(String name, int keyBytesMax, int valueBytesMax) {
     return ofKeyspace(
         name,
@@ -211,7 +211,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
         });
   }
 
-  /// With a new quota the keyspace takes puts until it has been counted again.
+  /// Sets a keyspace's quota. With a new quota it accepts puts until it has been counted again.
   public ClusterDecision setQuota(String name, KeyspaceSize quota) {
     if (quota.bytes() < 0 || quota.keys() < 0) {
       return refused("LIMIT_EXCEEDED", "a limit cannot be negative; 0 means no limit");
@@ -230,7 +230,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
                     state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))));
   }
 
-  /// Changes nothing if somebody has changed the keyspace while it was counted.
+  /// Records whether a keyspace is full, unless the keyspace was changed while it was counted.
   public static ClusterDecision counted(ClusterState state, Keyspace counted, boolean full) {
     return replaced(state, counted, counted.withQuota(counted.quota(), full));
   }

@@ -10,7 +10,7 @@ import java.util.List;
 final class LeaderPlacement {
   private LeaderPlacement() {}
 
-  /// Once all moves are through: the same replicas, with preferred leaders spread evenly.
+  /// Spreads the preferred leaders evenly without moving replicas, unless a move is open.
   static ClusterState spread(ClusterState state) {
     List<Node> nodes = state.activeDisks();
     if (!state.moves().open().isEmpty() || nodes.isEmpty()) {

@@ -8,12 +8,12 @@ import java.util.stream.IntStream;
 /// The second stage of a rebalance, once the replica counts are even: it splits a hot shard, or
 /// evens out bytes and request load between the nodes.
 ///
-/// @param next the document after it
-/// @param note for people; empty if all is as even as it can be
+/// @param next the document that carries out the plan
+/// @param note an explanation for people; empty if the load is as even as it can be
 public record LoadRebalancePlan(ClusterState next, String note) {
   public static LoadRebalancePlan of(ShardLoads loads, long nowMs) {
     ClusterState state = loads.state();
-    // Like every rebalance, one that finds nothing to do takes an epoch.
+    // Every rebalance raises the epoch, even one that finds nothing to do.
     ClusterState same = state.asOneChangeOf(state);
     Optional<String> obstacle = loads.obstacle();
     if (obstacle.isPresent()) {

@@ -5,8 +5,8 @@ import io.ringhold.ring.Node;
 /// A node's entry in the cluster document. Its identity is its disk (the store id): a node that
 /// comes back with another disk is another member.
 ///
-/// @param zone what fails together with it; may be empty
-/// @param featureLevel the newest that its build understands
+/// @param zone the node's failure domain; may be empty
+/// @param featureLevel the highest feature level that its build supports
 public record Member(
     String name,
     String storeId,
@@ -18,17 +18,16 @@ public record Member(
     State state) {
   public enum State {
     ACTIVE,
-    /// Gives its replicas away and takes none.
+    /// The member's replicas move to other members, and it gets no new ones.
     DRAINING,
-    /// Keeps its replicas and votes, but leads nothing and gets no requests: a person works on it.
+    /// The member keeps its replicas and votes, but leads no shard and gets no requests.
     MAINTENANCE,
-    /// Removed or replaced; this disk can never join again.
+    /// The disk was removed or replaced, and can never join again.
     REMOVED,
-    /// A disk under the name of a member that asks to be let in.
+    /// A new disk has registered under the name of an existing member, and waits to be admitted.
     WAITING
   }
 
-  /// Whether replicas may be put on it.
   public boolean takesReplicas() {
     return state == State.ACTIVE || state == State.MAINTENANCE;
   }
@@ -37,7 +36,7 @@ public record Member(
     return takesReplicas() || state == State.DRAINING;
   }
 
-  /// For the planners, which then name it by its disk.
+  /// Returns this member as a node for the placement planners, named by its store id.
   Node asDisk() {
     return new Node(storeId, zone);
   }
@@ -46,7 +45,7 @@ public record Member(
     return new Member(name, storeId, grpcAddress, raftAddress, zone, version, featureLevel, next);
   }
 
-  /// The same member as it says that it is now; its addresses and its state stay.
+  /// Returns this member with the zone, version and feature level that `self` reports.
   Member as(Member self) {
     return new Member(
         name, storeId, grpcAddress, raftAddress, self.zone, self.version, self.featureLevel, state);

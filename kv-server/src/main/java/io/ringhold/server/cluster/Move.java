@@ -4,10 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A planned, running or finished move of one replica of a shard from one disk to another.
 ///
-/// @param from the disk that gives it up; null when a replica is only added
-/// @param to the disk that takes it; null when a replica is only taken away
-/// @param fence the epoch in which its swap began: no order of an older one may change the shard's
-///   group any more; 0 before that
+/// @param from the source disk; null if a replica is only added
+/// @param to the target disk; null if a replica is only removed
+/// @param fence the epoch in which the swap of voters began, or 0 before that. Requests from older
+///     epochs may no longer change the shard's group
 public record Move(
     long id,
     int shard,
@@ -18,7 +18,7 @@ public record Move(
     String reason,
     long plannedAtMs,
     long endedAtMs) {
-  /// What each phase waits for is in [NextMoveStep].
+  /// The phases of a move. [NextMoveStep] defines what each phase waits for.
   public enum Phase {
     PLANNED,
     COPYING,
@@ -41,8 +41,8 @@ public record Move(
     return isOpen() && phase != Phase.PLANNED;
   }
 
-  /// The disk that takes it should have the replica, or get it. One that will take it back later
-  /// first deletes the old one, since the move that took it away waits for that.
+  /// Whether the target disk should have or copy the replica in this phase. A disk that only gets
+  /// it back later must first delete its old replica, because the removing move waits for that.
   public boolean brings() {
     return phase == Phase.COPYING || phase == Phase.SWAPPING;
   }
@@ -51,7 +51,7 @@ public record Move(
     return storeId.equals(from) || storeId.equals(to);
   }
 
-  /// Its group's configuration has not been touched.
+  /// Whether the move can be cancelled, because it has not begun to change the group's voters.
   public boolean canBeCancelled() {
     return phase == Phase.PLANNED || phase == Phase.COPYING;
   }

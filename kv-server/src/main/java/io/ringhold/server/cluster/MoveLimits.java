@@ -14,7 +14,6 @@ public final class MoveLimits {
 
   private MoveLimits() {}
 
-  /// Returns the limit for the whole cluster.
   public static int atOnce(ClusterState state) {
     return state.moves().isAutomatic()
         ? Math.clamp(state.belonging().count() / NODES_PER_MOVE, PER_NODE, MAX)

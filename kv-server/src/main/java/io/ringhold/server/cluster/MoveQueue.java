@@ -6,17 +6,16 @@ import java.util.stream.Stream;
 
 /// The open and recently ended replica moves of the cluster, and their concurrency and rate limits.
 ///
-/// @param open in the order in which they begin
-/// @param ended the last ones, newest first
-/// @param paused none begins, and none goes further than copying
-/// @param atOnce how many may run at the same time, or [#AUTOMATIC]
-/// @param bytesPerSecond that each node sends to others; 0 = no limit
+/// @param open the moves that have not ended, in the order in which they begin
+/// @param ended the last moves that have ended, newest first
+/// @param paused if true, no move begins, and none goes further than copying
+/// @param atOnce how many moves may run at the same time, or [#AUTOMATIC]
+/// @param bytesPerSecond the limit on what each node sends to others; 0 means no limit
 public record MoveQueue(
     List<Move> open, List<Move> ended, boolean paused, int atOnce, long bytesPerSecond) {
   private static final int ENDED_KEPT = 64;
 
-  /// The number of moves grows with the cluster: see [MoveLimits]. The admin API has the same
-  /// value.
+  /// The value of `atOnce`, also in the admin API, with which [MoveLimits] chooses the limit.
   public static final int AUTOMATIC = Integer.MAX_VALUE;
 
   public static final MoveQueue NONE =
@@ -31,7 +30,6 @@ public record MoveQueue(
     return atOnce == AUTOMATIC;
   }
 
-  /// The open moves of a shard.
   public Stream<Move> of(int shard) {
     return open.stream().filter(move -> move.shard() == shard);
   }
@@ -48,7 +46,7 @@ public record MoveQueue(
     return new MoveQueue(open, ended, paused, newAtOnce, newBytesPerSecond);
   }
 
-  /// The same moves with one of them changed; one that has ended goes over to the others that have.
+  /// Returns the queue with one move updated. A move that has ended goes from `open` to `ended`.
   MoveQueue with(Move changed) {
     List<Move> stillOpen =
         open.stream()

@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
 
 /// The next action of a replica move, computed from the cluster document and the observed replicas.
 ///
-/// Every step can be taken again, by anybody: who leads the meta group next looks at the same
-/// things and goes on.
+/// Any node can repeat any step, so the next leader of the meta group continues from the same
+/// inputs.
 public sealed interface NextMoveStep {
   record Wait(String note) implements NextMoveStep {}
 
-  /// Write this document in place of the one that was looked at.
+  /// Replace the document that the step was computed from with this one.
   record Write(ClusterState next) implements NextMoveStep {}
 
-  /// The shard is led by the replica that goes; another one shall lead first.
+  /// Transfer the shard's leadership first, because its leader is the replica to be removed.
   record PassLeadership(int shard, String leader, String to) implements NextMoveStep {}
 
   /// Change the voters of the shard's group, on its leader, by compare and set.
   record Swap(int shard, long fence, String leader, List<String> before, List<String> after)
       implements NextMoveStep {}
 
-  /// How a disk stands to a shard.
+  /// The observed state of a shard's replica on one disk.
   sealed interface Replica {
     record Unknown(String why) implements Replica {}
 
@@ -42,15 +42,15 @@ public sealed interface NextMoveStep {
     record Failed(String problem) implements Replica {}
   }
 
-  /// How the group of a shard stands, as its leader says, confirmed by a majority.
+  /// The state of a shard's Raft group, as its leader reports it and a majority confirms it.
   sealed interface Group {
     record Unknown(String why) implements Group {}
 
-    /// All of them store ids.
+    /// A group that has a leader. The leader and all followers are given as store ids.
     ///
-    /// @param changing a change of the voters is under way
-    /// @param inReach followers that answer their leader and are not far behind
-    /// @param bytes what a copy of the shard takes; empty while it has keys that a split gave away
+    /// @param changing whether a change of the voters is under way
+    /// @param inReach the followers that answer their leader and are not far behind
+    /// @param bytes the size of one replica; empty while the shard has keys that a split gave away
     record Led(
         String leader,
         List<String> voters,
@@ -66,15 +66,15 @@ public sealed interface NextMoveStep {
         return store.equals(leader) || inReach.contains(store);
       }
 
-      /// Whether it votes, and is silent or far behind.
+      /// Whether the disk is a voter that is silent or far behind.
       public boolean lags(@Nullable String store) {
         return store != null && voters.contains(store) && !isCurrent(store);
       }
     }
   }
 
-  /// @param from how the disk that gives stands; `Absent` when there is none
-  /// @param to how the disk that takes stands; `Absent` when there is none
+  /// @param from the replica on the source disk; `Absent` if there is none
+  /// @param to the replica on the target disk; `Absent` if there is none
   record Observed(Group group, Replica from, Replica to) {}
 
   /// @param silent disks whose nodes do not answer
@@ -135,20 +135,20 @@ public sealed interface NextMoveStep {
     return move.to() != null && stores.contains(move.to());
   }
 
-  /// A rebuild does, unless it has stepped back because the shard cannot do without the replica.
+  /// Whether a move has priority. A rebuild has, unless it waits for another move of its shard.
   private static boolean goesFirst(ClusterState state, Move move) {
     return RebuildPlanner.isRebuild(move)
         && !comesBack(state, move)
         && !(move.fence() > 0 && yields(state, move));
   }
 
-  /// A move was planned on what the moves before it would have made, and one of these may have been
-  /// cancelled: then it would add a replica too many, or take one too many away.
+  /// Whether a move still fits the placement. It was planned on the result of earlier moves, and if
+  /// one of those was cancelled, it could add or remove one replica too many.
   private static boolean makesSense(ClusterState state, Move move) {
     List<String> stores = state.storesOf(move.shard());
     boolean gives = move.from() == null || stores.contains(move.from());
     if (move.to() == null) {
-      // The only replica is not made anew either: there is nothing to make it from.
+      // An only replica is not rebuilt either: there is nothing to copy it from.
       return gives
           && stores.size() > 1
           && (state.moves().open().stream().anyMatch(other -> makesAnew(move, other))
@@ -160,8 +160,8 @@ public sealed interface NextMoveStep {
         && state.store(move.to()).filter(Member::takesReplicas).isPresent();
   }
 
-  /// One that only takes a replica away lets those go first that bring one; but not those that wait
-  /// themselves for one to be taken away, or two pairs would wait for each other.
+  /// Whether a move that only removes a replica waits for a move that adds one. It does not wait
+  /// for a move that itself waits for a removal, or two rebuilds would wait for each other.
   private static boolean yields(ClusterState state, Move move) {
     return move.to() == null
         && state
@@ -170,12 +170,12 @@ public sealed interface NextMoveStep {
             .anyMatch(other -> other.to() != null && !comesBack(state, other));
   }
 
-  /// It brings a replica back that another move has yet to take away.
+  /// Whether the move adds back a replica that another open move has yet to remove.
   private static boolean comesBack(ClusterState state, Move move) {
     return state.moves().open().stream().anyMatch(away -> makesAnew(away, move));
   }
 
-  /// The two moves of a [RebuildPlanner]: a disk gives its replica up and takes it again.
+  /// Whether these are the two moves of a rebuild, which remove a disk's replica and add it again.
   private static boolean makesAnew(Move away, Move back) {
     return away.shard() == back.shard()
         && away.id() < back.id()
@@ -208,9 +208,9 @@ public sealed interface NextMoveStep {
     };
   }
 
-  /// The voters shall be those of the document, with the move's disks exchanged: whatever else they
-  /// are by then is mended on the way. A current replica keeps its vote until the new one is
-  /// current too.
+  /// Steps towards the voters of the document, with the move's source replaced by its target, and
+  /// corrects any other difference too. A current replica keeps its vote until the new one is
+  /// current.
   private static NextMoveStep swap(
       ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
     return switch (observed.group()) {
@@ -248,7 +248,7 @@ public sealed interface NextMoveStep {
         : pass(move.shard(), led, goal);
   }
 
-  /// Who should vote: a disk that was removed and has no vote will never have one.
+  /// Returns the disks that should vote. A removed disk that has no vote never gets one.
   private static List<String> goal(ClusterState state, List<String> stores, Group.Led led) {
     return stores.stream()
         .filter(store -> led.voters().contains(store) || !isGone(state, store))
@@ -259,7 +259,7 @@ public sealed interface NextMoveStep {
     return goal.stream().filter(store -> !led.voters().contains(store)).toList();
   }
 
-  /// A disk that was removed meanwhile will never catch up.
+  /// Whether the disk has been removed from the cluster, so that it will never catch up.
   private static boolean isGone(ClusterState state, @Nullable String storeId) {
     return storeId != null && state.member(storeId).isEmpty();
   }
@@ -291,7 +291,7 @@ public sealed interface NextMoveStep {
         .map(moves -> new Write(state.withMoves(moves)));
   }
 
-  /// With fewer voters one that is silent weighs more: none goes that the others cannot do without.
+  /// Returns the change to the voters `after`, or waits if no majority of them is current.
   private static NextMoveStep order(int shard, long fence, Group.Led led, List<String> after) {
     long answering = after.stream().filter(store -> !led.lags(store)).count();
     return answering * 2 <= after.size()
@@ -307,8 +307,8 @@ public sealed interface NextMoveStep {
         .orElseGet(() -> new Wait("no other replica is fit to lead the shard"));
   }
 
-  /// What a shard without a running move needs, so that those vote that hold it by the document: an
-  /// order of a move that was called off may still have gone through.
+  /// Returns the step that makes the voters of a shard without a running move match the placement.
+  /// They can differ because a request of a cancelled move may still have been applied.
   static NextMoveStep mend(
       ClusterState state, int shard, Group group, Function<String, Replica> replicaOf) {
     if (state.moves().of(shard).anyMatch(Move::isRunning)) {
@@ -344,8 +344,8 @@ public sealed interface NextMoveStep {
         .orElseGet(() -> new Wait("a replica that should vote is not there"));
   }
 
-  /// One voter comes or goes at a time: see ADR 7. Only a disk that is lost for good goes before
-  /// the new one comes.
+  /// Returns the next voters on the way to adding one, with a single change (ADR 7). Only a disk
+  /// that is lost for good is removed before the new one is added.
   private static List<String> stepTowardsAdding(
       ClusterState state, List<String> goal, Group.Led led, String comes) {
     return led.voters().stream()
@@ -355,7 +355,7 @@ public sealed interface NextMoveStep {
         .orElseGet(() -> Stream.concat(led.voters().stream(), Stream.of(comes)).toList());
   }
 
-  /// Of those that should not vote, one that lags goes first.
+  /// Returns the voters without one that is not in `goal`, preferably one that lags.
   private static List<String> withoutOne(List<String> goal, Group.Led led) {
     Stream<String> surplus = led.voters().stream().filter(store -> !goal.contains(store));
     return without(led, surplus.min(Comparator.comparing(led::isCurrent)).orElseThrow());
@@ -372,8 +372,8 @@ public sealed interface NextMoveStep {
         .asOneChangeOf(state);
   }
 
-  /// The replica that went deletes itself, once its node has proof that it is out of the group. A
-  /// node that does not answer does so when it is back; nobody waits for it.
+  /// Waits for the source to delete its replica, which it does once it has proof that it is out of
+  /// the group. A silent node is not waited for: it deletes the replica when it is back.
   private static NextMoveStep clean(ClusterState state, Move move, Observed observed, long nowMs) {
     return switch (observed.from()) {
       case Replica.Absent(), Replica.Unknown _ ->
@@ -396,8 +396,8 @@ public sealed interface NextMoveStep {
     return storeId == null ? "" : state.nameOf(storeId);
   }
 
-  /// The moves that the leader of the meta group has to look after now: all that run, and the first
-  /// that may begin.
+  /// Returns the moves that the leader of the meta group has to advance: all running ones, and the
+  /// first that may begin.
   static List<Move> dueMoves(ClusterState state, Set<String> silent) {
     List<Move> due = new ArrayList<>();
     for (Move move : state.moves().open()) {

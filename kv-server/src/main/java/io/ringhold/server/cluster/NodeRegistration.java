@@ -7,11 +7,11 @@ import java.util.List;
 public final class NodeRegistration {
   private NodeRegistration() {}
 
-  /// The state after a node has introduced itself; `state` itself when that changes nothing.
+  /// Returns the document after a node has registered, or `state` itself if nothing changes.
   ///
-  /// A new name is let in at once: somebody started that node for this cluster, and it holds
+  /// A new name is admitted at once: somebody started that node for this cluster, and it holds
   /// nothing until moves are planned. A known name with another disk must wait: its old disk may be
-  /// all right.
+  /// intact.
   public static ClusterDecision introduce(ClusterState state, Member self) {
     if (!ClusterStateCodec.canBeWritten(self)) {
       return ClusterDecision.refused(
@@ -55,7 +55,7 @@ public final class NodeRegistration {
     if (self.featureLevel() < state.featureLevel()) {
       return tooOld(state, self);
     }
-    // Whose name it waited for may have been removed meanwhile.
+    // The member under whose name this disk waits may have been removed meanwhile.
     boolean letIn = known.state() == Member.State.WAITING && state.node(known.name()).isEmpty();
     Member now = letIn ? known.as(self).in(Member.State.ACTIVE) : known.as(self);
     ClusterState next = now.equals(known) ? state : state.with(now);
@@ -64,8 +64,8 @@ public final class NodeRegistration {
         members.removeAll(displacedBy(state, self)) ? next.withMembers(members) : next);
   }
 
-  /// The disks that wait at the address of a member that runs there again. They are gone, and `kv
-  /// node replace` must not give them its place.
+  /// Returns the disks that wait at the address of a member that runs there again. They are gone,
+  /// and `kv node replace` must not give them its place.
   public static List<Member> displacedBy(ClusterState state, Member self) {
     return state.members().stream()
         .filter(other ->
@@ -85,7 +85,7 @@ public final class NodeRegistration {
         state.featureLevel());
   }
 
-  /// The level that all members understand, and all removed ones that still vote.
+  /// Returns the highest level that all members support, including removed ones that still vote.
   public static int commonFeatureLevel(ClusterState state) {
     return state.members().stream()
         .filter(member -> member.belongs() || !state.shardsOf(member.storeId()).isEmpty())

@@ -7,12 +7,13 @@ import java.util.stream.Stream;
 public final class PreferredLeaders {
   private PreferredLeaders() {}
 
-  /// The first one of the placement that stays and is in service. While replicas are moved to that
-  /// one it is busy, and cold if it is new; then the shard stays with whoever leads it. To prefer
-  /// the next one would pile all shards on the few nodes that get no replicas.
+  /// Returns the first replica of the placement that stays and is in service. While replicas move
+  /// to that node it is busy, and cold if it is new, so the shard then stays with its current
+  /// leader. Preferring the next replica would put all leaders on the few nodes that get no
+  /// replicas.
   ///
-  /// A node in maintenance must lead nothing, even if that first one is down. So while one of the
-  /// shard's nodes is in maintenance, the list names all that are in service, the best first.
+  /// A node in maintenance must lead nothing, even if that first replica is down. So while one of
+  /// the shard's nodes is in maintenance, the list names all that are in service, the best first.
   public static List<String> of(ClusterState state, int shard) {
     List<String> stores = state.storesOf(shard);
     Stream<String> inService =
@@ -28,7 +29,7 @@ public final class PreferredLeaders {
     return state.moves().open().stream().anyMatch(move -> store.equals(move.to()));
   }
 
-  /// It passes its leadership on for the swap, and must not get it back before that.
+  /// Whether a move is removing this disk from the voters, so that it must not lead the shard.
   private static boolean isSwappedOut(ClusterState state, int shard, String store) {
     return state
         .moves()

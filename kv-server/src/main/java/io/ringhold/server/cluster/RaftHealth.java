@@ -22,22 +22,22 @@ public record RaftHealth(Level level, List<Shard> shards, List<String> advice) {
   /// The problem of a replica that serves nothing yet, and needs no help.
   public static final String OPENING = "is opening its replica";
 
-  /// In the order in which one is worse than another.
+  /// The levels of health, from best to worst.
   public enum Level {
     WHOLE,
-    /// Serves, but with less than it should have.
+    /// The shard serves, but has fewer current replicas than it should have.
     AT_RISK,
-    /// Nobody could be asked who would know.
+    /// No node that would know the shard's state could be asked.
     UNKNOWN,
-    /// Takes no writes.
+    /// The shard accepts no writes.
     UNAVAILABLE
   }
 
-  /// @param leads whether the replica takes itself for the leader
-  /// @param voters store ids, as the replica knows them
-  /// @param committed index of the last entry that the replica knows to be committed
-  /// @param applied index of the last entry in its state
-  /// @param lag as the replica measures it
+  /// @param leads whether the replica considers itself the leader
+  /// @param voters the store ids of the voters, as the replica knows them
+  /// @param committed the index of the last entry that the replica knows to be committed
+  /// @param applied the index of the last entry that the replica has applied
+  /// @param lag the replica's lag by its own measurement
   /// @param followers the lag of each follower as its leader sees it, by the name of the node
   public record Replica(
       String storeId,
@@ -51,15 +51,16 @@ public record RaftHealth(Level level, List<Shard> shards, List<String> advice) {
       ReplicaLag lag,
       Map<String, ReplicaLag> followers) {}
 
-  /// @param leader store id; empty when no leader is known
-  /// @param replicas of those disks that should hold the shard or vote in it
+  /// @param leader the leader's store id; empty if no leader is known
+  /// @param replicas the health of each disk that should hold the shard or votes in it
   public record Shard(
       int shard, Level level, String leader, List<ReplicaHealth> replicas, String why) {}
 
   /// What is known of one replica, or of a disk that should hold one.
   ///
-  /// @param lag entries that the leader has committed and it has not applied; -1 when unknown
-  /// @param behind how a replica that is open lags, or how far its copy is; empty if it is current
+  /// @param lag entries that the leader has committed and the replica has not applied; -1 if
+  ///     unknown
+  /// @param behind describes the replica's lag, or the progress of its copy; empty if it is current
   /// @param copies whether it takes no entries, because it must copy the shard first
   public record ReplicaHealth(
       String storeId,
@@ -82,8 +83,8 @@ public record RaftHealth(Level level, List<Shard> shards, List<String> advice) {
     }
   }
 
-  /// @param reports of the disks that answered, by store id
-  /// @param copies that each disk fetches, by store id
+  /// @param reports the replicas of each disk that answered, by store id
+  /// @param copies the shard copies that each disk is fetching, by store id
   public static RaftHealth of(
       ClusterState state,
       Map<String, List<Replica>> reports,

@@ -22,8 +22,8 @@ final class RebalancePlanner {
 
   private RebalancePlanner() {}
 
-  /// The moves that spread the shards evenly over the active members, no more than needed, behind
-  /// those that are open; and the meta group over so many of them as it should have.
+  /// Returns the fewest moves that, after the open ones, spread the shards evenly over the active
+  /// members and give the meta group the number of voters that it should have.
   static List<Move> even(ClusterState state, String reason, long nowMs) {
     return even(state, state.active(), reason, nowMs);
   }
@@ -46,12 +46,12 @@ final class RebalancePlanner {
     return moves;
   }
 
-  /// Numbered from the meta group on, as if that were one shard more.
+  /// Returns one list with the disks of the meta group at index 0, and those of shard n at n + 1.
   private static List<List<String>> withMeta(List<String> meta, List<List<String>> shards) {
     return Stream.concat(Stream.of(meta), shards.stream()).toList();
   }
 
-  /// The ring knows nodes by name: their shards stay with them when they get another disk.
+  /// Plans the placement by node name, so that a node keeps its shards when it gets another disk.
   private static List<List<String>> replanned(
       ClusterState state, List<Member> holders, List<List<String>> will) {
     Map<String, String> storeByName = new HashMap<>();
@@ -74,8 +74,8 @@ final class RebalancePlanner {
         .toList();
   }
 
-  /// When the moves are over and a member that is on its way out still holds something, because one
-  /// of them was cancelled, it is planned anew.
+  /// Plans new moves if none is open and a draining or removed member still holds replicas, which
+  /// happens when a move was cancelled.
   static ClusterState onward(ClusterState state, long nowMs) {
     if (!state.moves().open().isEmpty()) {
       return state;
@@ -88,7 +88,6 @@ final class RebalancePlanner {
         .orElse(state);
   }
 
-  /// The document with the moves of [#even].
   static ClusterState planned(ClusterState state, String reason, long nowMs) {
     return state.withPlanned(even(state, reason, nowMs));
   }
@@ -100,8 +99,8 @@ final class RebalancePlanner {
     return Math.min(nodes, many ? META_VOTERS_OF_MANY : META_VOTERS);
   }
 
-  /// Those that stay, filled up with the disks that hold least, in zones that have none yet first.
-  /// If there are too many voters, holders in different zones stay.
+  /// Chooses the voters of the meta group. It keeps the present ones, and adds the disks that hold
+  /// least, from unused zones first. If there are too many, holders in different zones stay.
   private static List<String> meta(ClusterState state, List<Member> holders, List<String> will) {
     List<Member> active = state.active();
     int wanted = metaVotersWanted(state);
@@ -131,7 +130,7 @@ final class RebalancePlanner {
     return chosen.stream().filter(member -> member.zone().equals(candidate.zone())).count();
   }
 
-  /// The placement once all open moves are through, numbered as by [#withMeta].
+  /// Returns the placement after all open moves, indexed as by [#withMeta].
   static List<List<String>> projected(ClusterState state) {
     List<List<String>> will = new ArrayList<>(withMeta(state.metaVoters(), state.placement()));
     for (Move move : state.moves().open()) {
@@ -141,7 +140,7 @@ final class RebalancePlanner {
     return will;
   }
 
-  /// All that a disk will hold once all open moves are through, the meta group included.
+  /// Returns the shards that a disk will hold after all open moves, including the meta group.
   static List<Integer> projectedShardsOf(ClusterState state, String storeId) {
     List<List<String>> will = projected(state);
     return IntStream.range(ClusterState.META, state.shards())
@@ -150,7 +149,7 @@ final class RebalancePlanner {
         .toList();
   }
 
-  /// The disks of a shard after a move: the new one stands where the old one stood.
+  /// Returns the disks of a shard after a move. The target takes the source's position in the list.
   static List<String> after(List<String> stores, Move move) {
     List<String> next =
         stores.stream()

@@ -9,13 +9,11 @@ import java.util.Set;
 
 /// Plans the moves that replace a damaged replica with a fresh copy from the other replicas.
 ///
-/// The replica cannot be filled up again while it votes: it has confirmed entries that it cannot
-/// show any more. So its vote is taken away first, then it is deleted, and copied and swapped in
-/// like one that is new.
-///
-/// A shard is one failure from standing still until then, so these moves go before all others.
+/// The replica cannot be refilled while it votes, because it has acknowledged entries that it has
+/// lost. So it first loses its vote, then it is deleted, and then it is copied and added like a new
+/// one. Until then one more failure can stop the shard, so these moves go before all others.
 public final class RebuildPlanner {
-  /// In the reason of a move, which is all that the document has to tell a rebuild by.
+  /// The text in a move's reason that marks it as a rebuild. The document has no other sign of one.
   private static final String MARK = "rebuild on ";
 
   private RebuildPlanner() {}
@@ -54,7 +52,6 @@ public final class RebuildPlanner {
         && 2 * led.voters().stream().filter(led::isCurrent).count() > led.voters().size();
   }
 
-  /// Whether any replica of this disk is being rebuilt.
   public static boolean isUnderWayOn(ClusterState state, String storeId) {
     return state.moves().open().stream().anyMatch(move -> isRebuild(move) && move.touches(storeId));
   }
@@ -87,12 +84,12 @@ public final class RebuildPlanner {
     return state.withPlanned(first).withMoves(state.moves().withOpen(open));
   }
 
-  /// Whether the move makes the sound replica on another disk than the damaged one.
+  /// Whether the move is a rebuild that puts the new replica on another disk than the damaged one.
   public static boolean goesElsewhere(Move move) {
     return isRebuild(move) && move.from() != null && move.to() != null;
   }
 
-  /// Whether the disk that it goes to is silent, while the one that it comes from could take the
+  /// Whether the target of a rebuild on another disk is silent, while its source could take the
   /// replica back.
   static boolean isHeldUp(ClusterState state, Move move, Set<String> silent) {
     return goesElsewhere(move)
@@ -103,8 +100,8 @@ public final class RebuildPlanner {
             .isPresent();
   }
 
-  /// The replica is made anew where it is. The move is cancelled: if it only stepped back, it could
-  /// still overtake the rebuild, which would then bring a replica too many.
+  /// Cancels a move and rebuilds the replica on its own disk instead. If the move were only
+  /// postponed, it could still overtake the rebuild, which would then add one replica too many.
   static ClusterState insteadOf(ClusterState state, Move heldUp, long nowMs) {
     MoveQueue others = state.moves().with(heldUp.ended(Move.Phase.CANCELLED, nowMs));
     return inFront(state.withMoves(others), requireNonNull(heldUp.from()), heldUp.shard(), nowMs)

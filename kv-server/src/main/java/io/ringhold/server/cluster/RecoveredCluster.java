@@ -8,7 +8,7 @@ import java.util.Set;
 /// The rules for the document of a cluster that was recovered from a lost majority (ADR 48).
 
 public final class RecoveredCluster {
-  /// Lost documents may have used further epochs and keyspace ids, but not so many.
+  /// How far a recovery skips epochs and ids. Lost documents cannot have used this many.
   private static final long GAP = 1_000_000;
 
   private static final String REASON = "restore replicas";
@@ -66,7 +66,7 @@ public final class RecoveredCluster {
     return isDue ? Optional.of(RebalancePlanner.planned(state, REASON, nowMs)) : Optional.empty();
   }
 
-  /// Only a recovery skips ids, and no cluster plans so many moves.
+  /// Whether the cluster was ever recovered, which shows in a gap in its ids that no moves explain.
   private static boolean wasRecovered(ClusterState state) {
     return state.nextId() > GAP;
   }

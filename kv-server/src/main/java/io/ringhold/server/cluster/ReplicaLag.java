@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaLag(long entries, long bytes, @Nullable Duration time) {
   public static final ReplicaLag NONE = new ReplicaLag(0, 0, Duration.ZERO);
 
-  /// Each limit is a few seconds of work for a replica. None is enough alone: an entry can have
-  /// megabytes, a burst can be over in a moment, and a small copy can take for ever.
+  /// The limits of a current replica, each a few seconds of work. None is enough alone: an entry
+  /// can have megabytes, a burst can be over in a moment, and a small copy can take for ever.
   private static final long ENTRIES_MAX = 4_096;
 
   private static final long BYTES_MAX = 128L << 20;

@@ -17,7 +17,7 @@ record ReplicationChange(
   private static final Set<Integer> ALLOWED = Set.of(1, 3, 5, 7);
   private static final String REASON = "replication";
 
-  /// With fewer zones, one of them has the majority of a shard however it is placed.
+  /// The fewest zones with which shards survive the loss of a zone: no zone then needs a majority.
   private static final int ZONES_TO_SURVIVE_ONE = 3;
 
   ClusterDecision decide(long nowMs) {
@@ -57,7 +57,7 @@ record ReplicationChange(
         && groups.stream().skip(1).allMatch(stores -> stores.size() == replicas);
   }
 
-  /// Where replicas are given up, those that remain have to be on nodes that serve.
+  /// Returns the members that may hold replicas. If replicas are removed, only serving members may.
   private List<Member> holders(ClusterState next) {
     boolean lowers =
         RebalancePlanner.projected(next).stream()

@@ -8,13 +8,13 @@ import java.util.stream.IntStream;
 
 /// The recent read and write rates of one replica or of a whole shard, minute by minute.
 ///
-/// @param minutes the last whole ones, newest first; fewer than [#MINUTES] if a replica is younger
+/// @param minutes the last whole minutes, newest first; fewer than [#MINUTES] for a new replica
 /// @param border a hash with about half of the requests on each side; empty if there is none
 public record RequestRates(List<Minute> minutes, OptionalLong border) {
-  /// So long a load has to last before anything is split or moved for it.
+  /// How many minutes a load must last before a shard is split or moved because of it.
   public static final int MINUTES = 10;
 
-  /// Requests a second.
+  /// The reads and writes per second during one minute.
   public record Minute(long reads, long writes) {
     long requests() {
       return reads + writes;
@@ -25,7 +25,7 @@ public record RequestRates(List<Minute> minutes, OptionalLong border) {
     }
   }
 
-  /// Added up minute by minute, so that a shard does not look idle when its leader has changed.
+  /// Sums the replicas' rates per minute, so that a shard does not look idle after a leader change.
   static RequestRates of(List<RequestRates> replicas) {
     int known = replicas.stream().mapToInt(one -> one.minutes.size()).min().orElse(0);
     return new RequestRates(
@@ -41,7 +41,7 @@ public record RequestRates(List<Minute> minutes, OptionalLong border) {
             .orElse(OptionalLong.empty()));
   }
 
-  /// Requests a second in the last minute.
+  /// Returns the requests per second in the last minute.
   public long latest() {
     return minutes.isEmpty() ? 0 : minutes.getFirst().requests();
   }

@@ -9,11 +9,11 @@ import java.util.stream.IntStream;
 
 /// The current sizes and request rates of all shards as the nodes report them, for a rebalance.
 ///
-/// @param room the bytes that each disk can take; only of nodes that are ready
-/// @param whole whether all shards are
+/// @param room the bytes that each disk can still take, for the nodes that are ready
+/// @param whole whether all shards have all their replicas
 public record ShardLoads(
     ClusterState state, List<Shard> shards, Map<String, Long> room, boolean whole) {
-  /// @param bytes empty while it has keys that a split gave away
+  /// @param bytes the shard's size; empty while it has keys that a split gave away
   public record Shard(OptionalLong bytes, RequestRates demand, ShardWeight weight) {
     /// The replica with the most reads counts as the leader. A follower stores each write but talks
     /// to no client for it, which counts as half.
@@ -35,8 +35,8 @@ public record ShardLoads(
     }
   }
 
-  /// Whether a rebalance has to ask for them. It evens out the numbers of shards and replicas
-  /// first, and a single shard weighs the same wherever it is.
+  /// Whether a rebalance needs the loads. It evens out the numbers of shards and replicas first,
+  /// and with a single shard there is no load to spread.
   public static boolean matter(ClusterState state) {
     return state.shards() > 1
         && !isChanging(state)
@@ -48,8 +48,8 @@ public record ShardLoads(
     return state.split() != null || !state.moves().open().isEmpty();
   }
 
-  /// Why nothing may be decided by them now. Each split and each move makes a new replica, so the
-  /// next decision waits until the effect of the last one has been measured.
+  /// Returns why no decision may be based on these loads yet. Each split and move makes a new
+  /// replica, so the next decision waits until the effect of the last one has been measured.
   Optional<String> obstacle() {
     if (state.moves().paused()) {
       return Optional.of("moves are paused: kv rebalance --resume");

@@ -12,14 +12,14 @@ import java.util.stream.IntStream;
 /// Decides which shard is split because of its size. Rebuilding a replica copies the whole shard,
 /// so a shard must stay small enough for that.
 ///
-/// @param bytes by shard; empty while nobody knows, or while the shard has keys that a split gave
-///   away: these would make it look too large again and again
-/// @param max a larger shard is split
+/// @param bytes the size of each shard; empty while it is unknown, or while the shard has keys that
+///     a split gave away, which would make it look too large again and again
+/// @param max the size above which a shard is split
 public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
-  /// ADR 14 says why.
+  /// The size in bytes above which a shard is split (ADR 14).
   public static final long MAX = 16L << 30;
 
-  /// @param groups of all shards, as they were found just now
+  /// @param groups the current state of the Raft group of every shard
   public static SizeSplitPolicy of(List<Group> groups, long max) {
     return new SizeSplitPolicy(
         groups.stream()
@@ -28,11 +28,11 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
         max);
   }
 
-  /// The document in which the largest shard is being split; empty when none is too large, or
-  /// something has to end first.
+  /// Returns the document in which the largest shard is being split; empty if none is too large, or
+  /// if other work has to end first.
   ///
   /// @param isFit whether no replica of a shard is away, which would have to copy the new shard
-  ///   later, and each disk has [#roomToSplit]
+  ///     later, and each disk has [#roomToSplit]
   public Optional<ClusterState> split(ClusterState state, IntPredicate isFit) {
     return state.moves().paused() || !areKnown()
         ? Optional.empty()
@@ -47,8 +47,8 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
                     : Optional.empty());
   }
 
-  /// What a disk has to have free: a compaction writes the keys that one half keeps before the
-  /// other half gives up the same tables.
+  /// Returns the free space that a disk needs for a split. A compaction writes the keys that one
+  /// half keeps before the other half releases the same tables.
   public long roomToSplit(int shard) {
     return bytesOf(shard) / 2;
   }
@@ -65,15 +65,15 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
     return bytesOf(shard) > max;
   }
 
-  /// Keys with the same `{tag}` stay together, however often their shard is split. A shard that has
-  /// twice as much as its part of the ring explains is large because of those. So there are never
-  /// more than four times as many shards as the data needs.
+  /// Whether a split would make the shard smaller. Keys with the same `{tag}` are never separated,
+  /// and a shard with twice the data that its share of the ring explains is large because of them.
+  /// So there are never more than four times as many shards as the data needs.
   private boolean isDivisible(ClusterState state, int shard) {
     long all = IntStream.range(0, bytes.size()).mapToLong(this::bytesOf).sum();
     return bytesOf(shard) <= 2 * all * state.sharding().arcOf(shard).share();
   }
 
-  /// Why a shard is going to be split; empty when it is not.
+  /// Returns why a shard is going to be split, or an empty text if it is not.
   public String why(ClusterState state, int shard) {
     if (state.isSplitting(shard)) {
       return "it is being split";
@@ -84,7 +84,7 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
         : "";
   }
 
-  /// What to do about shards that are too large and stay so.
+  /// Returns advice about the shards that are too large and will not be split.
   public List<String> advice(ClusterState state) {
     List<String> advice = new ArrayList<>();
     for (int shard = 0; shard < state.shards() && areKnown(); shard++) {

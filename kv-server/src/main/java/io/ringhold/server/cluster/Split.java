@@ -17,12 +17,12 @@ import java.util.stream.IntStream;
 /// on the same disks. One shard is split at a time, and it is not moved meanwhile.
 ///
 /// @param border the first hash of the new shard
-/// @param spreads whether others follow until none is [#missing], and then all replicas are spread
-///   over the nodes
+/// @param spreads whether more splits follow until no shard is [#missing], and then all replicas
+///     are spread over the nodes
 public record Split(int shard, long border, boolean spreads) {
   private static final double ROUNDING_ERROR = 1e-6;
 
-  /// Splits a shard in two halves, and nothing else.
+  /// Begins to split a shard into two halves, with no further splits or moves afterwards.
   static ClusterState half(ClusterState state, int shard) {
     long border = state.sharding().arcOf(shard).behind(1, 2);
     return state.splitting(new Split(shard, border, false));
@@ -81,13 +81,13 @@ public record Split(int shard, long border, boolean spreads) {
         .orElseThrow();
   }
 
-  /// Number of the new shard, which the document does not have before the split is through.
+  /// Returns the number of the new shard, which enters the document only when the split has ended.
   public int child(ClusterState state) {
     return state.shards();
   }
 
-  /// Why it cannot go on yet; empty when its leader can be told to split it. A move that runs is
-  /// waited for: each would fence the other's orders. No other begins meanwhile.
+  /// Returns why the split must wait, or empty if the leader can be told to split. It waits for a
+  /// running move, because each would fence the other's requests. No other move begins meanwhile.
   public Optional<String> obstacle(ClusterState state, Group group) {
     if (state.moves().of(shard).anyMatch(Move::isRunning)) {
       return Optional.of("a move of the shard runs");
@@ -102,7 +102,7 @@ public record Split(int shard, long border, boolean spreads) {
     };
   }
 
-  /// The document in which the new shard has its keys.
+  /// Returns the document after the split, in which the new shard owns its keys.
   public ClusterState done(ClusterState state, long nowMs) {
     List<List<String>> placement = new ArrayList<>(state.placement());
     placement.add(state.storesOf(shard));

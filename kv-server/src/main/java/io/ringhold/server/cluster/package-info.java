@@ -1,7 +1,6 @@
-/// The cluster as one document, and every decision about it as a pure function: who belongs to it,
-/// which disk holds which shard, what is being moved.
-///
-/// No clock, no chance, no I/O: what was observed comes in with the question.
+/// The cluster document, and every decision about it as a pure function: who belongs to the
+/// cluster, which disk holds which shard, and what is being moved. The package uses no clock,
+/// randomness or I/O; observations are passed in as arguments.
 @NullMarked
 package io.ringhold.server.cluster;
 

@@ -10,7 +10,8 @@ import java.nio.file.StandardCopyOption;
 final class Ballast {
   static final long BYTES = 32L << 20;
 
-  /// Room for a segment of the write-ahead log of AVAILABLE keyspaces, and for the Raft logs.
+  /// The size of the start ballast: room for the Raft logs, and for a segment of the write-ahead
+  /// log of AVAILABLE keyspaces.
   static final long START_BYTES = 24L << 20;
 
   private static final int PIECE_BYTES = 1 << 20;
@@ -42,12 +43,12 @@ final class Ballast {
     return there;
   }
 
-  /// More than one part of a node may ask.
+  /// Checks again whether the file exists, because another part of the node may have changed that.
   void poll() {
     there = Files.exists(file);
   }
 
-  /// Written out, since a file of holes takes no room.
+  /// Writes the ballast file in full, because a sparse file would reserve no space.
   void fill() throws IOException {
     if (there) {
       return;

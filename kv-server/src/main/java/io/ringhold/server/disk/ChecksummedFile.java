@@ -32,9 +32,9 @@ public final class ChecksummedFile {
     DISK.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
   }
 
-  /// @throws StartRefused when the file is not what was written
+  /// @throws StartRefused if the file's checksum is missing or does not match
   public static List<String> read(Path file) throws IOException, StartRefused {
-    // Malformed text is damage like any other: it reads as something that has another checksum.
+    // Malformed UTF-8 needs no check of its own: it decodes to text with another checksum.
     String all = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     int end = all.lastIndexOf(CHECKSUM);
     if (end < 0 || !all.substring(end).equals(CHECKSUM + checksum(all.substring(0, end)) + "\n")) {
@@ -45,7 +45,7 @@ public final class ChecksummedFile {
     return all.substring(0, end).lines().toList();
   }
 
-  /// A file whose first line names its format.
+  /// Reads a file whose first line must be `header`, which names its format.
   public static List<String> read(Path file, String header, int linesMin)
       throws IOException, StartRefused {
     List<String> lines = read(file);
@@ -56,7 +56,7 @@ public final class ChecksummedFile {
     return lines;
   }
 
-  /// Of a line `name=value`.
+  /// Returns the value of a line `name=value`.
   public static String value(String line) {
     return line.substring(line.indexOf('=') + 1);
   }

@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// The directory that holds everything a node keeps, opened by one process at a time.
 ///
 /// Its `identity` file is written once, on an empty directory: cluster, node and a random *store
-/// id*. A node on an empty disk is somebody new; nothing is ever formatted over data. Only a disk
-/// that was set back and then replaced gets another store id.
+/// id*. A node on an empty disk is a new member; nothing is ever formatted over data. Only a disk
+/// that was rolled back and then replaced gets another store id.
 public final class DataDirectory implements AutoCloseable {
   private static final String HEADER = "ringhold identity 1";
   private static final String IDENTITY = "identity";
   private static final String LOCK = "lock";
 
-  /// Things that may lie in a directory that has no identity yet.
+  /// The files that a directory without an identity may contain and still count as empty.
   private static final Set<String> HARMLESS = Set.of(LOCK, "log", "lost+found", IDENTITY + ".new");
 
   private static final int STORE_ID_BYTES = 8;
@@ -49,13 +49,12 @@ public final class DataDirectory implements AutoCloseable {
     this.lockFile = lockFile;
   }
 
-  /// @throws StartRefused when the directory cannot be used, or belongs to another node or cluster
   public static DataDirectory open(Path root, String cluster, String node) throws StartRefused {
     Closeable lockFile = null;
     try {
       DISK.createDirectories(root);
       if (!Files.exists(root.resolve(IDENTITY))) {
-        // Also before the lock file is made: nothing may be left in a directory of somebody else.
+        // Check before the lock file is made too, to leave nothing in a foreign directory.
         requireEmpty(root);
         closeToOthers(root);
       }
@@ -74,7 +73,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// The group keeps its rights: a pod may come back under another user id.
+  /// Removes the permissions of other users. The group keeps its own: a pod's user id may change.
   private static void closeToOthers(Path root) throws IOException {
     var permissions = Files.getPosixFilePermissions(root);
     try {
@@ -172,7 +171,7 @@ public final class DataDirectory implements AutoCloseable {
     finishErasing();
   }
 
-  /// The marker goes last, so that the next start continues after a crash.
+  /// Deletes the old identity's data. The marker goes last, so a start after a crash continues.
   private void finishErasing() throws IOException, StartRefused {
     var marker = DiskRollbackMarker.read(root);
     if (marker.isEmpty() || !marker.get().nextStoreId().equals(storeId)) {

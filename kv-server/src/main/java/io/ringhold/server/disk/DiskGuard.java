@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
 /// Refuses writes while the disk is nearly full, long before the Raft log or a flush would run out
 /// of space.
 ///
-/// Two marks: below the low one people should act, below the critical one no data is added. A
-/// [Ballast] file is given up at the critical mark, so that compaction has room to shrink what is
-/// there; until it is back the mark lies higher by its size, or writes would take that room.
+/// Below the low watermark an administrator should act, and below the critical one no data is
+/// added. At the critical one a [Ballast] file is deleted, so that compaction has room to work.
+/// Until the file is back, that watermark is higher by its size, or writes would take the room.
 public final class DiskGuard {
   static final Duration POLL_EVERY = Duration.ofMillis(250);
 
-  /// The low mark, as a multiple of the critical one.
+  /// The low watermark, as a multiple of the critical one.
   private static final int LOW = 4;
 
-  /// Transactions that only read stop here, so that they leave room for deletes.
+  /// The free space below which read-only transactions are refused, to leave room for deletes.
   private static final long TEMPORARY_FLOOR_BYTES = 64L << 20;
 
-  /// Deletes stop here, so that a table can still be rewritten. It is less than the ballast, so
-  /// deletes also work on a disk that something else has filled.
+  /// The free space below which deletes are refused, so that a table can still be rewritten. It is
+  /// less than the ballast, so deletes also work on a disk that something else has filled.
   private static final long DELETES_FLOOR_BYTES = 24L << 20;
 
-  /// How much room there is.
+  /// The level of free disk space, relative to the low and critical watermarks.
   public enum Level {
     ENOUGH,
     LOW,
@@ -69,7 +69,7 @@ public final class DiskGuard {
     }
   }
 
-  /// Null if there is room for such a request.
+  /// Returns the refusal of a request of this kind, or null if the disk has room for it.
   public @Nullable Refusal refusal(String node, DiskUse use) {
     if (admits(use)) {
       return null;

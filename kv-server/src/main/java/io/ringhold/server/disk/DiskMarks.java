@@ -21,7 +21,7 @@ public final class DiskMarks {
   private static final String HEADER = "ringhold marks 1";
   private static final String FILE = "marks";
 
-  /// Keeps two runs from the same copy apart, even if the clock was set back with the disk.
+  /// A random part of run numbers. It tells two runs from one copy apart, even at the same time.
   private static final long RUN_JITTER = 1_000_000;
 
   private final Path file;
@@ -62,7 +62,7 @@ public final class DiskMarks {
     return new DiskMarks(file, history, peers, run);
   }
 
-  /// Returns only marks that are synced.
+  /// Returns this disk's history, with only the marks that are synced.
   public DiskHistory history() {
     return history;
   }

@@ -19,7 +19,7 @@ public record DiskRollbackMarker(String witness, long lostRun, String nextStoreI
 
   private static final String HEADER = "ringhold set-back 1";
 
-  /// An administrator creates this file to let the disk vote although it has lost writes.
+  /// The name of the file that an administrator creates to let the disk vote despite lost writes.
   private static final String ACCEPT = "accept-set-back";
 
   public static DiskRollbackMarker of(String witness, DiskHistory.Mark lost) {

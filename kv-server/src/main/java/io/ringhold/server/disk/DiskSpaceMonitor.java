@@ -13,14 +13,14 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskSpaceMonitor.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /// A leadership that came back is not thrown back at once.
+  /// How many polls pass between two transfers, so that a leadership that returns stays a while.
   private static final int CRITICAL_POLLS_PER_RELIEF = 30;
 
   private final DiskGuard guard;
   private final Runnable relief;
   private final PeriodicRunner timer = new PeriodicRunner(Thread.ofVirtual().name("disk-watch"));
 
-  /// Apart from the timer, which may spend seconds on the relief or the ballast.
+  /// Polls free space on its own thread: the timer may spend seconds on transfers or the ballast.
   private final PeriodicRunner gauge =
       new PeriodicRunner(Thread.ofPlatform().daemon().name("disk-gauge"));
 
@@ -28,7 +28,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   private int criticalPolls;
   private boolean isMeasured = true;
 
-  /// @param relief gives leaderships away; called again while the disk stays full
+  /// @param transferLeaderships is called again and again while the disk stays full
   public DiskSpaceMonitor(DiskGuard guard, Runnable relief) {
     this.guard = guard;
     this.relief = relief;

@@ -7,14 +7,14 @@ import io.ringhold.txn.TxnWrite;
 
 /// Classifies a request by its effect on disk space, which sets how much of the reserve it may use.
 public enum DiskUse {
-  /// It may store more than it frees, so it gets nothing of the reserve.
+  /// The request may store more than it frees, so it may not use the reserve.
   GROWS,
-  /// It leaves rows that go by themselves, as a transaction that only reads does.
+  /// The request leaves rows that are removed automatically, as a read-only transaction does.
   TEMPORARY,
-  /// It only deletes.
+  /// The request only deletes.
   FREES;
 
-  /// Names such requests in a message.
+  /// Returns the words for this kind of request in an error message.
   public String requests() {
     return switch (this) {
       case GROWS -> "writes";

@@ -27,8 +27,8 @@ final class LeftoverFiles {
 
   private LeftoverFiles() {}
 
-  /// Checks the first bytes as well, because another program's file may have the same name. The
-  /// ballast consists of zeros, and a file whose write was cut short may be empty.
+  /// Whether a file is a leftover. It checks the first bytes too, as another program's file may
+  /// have the same name. The ballast consists of zeros, and a write cut short may leave no bytes.
   static boolean includes(Path file) throws IOException {
     String name = file.getFileName().toString();
     if (DIRECTORY.matcher(name).matches()) {
@@ -53,7 +53,7 @@ final class LeftoverFiles {
     }
   }
 
-  /// Syncs the directory, so that no power cut brings the files back beside a new identity.
+  /// Deletes the leftovers and syncs, so that no power cut brings them back beside a new identity.
   static void deleteIn(Path root) throws IOException {
     for (Path child : DirectoryTrees.children(root)) {
       if (includes(child)) {

@@ -1,4 +1,4 @@
-/// The node's data directory: whose it is, who may open it, and whether it has room.
+/// The node's data directory: its identity, its lock and its free space.
 @NullMarked
 package io.ringhold.server.disk;
 

@@ -21,7 +21,7 @@ public final class Causes {
 
   private Causes() {}
 
-  /// Describes the innermost cause: it names the file, and those around it only say who met it.
+  /// Describes the innermost cause, which names the file. Outer ones only say who hit the error.
   public static String message(Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     if (cause instanceof FileSystemException file && file.getReason() == null) {
@@ -37,7 +37,7 @@ public final class Causes {
     return words.isEmpty() ? kind(cause) : words;
   }
 
-  /// Keeps the failure's own message, which says what was being done and may quote its cause.
+  /// Like [#message], but keeps the failure's own message, which says what was being done.
   public static String withContext(Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     return failure.getCause() != null && failure.getMessage() instanceof String own

@@ -35,7 +35,7 @@ public final class Errors {
   public static final String HISTORY_GONE = "HISTORY_GONE";
   public static final String SNAPSHOT_ENDED = "SNAPSHOT_ENDED";
 
-  /// Ends the message of everything that is indeterminate.
+  /// The advice at the end of the message of a request whose outcome is unknown.
   public static final String FIND_OUT =
       ". Retry with the same client_id and request_id, or read the key";
 
@@ -108,7 +108,7 @@ public final class Errors {
     return error(Kind.UNAVAILABLE, "TOO_FEW_REPLICAS", message, Map.of(), LATER);
   }
 
-  /// For a write to an AVAILABLE keyspace, which has no identity.
+  /// The outcome of a write to an AVAILABLE keyspace is unknown. A retry is not deduplicated.
   public static Failure unconfirmed(String message) {
     String advice =
         ". The write may still spread. A retry is another write: an increment may count twice";
@@ -142,7 +142,7 @@ public final class Errors {
         Kind.FAILED_PRECONDITION, "WRONG_CLUSTER", message, Map.of("cluster_id", ownId), null);
   }
 
-  /// This is not `WRONG_CLUSTER`, after which a client would try its other addresses in vain.
+  /// The cursor is from another cluster. `WRONG_CLUSTER` would make a client try other addresses.
   public static Failure cursorOfOtherCluster(String ownId) {
     return invalid(
         "INVALID_POSITION",
@@ -197,8 +197,8 @@ public final class Errors {
     return checkFailed(failed, now, Map.of());
   }
 
-  /// @param now says what was found instead
-  /// @param more is added to the metadata
+  /// @param now describes what was found instead
+  /// @param more additional entries for the error's metadata
   public static Failure checkFailed(
       Outcome.ConditionFailed failed, String now, Map<String, String> more) {
     return judged(
@@ -209,7 +209,7 @@ public final class Errors {
         more);
   }
 
-  /// @param write position in the transaction
+  /// @param write the position of the write in the transaction
   public static Failure endsLease(Receipt receipt, int write) {
     return judged(
         new Outcome.ConditionFailed(receipt, write, Outcome.ConditionFailed.LEASED),
@@ -305,7 +305,7 @@ public final class Errors {
         null);
   }
 
-  /// Its message as a part of another one, which gives advice of its own.
+  /// Returns a failure's message for use inside another message, which gives advice of its own.
   public static String asCause(Failure why) {
     return why.facts().message().replace(FIND_OUT, "");
   }
@@ -346,7 +346,7 @@ public final class Errors {
             new Outcome.Refused(refusal)));
   }
 
-  /// Nobody hears of it but the metrics.
+  /// The client has cancelled the call or disconnected. Only the metrics see this failure.
   public static Failure clientHasGone() {
     return error(Kind.CANCELLED, Kind.CANCELLED.name(), "the client has gone");
   }
@@ -366,7 +366,7 @@ public final class Errors {
         Map.of("limit", Integer.toString(limit)));
   }
 
-  /// The requests and answers under way take all that they may.
+  /// The node's memory budget for requests and responses in flight is used up.
   public static Failure noMemory(long limit) {
     return overloaded(
         "this node has no memory left for the call: all requests and answers under way share %d MiB; nothing was done. Read answers sooner, or ask for less at once"
@@ -381,12 +381,12 @@ public final class Errors {
         Map.of("limit", Long.toString(limit)));
   }
 
-  /// Nobody could be asked who knows the cluster: says nothing about it, and nothing was changed.
+  /// The meta group could not be reached. The cluster's state is unknown, and nothing was changed.
   public static Failure metaUnavailable(String message) {
     return error(Kind.UNAVAILABLE, "META_UNAVAILABLE", message, Map.of(), LATER);
   }
 
-  /// A verb that cannot be carried out; nothing was changed.
+  /// An admin command was refused, and nothing was changed.
   public static Failure verbRefused(String reason, String message) {
     Kind kind =
         reason.startsWith("UNKNOWN_")
@@ -395,7 +395,7 @@ public final class Errors {
     return error(kind, reason, message);
   }
 
-  /// What a caller is told about anything that was thrown.
+  /// Converts any exception to the failure that the caller is told.
   public static Failure of(Throwable thrown) {
     return switch (thrown) {
       case Failure failure -> failure;
@@ -422,7 +422,7 @@ public final class Errors {
     return failure.isIndeterminate() ? 0 : failure.is(SESSION_EXPIRED) ? 1 : 2;
   }
 
-  /// @throws Failure when it is not
+  /// Returns the outcome of a write that was applied, and throws a [Failure] for any other.
   public static Outcome.Written written(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Written written -> written;
@@ -436,7 +436,7 @@ public final class Errors {
     };
   }
 
-  /// @throws Failure when the step has not reached the log, or may not have
+  /// Returns the shard's reply, or throws a [Failure] if the step was refused or is in doubt.
   public static Outcome.Replied replied(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Replied replied -> replied;
@@ -446,7 +446,7 @@ public final class Errors {
     };
   }
 
-  /// @throws Failure when it is a refusal
+  /// Casts a query's result to the expected type, or throws a [Failure] if it is a refusal.
   public static <A extends QueryResult> A answered(QueryResult answer, Class<A> expected) {
     if (answer instanceof QueryResult.Refused(var refusal)) {
       throw refused(refusal);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class Failure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// Named like the status codes of gRPC.
+  /// The kinds of failure, named like the status codes of gRPC.
   public enum Kind {
     CANCELLED,
     UNKNOWN,
@@ -53,12 +53,11 @@ public final class Failure extends RuntimeException {
     return facts.reason().equals(reason);
   }
 
-  /// Whether the request may have been carried out.
   public boolean isIndeterminate() {
     return is(Errors.INDETERMINATE);
   }
 
-  /// Whether asking again, or asking somebody else, would bring the same answer.
+  /// Whether a retry, on this node or another, would fail in the same way.
   public boolean isFinal() {
     return switch (facts.kind()) {
       case FAILED_PRECONDITION, NOT_FOUND, INVALID_ARGUMENT, OUT_OF_RANGE, PERMISSION_DENIED ->
@@ -67,7 +66,7 @@ public final class Failure extends RuntimeException {
     };
   }
 
-  /// Null unless a condition did not hold.
+  /// Returns the condition that did not hold, or null if the failure has another cause.
   public Outcome.@Nullable ConditionFailed failedCondition() {
     return facts.outcome() instanceof Outcome.ConditionFailed failed ? failed : null;
   }

@@ -1,4 +1,4 @@
-/// Why a request has failed, in the words of no protocol. [Errors] makes those of this node.
+/// The protocol-independent failures of requests. [Errors] creates those of this node.
 @NullMarked
 package io.ringhold.server.failure;
 

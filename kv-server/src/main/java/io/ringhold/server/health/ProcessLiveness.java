@@ -34,7 +34,7 @@ public class ProcessLiveness implements HealthCheck {
         && (node == null || node.raft().isAlive());
   }
 
-  /// A JVM says "none" with null, a native image with an empty array.
+  /// Whether the list of threads is empty. A JVM returns null for that, a native image an array.
   static boolean areNone(long @Nullable [] threads) {
     return threads == null || threads.length == 0;
   }

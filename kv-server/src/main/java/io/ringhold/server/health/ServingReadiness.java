@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @Readiness
 @ApplicationScoped
 public class ServingReadiness implements HealthCheck {
-  /// A start takes no longer for shards that can have a leader at all.
+  /// How long a starting node waits for leaders. A shard that can elect one needs no longer.
   private static final Duration SETTLING_MAX = Duration.ofSeconds(60);
 
   private final NodeHolder nodes;
@@ -110,13 +110,13 @@ public class ServingReadiness implements HealthCheck {
     return hasLeaders(voting, leaderless, settled);
   }
 
-  /// @param settled all shards had a leader once, or have had the time to find one
+  /// @param settled whether all shards have had a leader once, or have had the time to find one
   static boolean hasLeaders(long voting, long leaderless, boolean settled) {
     return leaderless == 0 || (settled && leaderless < voting);
   }
 
-  /// A replica that has just been copied here has no leader before it has a vote, and one that has
-  /// lost its vote has none until it is deleted: that takes nothing from the node.
+  /// Returns the replicas that the placement puts on this disk. A new copy has no leader until it
+  /// has a vote, and a removed one has none until it is deleted. Neither makes the node unready.
   private static List<Replica> placed(List<Replica> served, ClusterState state, String storeId) {
     return served.stream().filter(replica -> state.isPlaced(replica.shard(), storeId)).toList();
   }

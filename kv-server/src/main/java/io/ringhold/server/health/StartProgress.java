@@ -15,7 +15,7 @@ import org.eclipse.microprofile.health.Startup;
 @Startup
 @ApplicationScoped
 public class StartProgress implements HealthCheck {
-  /// The longest step opens one shard and reads what its log holds, 64 MiB at most by design.
+  /// The time limit of a step. The longest opens one shard and reads its log, at most 64 MiB.
   private static final Duration STEP_MAX = Duration.ofMinutes(5);
 
   private final NodeHolder nodes;

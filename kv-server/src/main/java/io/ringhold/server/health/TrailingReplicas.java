@@ -11,8 +11,8 @@ import java.util.Set;
 /// Finds the shards that count on this node, and that it could not carry yet. The node is not ready
 /// while there are any, so a disruption budget lets no other pod go.
 final class TrailingReplicas {
-  /// A replica stays in here until it is seen to be current. It is closed while it installs a copy,
-  /// and has no leader right afterwards, and the node must not be ready in between.
+  /// The shards whose replica has not been seen current yet. A replica is closed while it installs
+  /// a copy and has no leader right afterwards, and the node must not be ready in between.
   private final Set<Integer> trailing = new HashSet<>();
 
   /// @param open the reports of the replicas that serve

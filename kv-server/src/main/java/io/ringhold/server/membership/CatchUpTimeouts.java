@@ -19,7 +19,7 @@ final class CatchUpTimeouts {
     this.timeout = timeout;
   }
 
-  /// How the replica stands that the move brings.
+  /// Returns the state of a move's new replica: failed once it has lagged for too long, else open.
   Replica judge(Move move, Group group, long nowNanos) {
     if (!(group instanceof Group.Led led && led.lags(move.to()))) {
       byShard.remove(move.shard());

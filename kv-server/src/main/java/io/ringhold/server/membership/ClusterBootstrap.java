@@ -19,21 +19,21 @@ import java.util.stream.Collectors;
 
 /// Bootstraps a new cluster from nodes with empty disks, exactly once.
 ///
-/// The first member of the configuration founds: it waits until every member has told the identity
-/// of its disk, then writes the roster. The others wait until somebody has a roster, and adopt it
-/// if it names their disk. There is one founder, so there is one roster; a node whose disk is not
-/// in it was wiped or is foreign, and comes in by [ClusterJoin] or not at all.
+/// The first configured member founds the cluster: it waits until every member has reported its
+/// store id, and then writes the roster. The others wait until some node has a roster, and adopt it
+/// if it names their disk. There is one founder, so there is one roster. A node whose disk is not
+/// in it was wiped or is foreign, and can enter only by [ClusterJoin].
 public record ClusterBootstrap(
     Plan plan, DataDirectory data, Introductions introductions, ClusterInfo clusterInfo) {
   private static final Logger LOG = System.getLogger(ClusterBootstrap.class.getName());
   private static final Duration ASK_AGAIN = Duration.ofMillis(200);
   private static final int ASKS_PER_REPORT = 50;
 
-  /// What another node says of itself.
+  /// What another node reports about itself.
   ///
-  /// @param founded its disk belongs to a cluster that exists
-  /// @param roster of that cluster; empty also when the node came into it later
-  /// @param members that found the cluster by its configuration, as [ConfiguredMember#text]
+  /// @param founded whether its disk belongs to an existing cluster
+  /// @param roster the roster of that cluster; empty also if the node joined it later
+  /// @param members the founding members in its configuration, as [ConfiguredMember#text]
   public record Introduction(
       String cluster,
       String node,
@@ -43,14 +43,14 @@ public record ClusterBootstrap(
       Optional<InitialCluster> roster,
       String members) {}
 
-  /// Asks a node who it is; empty while it does not answer.
+  /// Asks a node for its [Introduction]. The result is empty if the node does not answer.
   public interface Introductions {
     Optional<Introduction> ask(ConfiguredMember member);
   }
 
-  /// @param shards empty: a new cluster gets as many as it needs, a founded one keeps what it has
-  /// @param replication of a new cluster; a founded one goes by its cluster document
-  /// @param members of the configuration, this node included
+  /// @param shards if empty, a new cluster gets as many as it needs; a founded one keeps its own
+  /// @param replication the replication factor of a new cluster; a founded one uses its document
+  /// @param members the configured founding members, including this node
   public record Plan(
       String cluster,
       String node,
@@ -71,8 +71,8 @@ public record ClusterBootstrap(
     }
   }
 
-  /// Blocks until the cluster is founded. Empty when it was founded without this disk, which must
-  /// then be admitted like any other.
+  /// Blocks until the cluster is founded. Returns empty if it was founded without this disk, which
+  /// must then join like any other.
   public Optional<InitialCluster> awaitRoster()
       throws IOException, StartRefused, InterruptedException {
     Optional<InitialCluster> known = InitialCluster.read(data.root());
@@ -82,7 +82,7 @@ public record ClusterBootstrap(
       known = heard.values().stream().flatMap(other -> other.roster().stream()).findFirst();
       if (known.isEmpty()) {
         if (heard.values().stream().anyMatch(Introduction::founded)) {
-          // Those that founded it have gone, or lost their disks; it must not be founded twice.
+          // The founders are gone or have lost their disks. The cluster must not be founded twice.
           return Optional.empty();
         }
         List<ConfiguredMember> silent = silent(heard);
@@ -147,8 +147,8 @@ public record ClusterBootstrap(
     }
   }
 
-  /// The one that was asked, not just any member: two addresses of one node would found a cluster
-  /// in which one disk stands for two nodes.
+  /// Requires that the node which answered is the member that was asked. Otherwise two addresses of
+  /// one node would found a cluster in which one disk stands for two nodes.
   private void requireMember(ConfiguredMember member, Introduction other) throws StartRefused {
     if (!other.cluster().equals(plan.cluster()) || !other.node().equals(member.name())) {
       throw new StartRefused(
@@ -162,8 +162,8 @@ public record ClusterBootstrap(
     }
   }
 
-  /// The first one founds: with lists in another order two nodes would found a cluster each, and
-  /// each could find a majority for some shards.
+  /// Requires the same member list on all nodes. The first member founds, so with different orders
+  /// two nodes would found a cluster each, and each could find a majority for some shards.
   private void requireSameMembers(Map<ConfiguredMember, Introduction> heard) throws StartRefused {
     String mine = ConfiguredMember.text(plan.members());
     for (Introduction other : heard.values()) {
@@ -175,7 +175,7 @@ public record ClusterBootstrap(
     }
   }
 
-  /// The disks of a whole cluster are gone: a fresh one in its place would hide that.
+  /// Refuses to found a cluster that existed before: an empty one would hide the loss of all disks.
   private void requireNotFoundedBefore() throws IOException, StartRefused {
     Optional<String> clusterId = clusterInfo.clusterId();
     if (clusterId.isPresent()) {

@@ -24,10 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Runs the control loops on the leader of the meta group: replica moves, shard splits, voter
-/// repair, keyspace quotas and the feature level.
-///
-/// It keeps nothing that matters. Whoever leads the meta group next looks at the same document and
-/// the same replicas, and goes on.
+/// repair, keyspace quotas and the feature level. It keeps no essential state: the next leader of
+/// the meta group continues from the same document and the same replicas.
 public final class ClusterController implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ClusterController.class.getName());
   static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -38,7 +36,7 @@ public final class ClusterController implements AutoCloseable {
 
     default void after(NextMoveStep step) {}
 
-    /// How large a shard may be.
+    /// Returns the size above which a shard is split.
     default long shardBytesMax() {
       return SizeSplitPolicy.MAX;
     }
@@ -61,7 +59,7 @@ public final class ClusterController implements AutoCloseable {
   private final List<Thread> threads;
   private volatile boolean closed;
 
-  /// @param founding the document to begin with when there is none
+  /// @param founding the document to write if the meta group has none yet
   public ClusterController(
       MetaGroup meta,
       ClusterState founding,
@@ -101,7 +99,7 @@ public final class ClusterController implements AutoCloseable {
     return Thread.ofVirtual().name(name).unstarted(() -> run(round, period, due));
   }
 
-  /// @param due by what this node's own replica knows, so that an idle cluster has no calls
+  /// @param due tests the local document for work, so that an idle cluster makes no calls
   private void run(Round round, Duration period, Predicate<ClusterState> due) {
     try {
       while (!closed) {
@@ -109,7 +107,7 @@ public final class ClusterController implements AutoCloseable {
         Thread.sleep(period);
       }
     } catch (InterruptedException _) {
-      // The node stops.
+      // The node is stopping.
     }
   }
 
@@ -194,12 +192,12 @@ public final class ClusterController implements AutoCloseable {
     return quotas;
   }
 
-  /// What an open move waits for; known only where the meta group is led.
+  /// Returns what an open move waits for. Only the leader of the meta group knows it.
   public String note(Move move) {
     return waits.reason(MoveExecutor.nameOf(move));
   }
 
-  /// Whoever asks for a removal tries again and again, and may not show why.
+  /// Logs why a node cannot be removed yet, because the caller retries and may not show the reason.
   public void removalWaits(String node, String why) {
     waits.note("node=" + node, why);
   }

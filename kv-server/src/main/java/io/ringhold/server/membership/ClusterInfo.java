@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 /// The files may appear and change while the node runs, so they are read on each use.
 ///
 /// - `zones`: lines `machine=zone`; nothing behind the `=` means that the machine is in no zone,
-///   and an empty file that none is
-/// - `cluster-id`: of the cluster that was founded; there is no such file before
+///   and an empty file means that no machine is in one
+/// - `cluster-id`: the id of the cluster; the file exists only once the cluster is founded
 ///
-/// @param directory null when there is none
+/// @param directory null if no directory is configured
 public record ClusterInfo(@Nullable Path directory) {
   public static final ClusterInfo NONE = new ClusterInfo(null);
 
   private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
-  /// @throws StartRefused when there is no such directory: then nothing would guard the cluster
-  ///   against being founded twice
+  /// @throws StartRefused if the directory does not exist, because nothing would then keep the
+  ///     cluster from being founded twice
   public static ClusterInfo in(Path directory) throws StartRefused {
     if (!Files.isDirectory(directory)) {
       throw new StartRefused(
@@ -33,12 +33,12 @@ public record ClusterInfo(@Nullable Path directory) {
     return new ClusterInfo(directory);
   }
 
-  /// Empty while the cluster has not been founded.
+  /// Returns the cluster's id, or empty if the cluster has not been founded.
   public Optional<String> clusterId() throws IOException {
     return read("cluster-id").map(String::strip).filter(id -> !id.isEmpty());
   }
 
-  /// The zone of a machine, which may be empty; nothing while the machine is not named.
+  /// Returns a machine's zone, which may be "", or nothing if the file does not list the machine.
   Optional<String> zoneOf(String machine) throws IOException {
     Optional<String> zones = read("zones");
     if (zones.filter(String::isBlank).isPresent()) {
@@ -53,7 +53,7 @@ public record ClusterInfo(@Nullable Path directory) {
         .findFirst();
   }
 
-  /// The zone of a machine as soon as somebody names it; nothing when nobody does in time.
+  /// Waits until the file lists the machine, and returns its zone. Returns nothing on a timeout.
   public Optional<String> awaitZone(String machine, Duration timeout)
       throws IOException, InterruptedException {
     Deadline end = Deadline.in(timeout);

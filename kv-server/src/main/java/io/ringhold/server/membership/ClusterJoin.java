@@ -23,7 +23,7 @@ public record ClusterJoin(Member self, List<String> seeds, ControlPlaneClient pe
     seeds = List.copyOf(seeds);
   }
 
-  /// Blocks until the cluster counts this disk among its own.
+  /// Blocks until the cluster has admitted this disk.
   public ClusterState await() throws StartRefused, InterruptedException {
     return awaitUnless("", () -> false).orElseThrow();
   }
@@ -62,7 +62,7 @@ public record ClusterJoin(Member self, List<String> seeds, ControlPlaneClient pe
         .formatted(state.cluster(), self.name(), known, self.storeId(), self.name());
   }
 
-  /// Why a disk that was removed or replaced does not come back.
+  /// Returns the message that explains why a removed or replaced disk cannot rejoin.
   public static String removed(ClusterState state, Member self) {
     return "cluster %s has removed the disk %s of node %s, and never takes it back. Give the node an empty directory"
         .formatted(state.cluster(), self.storeId(), self.name());

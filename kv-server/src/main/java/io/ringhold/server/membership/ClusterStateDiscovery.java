@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 public final class ClusterStateDiscovery {
   private static final Logger LOG = System.getLogger(ClusterStateDiscovery.class.getName());
 
-  /// Each call is empty unless the node answers with a document that is newer than the known one.
+  /// Fetches documents from other nodes. A result is empty unless it is newer than the known one.
   public interface Calls {
     Optional<ClusterState> fromSeed(String grpcAddress, ClusterState known);
 
@@ -44,7 +44,7 @@ public final class ClusterStateDiscovery {
     }
   }
 
-  /// Asks the configured addresses in turn. Also a known address may have a new disk by now.
+  /// Asks the next seed address in turn, even a known one, because it may have a new disk by now.
   public void askNextSeed() {
     if (!seeds.isEmpty()) {
       take(() -> calls.fromSeed(seeds.get(nextSeed), view.state()));

@@ -14,9 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the newest cluster document that this node has seen. It is also stored on disk, so that
-/// the node finds its peers again after a restart.
-///
-/// It may be old. What is decided on it must be safe then, or be confirmed first.
+/// the node finds its peers again after a restart. The document may be stale, so a decision based
+/// on it must be safe anyway, or be confirmed first.
 public final class ClusterView {
   private static final Logger LOG = System.getLogger(ClusterView.class.getName());
   private static final String FILE = "cluster";
@@ -31,7 +30,6 @@ public final class ClusterView {
     this.kept = state;
   }
 
-  /// @throws StartRefused when there is a view that cannot be read
   public static ClusterView under(Path root) throws IOException, StartRefused {
     Path file = root.resolve(FILE);
     if (!Files.exists(file)) {
@@ -58,8 +56,7 @@ public final class ClusterView {
     return known;
   }
 
-  /// Takes a document that is newer than the known one. A disk that cannot keep it is no reason to
-  /// go on with an older one.
+  /// Adopts a document if it is newer than the known one, even if it cannot be stored on the disk.
   public synchronized void offer(ClusterState heard) {
     ClusterState known = state;
     if (known != null && known.epoch() >= heard.epoch()) {
@@ -77,7 +74,7 @@ public final class ClusterView {
     }
   }
 
-  /// Writes the known document to the disk, unless it is there.
+  /// Writes the known document to the disk, unless it is stored already.
   public synchronized void keep() throws IOException {
     ClusterState known = state;
     if (known != null && known.epoch() > keptEpoch()) {
@@ -86,12 +83,12 @@ public final class ClusterView {
     }
   }
 
-  /// The node goes by this epoch, or a newer one, also after a restart; 0 before there is any.
+  /// Returns the epoch of the document on the disk, which survives a restart, or 0 without one.
   long keptEpoch() {
     return kept instanceof ClusterState known ? known.epoch() : 0;
   }
 
-  /// The newest document that is on the disk; null before there is any.
+  /// Returns the newest document that is stored on the disk, or null if there is none.
   public @Nullable ClusterState kept() {
     return kept;
   }

@@ -14,7 +14,7 @@ public record ConfiguredMember(String name, String grpcAddress, String raftAddre
   private static final Pattern FORM =
       Pattern.compile("([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)=([^\\s/=,]+:\\d+)/([^\\s/=,]+:\\d+)");
 
-  /// The list as the configuration has it.
+  /// Formats the members as the value of `ringhold.members`.
   public static String text(List<ConfiguredMember> members) {
     return members.stream()
         .map(member ->
@@ -22,7 +22,7 @@ public record ConfiguredMember(String name, String grpcAddress, String raftAddre
         .collect(Collectors.joining(","));
   }
 
-  /// @throws StartRefused when the list does not have that form, or a name or an address twice
+  /// @throws StartRefused if the list is malformed, or has a name or an address twice
   public static List<ConfiguredMember> parse(List<String> list) throws StartRefused {
     List<ConfiguredMember> members = new ArrayList<>();
     Set<String> addresses = new HashSet<>();

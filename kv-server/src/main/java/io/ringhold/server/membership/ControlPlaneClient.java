@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The RPCs between nodes for joins, replica moves, splits and quotas. Every call has a timeout.
 public interface ControlPlaneClient {
-  /// How a node answers one that introduces itself.
+  /// The response to a node's registration.
   sealed interface Welcome {
-    /// @param state may not have let the newcomer in yet: see its state there
+    /// @param state the cluster document, in which the new node may still be waiting for admission
     record Heard(ClusterState state) implements Welcome {}
 
     record Refused(String why) implements Welcome {}
@@ -25,23 +25,23 @@ public interface ControlPlaneClient {
     record Silent(String why) implements Welcome {}
   }
 
-  /// Introduces this node to the cluster, through any of its nodes.
+  /// Registers this node with the cluster, through any of its nodes.
   ///
-  /// @param clusterId of the cluster that it belongs to; empty for a disk that wants to join
+  /// @param clusterId the cluster that this node belongs to; empty for a disk that wants to join
   Welcome introduce(String address, Member self, String clusterId);
 
-  /// Tells the cluster that a replica on this node's disk is damaged and must be made anew.
+  /// Tells the cluster that a replica on this node's disk is damaged and must be rebuilt.
   void reportDamage(Member self, int shard);
 
-  /// The document that a node has, when it is newer than a known epoch.
+  /// Fetches a node's cluster document, if it is newer than the known epoch.
   Optional<ClusterState> newerState(Member from, long knownEpoch);
 
-  /// How a node stands to a shard.
+  /// Asks a node for the state of its replica of a shard.
   ///
-  /// @param epoch of the document that this one goes by
+  /// @param epoch the epoch of the caller's document
   NextMoveStep.Replica replica(Member at, int shard, long epoch);
 
-  /// The group of a shard, as the node that leads it knows it.
+  /// Asks a node for the state of the Raft group of a shard that it leads.
   GroupReport group(Member at, int shard);
 
   /// Asks a node for the groups of all shards that it leads.
@@ -58,15 +58,15 @@ public interface ControlPlaneClient {
   /// when it does not answer. An older node adds the counts of other keyspaces.
   List<Count> counts(Member at, List<Integer> keyspaceIds);
 
-  /// Free space on a node's disk; 0 when it does not answer.
+  /// Returns the free space on a node's disk, or 0 if the node does not answer.
   long freeBytes(Member at);
 
-  /// How much a keyspace holds in one shard; empty when the node cannot say.
+  /// Returns the size of a keyspace in one shard, or empty if the node cannot count it.
   Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId);
 
   /// Asks the leader of a shard to change the voters.
   ///
-  /// @return what is in the way; null when it is done
+  /// @return why the change was not made; null if it was made
   @Nullable String changeVoters(
       Member leader,
       int shard,
@@ -76,12 +76,12 @@ public interface ControlPlaneClient {
 
   /// Asks the leader of a shard to split it.
   ///
-  /// @return what is in the way; null when it is done, now or before
+  /// @return why the shard was not split; null if it was split, by this call or an earlier one
   @Nullable String split(Member leader, int shard, Command.Split order);
 
-  /// Asks the leader of a shard to hand it over.
+  /// Asks the leader of a shard to transfer its leadership.
   ///
-  /// @param toFit only to a replica that could serve at once, which may be another one
-  /// @return what is in the way; null when it is done
+  /// @param toFit transfer only to a replica that could serve at once, which may be another one
+  /// @return why the leadership was not transferred; null if it was
   @Nullable String passLeadership(Member leader, int shard, String toPeerId, boolean toFit);
 }

@@ -76,7 +76,7 @@ public final class DiskMarkExchange implements AutoCloseable {
     var _ = exchangeWith(peer -> shards.stream().anyMatch(shard -> state.isPlaced(shard, peer)));
   }
 
-  /// An older copy must add no mark: a node that stored it would take the original for set back.
+  /// Adds a mark, unless this disk is an older copy: its marks would make the original look stale.
   private synchronized void advance() {
     if (isClosed || detector.finding().isDone() || !cluster.get().allows(Feature.DISK_MARKS)) {
       return;
@@ -95,7 +95,7 @@ public final class DiskMarkExchange implements AutoCloseable {
     }
   }
 
-  /// A removed disk takes part for as long as it votes.
+  /// Exchanges reports with the selected disks. A removed disk takes part for as long as it votes.
   private CompletableFuture<Void> exchangeWith(Predicate<String> storeIds) {
     ClusterState state = cluster.get();
     return CompletableFuture.allOf(

@@ -17,7 +17,7 @@ public final class DiskRollbackDetector {
   ///
   /// @param from the store id of the sender
   /// @param to the store id of the receiver
-  /// @param history of the sender's disk
+  /// @param history the history of the sender's disk
   /// @param remembered the last mark of the receiver's disk that the sender knows
   public record Report(
       String from, String to, DiskHistory history, Optional<DiskHistory.Mark> remembered) {}
@@ -66,7 +66,6 @@ public final class DiskRollbackDetector {
         && (voters.contains(storeId) ? 2 * cleared > voters.size() : !compared.isEmpty());
   }
 
-  /// Completes when the disk is found to be set back.
   public CompletableFuture<DiskRollbackMarker> finding() {
     return finding;
   }

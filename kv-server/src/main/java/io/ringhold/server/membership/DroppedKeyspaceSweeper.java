@@ -26,7 +26,7 @@ record DroppedKeyspaceSweeper(RaftNode raft) {
   private static final int BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// A full disk may wait for the space, but the thread that sweeps also ends leases.
+  /// Limits one sweep. A full disk may wait for the space, but the same thread also ends leases.
   private static final Duration SWEEP_MAX = Duration.ofMillis(100);
 
   /// Deletes at least one page of each range of dropped keys in each shard that is led here.

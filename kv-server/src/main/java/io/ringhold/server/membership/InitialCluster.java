@@ -46,11 +46,11 @@ public record InitialCluster(
     return PlacementPlanner.plan(ring, shards, Math.min(replication, ring.size()));
   }
 
-  /// The document that the cluster begins with.
+  /// Returns the first cluster document.
   ///
-  /// @param keyspace the default one
+  /// @param keyspace the default keyspace
   public ClusterState firstState(Keyspace keyspace) {
-    // Until the nodes say what their builds understand.
+    // The lowest level applies until the nodes report what their builds support.
     int featureLevel = Feature.CLUSTER_DOCUMENT.level();
     List<Member> members =
         nodes.stream()

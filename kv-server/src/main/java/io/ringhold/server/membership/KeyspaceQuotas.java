@@ -34,7 +34,7 @@ public final class KeyspaceQuotas {
   private static final Logger LOG = System.getLogger(KeyspaceQuotas.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// Nodes count only when they are asked, so what they remember is outdated after a longer gap.
+  /// The longest gap between two counts. Nodes count only on request, so older counts are outdated.
   private static final Duration GAP_MAX = Duration.ofMinutes(1);
 
   /// Old nodes read all keys for each count. They then rest this many times as long as that took.
@@ -46,7 +46,7 @@ public final class KeyspaceQuotas {
   private final Map<Integer, Count> counts = new ConcurrentHashMap<>();
   private Deadline pause;
 
-  /// @param sinceNanos since when this node has asked under this quota without a long gap
+  /// @param sinceNanos the time since which counts were requested under this quota without a gap
   private record Count(KeyspaceSize quota, KeyspaceSize size, long sinceNanos, long atNanos) {}
 
   KeyspaceQuotas(MetaGroup meta, ControlPlaneClient peerCalls, Time time) {
@@ -60,8 +60,8 @@ public final class KeyspaceQuotas {
     return state.keyspaces().stream().anyMatch(Keyspace::hasQuota);
   }
 
-  /// The size in the shards that answered; empty until this node has counted under the present
-  /// quota.
+  /// Returns a keyspace's size in the shards that answered; empty until this node has counted it
+  /// under the present quota.
   public Optional<KeyspaceSize> lastSize(Keyspace keyspace) {
     return lastCount(keyspace).map(Count::size);
   }
@@ -106,9 +106,9 @@ public final class KeyspaceQuotas {
 
   /// @param whole whether every shard has been counted to its end
   record Sum(KeyspaceSize size, boolean whole) {
-    /// Leaves out counts from before a split, and takes one of two that both claim a shard.
+    /// Sums the counts, without those from before a split, and only one for each shard.
     ///
-    /// @param ageMax an older count may be left from long before the quota was set
+    /// @param ageMax older counts are ignored, as they may date from long before the quota was set
     static Sum of(ClusterState state, List<ControlPlaneClient.Count> parts, Duration ageMax) {
       var usable =
           parts.stream()

@@ -41,7 +41,7 @@ public final class MetaGroup {
   private final RaftNode raft;
   private final ClusterView view;
 
-  /// Read last: it changes seldom, and is looked at several times a second.
+  /// The document that was read last. It changes seldom, but is read several times a second.
   private volatile Read.@Nullable Found newest;
 
   public MetaGroup(RaftNode raft, ClusterView view) {
@@ -49,13 +49,13 @@ public final class MetaGroup {
     this.view = view;
   }
 
-  /// What came of a change.
+  /// The result of reading or changing the document.
   public sealed interface Result {
     record Done(ClusterState state) implements Result {}
 
     record Refused(String reason, String message) implements Result {}
 
-    /// Nothing is known of the cluster, and nothing was changed.
+    /// The document could not be read, and nothing was changed.
     record Unknown(String why) implements Result {}
 
     record Indeterminate(String why) implements Result {}
@@ -79,13 +79,13 @@ public final class MetaGroup {
     return replica != null && replica.leads();
   }
 
-  /// Name of the node that leads the group, as far as this one knows.
+  /// Returns the name of the node that leads the meta group, as far as this node knows.
   public @Nullable String leader() {
     Replica replica = replica();
     return replica == null ? null : replica.leader();
   }
 
-  /// What this node's own replica has, which may be old; empty when it has nothing. Asks nobody.
+  /// Returns the possibly stale document of the local replica, if it has one, without any RPC.
   Optional<ClusterState> own() throws InterruptedException {
     Replica replica = replica();
     return replica != null
@@ -95,7 +95,7 @@ public final class MetaGroup {
         : Optional.empty();
   }
 
-  /// The document, confirmed by a majority; only on the node that leads the group.
+  /// Reads the document linearizably. It succeeds only on the leader of the meta group.
   public Result confirmed(Deadline deadline) throws InterruptedException {
     return result(look(replica(), deadline));
   }
@@ -108,14 +108,14 @@ public final class MetaGroup {
     };
   }
 
-  /// Not on a follower, though it could read: only one node at a time shall act on what it finds.
+  /// Reads the document, but refuses on a follower, so that only one node at a time acts on it.
   private Read look(@Nullable Replica replica, Deadline deadline) throws InterruptedException {
     return replica == null || !replica.leads()
         ? new Read.Refused("this node does not lead the meta group")
         : read(replica, new ReadLevel.Linearizable(), deadline);
   }
 
-  /// Writes the first document, where it is certain that there is none.
+  /// Writes the first document, if a linearizable read shows that there is none.
   void found(ClusterState first, Deadline deadline) throws InterruptedException {
     Replica replica = replica();
     if (replica != null && look(replica, deadline) instanceof Read.Nothing) {
@@ -123,10 +123,10 @@ public final class MetaGroup {
     }
   }
 
-  /// Decides on the confirmed document and writes what comes of it.
+  /// Applies `decide` to the confirmed document, and writes the result.
   ///
-  /// @param decidedOn the epoch that the caller has seen; with any other one nothing is done. Empty
-  ///   when the decision holds on every epoch
+  /// @param decidedOn the epoch that the caller has seen; at any other epoch nothing is done. Empty
+  ///     if the decision is valid at every epoch
   public Result change(
       Optional<Long> decidedOn, Function<ClusterState, ClusterDecision> decide, Deadline deadline)
       throws InterruptedException {
@@ -163,7 +163,7 @@ public final class MetaGroup {
     return new Result.Unknown("others change the cluster all the time; try again");
   }
 
-  /// @return null when somebody else was faster: decide again
+  /// @return null if another write came first, so that the caller must decide again
   private @Nullable Result swapped(
       Replica replica, long version, ClusterState next, Deadline deadline)
       throws InterruptedException {
@@ -187,7 +187,7 @@ public final class MetaGroup {
         new Command.Write(null, List.of(new Operation.Put(KEY, document, condition))), deadline);
   }
 
-  /// What it finds is news for the node as well.
+  /// Reads the document from a replica, and also offers it to the node's [ClusterView].
   private Read read(Replica replica, ReadLevel level, Deadline deadline)
       throws InterruptedException {
     return switch (replica.read(new Query.Get(KEY), level, deadline)) {

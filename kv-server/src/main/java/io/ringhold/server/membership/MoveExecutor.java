@@ -52,7 +52,7 @@ record MoveExecutor(
           instanceof MetaGroup.Result.Done(var now)) {
         now.moves().open().stream()
             .filter(m -> m.id() == move.id())
-            // Skip a move that has just become a rebuild: `silent` was not worked out for one.
+            // Skip a move that has just become a rebuild: `silent` was not computed for it.
             .filter(m -> RebuildPlanner.goesElsewhere(m) == RebuildPlanner.goesElsewhere(move))
             .findFirst()
             .ifPresent(m -> step(now, m, silent));
@@ -60,8 +60,8 @@ record MoveExecutor(
     }
   }
 
-  /// Disks that do not answer, of those that running moves bring a replica to, and those that may
-  /// have to take a damaged one back.
+  /// Returns the disks that do not answer, among the targets of running moves and the disks that
+  /// may have to take a damaged replica back.
   private Set<String> silentTakers(ClusterState state) {
     Set<String> takers = new HashSet<>();
     for (Move move : state.moves().open()) {
@@ -85,7 +85,7 @@ record MoveExecutor(
     return silent;
   }
 
-  /// The more a disk has copied, the longer it is waited for.
+  /// Returns how long to wait for a silent disk. The more it has copied, the longer that is.
   private Duration patience(ClusterState state, String store, int shard) {
     return SourceChoice.patience(
         prober.bytesCopied(store, shard), state.moves().bytesPerSecond(), false);
@@ -93,7 +93,7 @@ record MoveExecutor(
 
   private void step(ClusterState state, Move move, Set<String> silent) {
     Observed observed = observe(state, move);
-    // An order to a leader that has been replaced is not waited for: it may never be answered.
+    // Do not wait for a request to a former leader: it may never be answered.
     if (observed.group() instanceof Group.Led led
         && voters.isChanging(move.shard(), led.leader())) {
       return;
@@ -141,7 +141,7 @@ record MoveExecutor(
         .orElse("move=" + id);
   }
 
-  /// Looks at no more than what the move's phase waits for.
+  /// Observes only the replicas and the group state that the move's phase waits for.
   private Observed observe(ClusterState state, Move move) {
     NextMoveStep.Replica absent = new NextMoveStep.Replica.Absent();
     Group unseen = new Group.Unknown("not looked at");
@@ -163,7 +163,7 @@ record MoveExecutor(
     return ShardLeaderLookup.among(stores, state, move.shard(), peerCalls);
   }
 
-  /// With the phase: what it waited for in the one before is over.
+  /// Names a move in the wait log, with its phase, because each phase waits for other things.
   static String nameOf(Move move) {
     return "move=%d shard=%d phase=%s".formatted(move.id(), move.shard(), move.phase());
   }

@@ -54,7 +54,7 @@ public final class NodeReconciler implements AutoCloseable {
   private int refreshes;
   private int rounds;
 
-  /// @param refused is told why the cluster does not take this node as it is
+  /// @param refused is called with the reason if the cluster refuses this node's registration
   public NodeReconciler(
       Member self,
       ClusterView view,
@@ -79,7 +79,7 @@ public final class NodeReconciler implements AutoCloseable {
     thread.start();
   }
 
-  /// Somebody goes by a newer document than this node.
+  /// Starts the next round at once, because another node has a newer cluster document.
   public void lookNow() {
     wakeups.release();
   }
@@ -92,7 +92,7 @@ public final class NodeReconciler implements AutoCloseable {
         wakeups.drainPermits();
       }
     } catch (InterruptedException _) {
-      // The node stops.
+      // The node is stopping.
     }
   }
 
@@ -127,14 +127,14 @@ public final class NodeReconciler implements AutoCloseable {
     try {
       view.keep();
     } catch (IOException _) {
-      // Logged when the document was heard of; the next round tries again.
+      // The failure was logged when the document arrived. The next round tries again.
     }
   }
 
-  /// From this node's own replica of the meta group, or from a voter when it has none that is led.
+  /// Updates the view from the local meta replica, or from a voter if no leader is known here.
   private void refresh() throws InterruptedException {
-    // A replica that lost its vote hears nothing any more, not even of that, and the voters known
-    // here may have been replaced: now and then it is anybody, whatever seems to be known.
+    // A replica that has lost its vote is not told, and the voters known here may have been
+    // replaced. So every few rounds any member is asked, even if a leader seems to be known.
     boolean anybody = ++refreshes % ASK_ANYBODY_EVERY == 0;
     var _ = meta.own();
     if (!anybody && meta.leader() != null) {
@@ -152,8 +152,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Tells the cluster which build runs here, whenever its document says another: what the process
-  /// before this one said may have arrived late.
+  /// Registers again whenever the document lists another build for this node, because the
+  /// registration of the previous process may have arrived late.
   private void introduce(ClusterState state) {
     boolean isCurrent = state.store(self.storeId()).filter(me -> me.runsLike(self)).isPresent();
     if (isRefused || (isCurrent && NodeRegistration.displacedBy(state, self).isEmpty())) {
@@ -169,7 +169,7 @@ public final class NodeReconciler implements AutoCloseable {
         }
       }
       case ControlPlaneClient.Welcome.Silent _ -> {
-        // Asked again in a moment.
+        // The next round tries again.
       }
     }
   }
@@ -204,10 +204,10 @@ public final class NodeReconciler implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /// When a shard is split, each of its replicas makes one of the new shard, which is written down
-  /// here. A node that copied the old shard after the split makes none: then it is rebuilt like a
-  /// damaged one. One that has moved away meanwhile, or whose move was cancelled when it had been
-  /// copied, is written down too, since only those are deleted.
+  /// Adds to the manifest the replicas that a split has created here. A node that copied the old
+  /// shard after the split has no replica of the new one, so that is rebuilt like a damaged one. A
+  /// replica that has moved away meanwhile, or whose move was cancelled after the copy, is added
+  /// too, because only replicas in the manifest are deleted.
   private void adoptWhatWasSplitOff(ClusterState state, Set<Integer> shards) {
     for (int shard : shards) {
       if (manifest.held().containsKey(shard) || comes(state, shard)) {
@@ -222,7 +222,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// At once, and then now and then. While a replica here may still make it, that gets its time.
+  /// Whether to request a rebuild of a missing replica in this round: at once, then periodically.
+  /// If a local split may still create the replica, the request waits for a while.
   private boolean isToBeAskedFor(ClusterState state, int shard) {
     long now = System.nanoTime();
     long since = missingSince.computeIfAbsent(shard, _ -> now);
@@ -230,8 +231,8 @@ public final class NodeReconciler implements AutoCloseable {
         && (now - since > raft.timing().missingShard().toNanos() || !mayBeSplitOff(state, shard));
   }
 
-  /// A shard has a higher number than the one that it comes from, and is made before that gives the
-  /// keys up. So whatever is split off during this look is seen later in it.
+  /// Whether a local split may create or have created this shard. A new shard has a higher number
+  /// than its parent, and exists before the parent gives up the keys, so the loop misses no split.
   private boolean mayBeSplitOff(ClusterState state, int shard) {
     long hash = state.sharding().arcOf(shard).start();
     for (int older = 0; older <= shard; older++) {
@@ -251,7 +252,7 @@ public final class NodeReconciler implements AutoCloseable {
     try {
       return raft.holds(group);
     } catch (IOException _) {
-      // It may be; the try to adopt it has logged why that is not known.
+      // Assume so. The attempt to adopt the replica has logged the error.
       return true;
     }
   }
@@ -262,7 +263,7 @@ public final class NodeReconciler implements AutoCloseable {
         return false;
       }
       raft.addShard(group);
-      // Not while it is made: what could not be opened then is opened in a later round.
+      // A split may still be creating the replica. A later round then opens it.
       if (!isHere(raft.state(group.shard()))) {
         return false;
       }
@@ -279,7 +280,7 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   private void copyWhatComes(ClusterState state) {
-    // Also while it is swapped: a copy that was found damaged by then is made anew.
+    // This includes moves that swap voters: a copy that is found damaged by then is copied again.
     Set<Integer> coming =
         state.moves().open().stream()
             .filter(this::brings)
@@ -297,7 +298,7 @@ public final class NodeReconciler implements AutoCloseable {
   /// Fetches the state from the shard's leader and opens the group, still without a vote.
   private void copy(ClusterState state, int shard) {
     try {
-      // Else it was copied by a try that could not write it down.
+      // The replica exists if an earlier attempt copied it, but could not update the manifest.
       if (raft.state(shard) instanceof ReplicaState.Absent) {
         raft.copyShard(RaftIds.joined(state.clusterId(), shard), () -> leaderOf(state, shard));
       }
@@ -311,7 +312,7 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Well or not: what was damaged before it had a vote is dropped, and copied anew.
+  /// Whether the replica exists, even damaged. One damaged before it has a vote is copied again.
   private static boolean isHere(ReplicaState state) {
     return !(state instanceof ReplicaState.Absent || state instanceof ReplicaState.Copying);
   }
@@ -344,7 +345,7 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// What arrived is kept as long as a move may go on with it.
+  /// Deletes partial copies, except those that a move may still resume.
   private void dropPartialCopies(ClusterState state, Set<Integer> shards) {
     Set<Integer> coming = plannedHere(state);
     for (int shard : shards) {
@@ -362,8 +363,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Between the proof and this moment the shard may have been ordered back. It gets its vote back
-  /// only after this node has called it open, which from now on it does not.
+  /// Gives up a replica, unless a move has sent the shard back here since the proof. It could
+  /// regain its vote only after this node has reported it as open, which it does not from here on.
   private synchronized boolean isGivenUp(ShardGroup group) {
     if (!isToGo(view.state(), group.shard())) {
       return false;
@@ -372,7 +373,7 @@ public final class NodeReconciler implements AutoCloseable {
     return true;
   }
 
-  /// Until the document has moves that make the replica anew.
+  /// Reports damaged replicas periodically, until the document has moves that rebuild them.
   private void reportDamage(ClusterState state) {
     if (rounds++ % ROUNDS_PER_REPORT != 0) {
       return;
@@ -399,7 +400,7 @@ public final class NodeReconciler implements AutoCloseable {
     return state.moves().of(shard).anyMatch(this::brings);
   }
 
-  /// A replica to this disk.
+  /// Whether the move is bringing a replica to this disk.
   private boolean brings(Move move) {
     return self.storeId().equals(move.to()) && move.brings();
   }
@@ -410,10 +411,10 @@ public final class NodeReconciler implements AutoCloseable {
         && !led.voters().contains(self.storeId());
   }
 
-  /// How this node stands to a shard. A replica that it calls open it will not delete, unless a
-  /// document that is newer than the asker's sends it away.
+  /// Returns the state of this node's replica of a shard. The node does not delete a replica that
+  /// it has reported as open, unless a document newer than the caller's moves it away.
   ///
-  /// @param epoch of the asker's document
+  /// @param epoch the epoch of the caller's document
   public synchronized NextMoveStep.Replica replica(int shard, long epoch) {
     ReplicaState here = raft.state(shard);
     if (here instanceof ReplicaState.Copying(_, var done, var total)) {
@@ -426,11 +427,11 @@ public final class NodeReconciler implements AutoCloseable {
       return new NextMoveStep.Replica.Failed("an old replica is to be deleted");
     }
     if (view.state().epoch() < epoch) {
-      // What is held may be left from before the shard went away, and go when this node hears that.
+      // The replica may be left from before the shard moved away, and be deleted on that news.
       return new NextMoveStep.Replica.Failed("the node has not heard of epoch " + epoch);
     }
     if (view.keptEpoch() < epoch) {
-      // After a restart it would not have heard of it either.
+      // After a restart the node would have an older document again.
       return new NextMoveStep.Replica.Failed("the node's disk has not kept epoch " + epoch);
     }
     String quarantine = here.quarantine();
@@ -447,12 +448,10 @@ public final class NodeReconciler implements AutoCloseable {
     return List.copyOf(manifest.held().keySet());
   }
 
-  /// Whether a person works on this node.
   public boolean isInMaintenance() {
     return view.state().has(self.storeId(), Member.State.MAINTENANCE);
   }
 
-  /// Whether the cluster has removed this disk.
   public boolean isRemoved() {
     return view.state().has(self.storeId(), Member.State.REMOVED);
   }

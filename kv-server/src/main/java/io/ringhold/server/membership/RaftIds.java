@@ -23,12 +23,12 @@ public final class RaftIds {
     return line.replace("shard=" + ShardGroup.META + " ", "shard=meta ");
   }
 
-  /// The group of a shard to whose replica somebody will tell the voters.
+  /// Returns a shard's Raft group without members, for a replica that joins and is told the voters.
   public static ShardGroup joined(String clusterId, int shard) {
     return new ShardGroup(shard, idOf(clusterId, shard), List.of());
   }
 
-  /// The order to the leader of a shard that is to be split.
+  /// Returns the command that tells the leader of a shard to split it.
   static Command.Split split(ClusterState state, Split split) {
     int child = split.child(state);
     return new Command.Split(

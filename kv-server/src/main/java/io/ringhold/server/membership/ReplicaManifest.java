@@ -35,7 +35,7 @@ public final class ReplicaManifest {
     this.held = held;
   }
 
-  /// Empty when nothing was written yet.
+  /// Reads the manifest of a data directory. It lists no shards if the file does not exist yet.
   public static ReplicaManifest under(Path root) throws IOException, StartRefused {
     Path file = root.resolve(FILE);
     Map<Integer, Origin> held = new TreeMap<>();
@@ -69,7 +69,7 @@ public final class ReplicaManifest {
     change(next -> next.remove(shard));
   }
 
-  /// On disk first: a replica that the next start would not open must not count as held.
+  /// Writes a change to disk first: a replica that the next start would not open is not held.
   private void change(Consumer<Map<Integer, Origin>> how) throws IOException {
     Map<Integer, Origin> next = new TreeMap<>(held);
     how.accept(next);

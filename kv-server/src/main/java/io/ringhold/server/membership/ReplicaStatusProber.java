@@ -66,7 +66,7 @@ final class ReplicaStatusProber {
     return answer;
   }
 
-  /// How much of a shard the disk had copied when it last told; 0 if it has not.
+  /// Returns how much of a shard the disk had copied at its last report, or 0 without a report.
   long bytesCopied(String store, int shard) {
     return bytesCopied.getOrDefault(new Copy(store, shard), 0L);
   }
@@ -76,13 +76,13 @@ final class ReplicaStatusProber {
         && nanos.getAsLong() - since >= time.toNanos();
   }
 
-  /// Call it when the asking stops. A disk could come back unnoticed, and still count as silent.
+  /// Forgets all silent disks. Call it when probing stops, or one that returns would stay silent.
   void forget() {
     silent.clear();
     bytesCopied.clear();
   }
 
-  /// Those of these disks that did not answer last. The others are forgotten: nobody asks them.
+  /// Returns which of these disks did not answer their last query, and stops tracking all others.
   Set<String> among(Set<String> stores) {
     silent.keySet().retainAll(stores);
     return Set.copyOf(silent.keySet());

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /// reconciler. Checking all of them would cost thousands of file operations a second in a large
 /// cluster.
 final class ShardCheckSchedule {
-  /// All shards also take turns, so that a check which has failed is repeated.
+  /// How many other shards each round checks in turn, so that a failed check is repeated.
   private static final int IN_TURN = 4;
 
   private Set<Integer> involvedBefore = Set.of();

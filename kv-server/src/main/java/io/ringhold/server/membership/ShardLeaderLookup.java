@@ -14,13 +14,13 @@ import java.util.concurrent.Future;
 public final class ShardLeaderLookup {
   private ShardLeaderLookup() {}
 
-  /// Asks the disks that hold the shard.
+  /// Returns the state of a shard's Raft group, by asking the disks that hold the shard.
   public static Group of(ClusterState state, int shard, ControlPlaneClient peerCalls) {
     return among(state.storesOf(shard), state, shard, peerCalls);
   }
 
-  /// Asks the disks that may lead a shard, until one of them proves that it does. All at once: else
-  /// each silent node would cost every look a whole timeout.
+  /// Asks the disks that may lead a shard, until one of them proves that it does. It asks them in
+  /// parallel, because otherwise each silent node would cost a whole timeout.
   static Group among(
       List<String> stores, ClusterState state, int shard, ControlPlaneClient peerCalls) {
     var answers = new ExecutorCompletionService<Group>(Thread::startVirtualThread);

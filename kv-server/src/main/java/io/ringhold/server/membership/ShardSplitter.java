@@ -48,8 +48,8 @@ record ShardSplitter(
     }
   }
 
-  /// Takes a split that was begun to its end. It can be repeated at every point: whoever has
-  /// applied it already says so.
+  /// Drives the split in progress to its end. It is safe to repeat at any point, because a shard
+  /// that is split already reports success.
   void split(ClusterState state) throws InterruptedException {
     Split split = state.split();
     if (split == null) {

@@ -45,7 +45,7 @@ record StaleReplicaRebuilder(Member self, RaftNode raft, ControlPlaneClient peer
     if (state.isPlaced(replica.shard(), self.storeId())) {
       peerCalls.reportDamage(self, replica.shard());
     } else {
-      // A move is still bringing it, and copies a quarantined replica again.
+      // A move is still adding this replica, and copies it again if it is quarantined.
       replica.incarnation().quarantine(WHY);
     }
   }

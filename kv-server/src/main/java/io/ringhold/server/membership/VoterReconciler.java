@@ -20,7 +20,7 @@ final class VoterReconciler {
 
   private record Order(int shard, String leader) {}
 
-  /// Orders from here to change the voters, which have not been answered.
+  /// The requests to change voters that this node has sent and that are still unanswered.
   private final Set<Order> orders = ConcurrentHashMap.newKeySet();
 
   private final ControlPlaneClient peerCalls;
@@ -47,7 +47,7 @@ final class VoterReconciler {
   private Group mend(ClusterState state, int at) {
     Group group = ShardLeaderLookup.of(state, at, peerCalls);
     if (group instanceof Group.Unknown) {
-      // Its leader may be just the replica that the placement does not know.
+      // The leader may be a replica that the placement does not list.
       List<String> others =
           state.belonging().map(Member::storeId).filter(id -> !state.isPlaced(at, id)).toList();
       group = ShardLeaderLookup.among(others, state, at, peerCalls);
@@ -80,7 +80,7 @@ final class VoterReconciler {
             LOG.log(Level.INFO, "shard={0} not handed over: {1}", pass.shard(), problem));
   }
 
-  /// Blocks until the new replica has caught up, so not on the thread that looks after the others.
+  /// Sends a change of voters on another thread, as it blocks until the new replica has caught up.
   void swapAsync(ClusterState state, NextMoveStep.Swap swap, Consumer<String> onProblem) {
     Member leader = state.member(swap.leader()).orElse(null);
     Order order = new Order(swap.shard(), swap.leader());

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /// Records why each move, split or drain is waiting. Each reason is logged once, ignoring its
 /// numbers: reasons that count up or alternate would otherwise be logged four times a second.
 final class WaitReasonLog {
-  /// Not the end of a name such as node-3.
+  /// Matches a number, but not the end of a name such as node-3.
   private static final Pattern NUMBER = Pattern.compile("(?<![\\w-])\\d+");
 
   private final Consumer<String> log;
@@ -30,7 +30,7 @@ final class WaitReasonLog {
     }
   }
 
-  /// Empty when none is known.
+  /// Returns why the work is waiting, or an empty text if no reason is known.
   synchronized String reason(String work) {
     return reasons.getOrDefault(work, "");
   }

@@ -85,7 +85,7 @@ public final class NodeMeters implements AutoCloseable {
         () -> raft.transfers().bytesReceived());
   }
 
-  /// All shards together, by level.
+  /// Registers the gauges of the SSTables per level, summed over all shards.
   private void tables() {
     for (int level = 0; level < LEVELS; level++) {
       int at = level;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// All gauges of one scrape read the same reports. Reading them registers the gauges of a new
 /// replica, and removes those of an old one.
 final class ReplicaMeters implements AutoCloseable {
-  /// @param value negative when the replica cannot tell
+  /// @param value reads the figure from a report; negative if the replica does not know it
   private record Figure(
       String name,
       @Nullable String unit,
@@ -75,7 +75,7 @@ final class ReplicaMeters implements AutoCloseable {
   private Map<Integer, ReplicaReport> reports = Map.of();
   private long readAtNanos;
 
-  /// @param oneScrape longer than a scrape takes, shorter than the pause between two
+  /// @param oneScrape how long reports are cached: longer than a scrape, shorter than its interval
   ReplicaMeters(
       MeterRegistry registry, Supplier<Collection<ReplicaReport>> source, Duration oneScrape) {
     this.registry = registry;
@@ -84,7 +84,7 @@ final class ReplicaMeters implements AutoCloseable {
     this.readAtNanos = System.nanoTime() - oneScrapeNanos;
   }
 
-  /// How the replicas stand, the same for the length of a scrape.
+  /// Returns the reports of the replicas, which stay the same for the length of a scrape.
   Collection<ReplicaReport> reports() {
     return fresh().values();
   }

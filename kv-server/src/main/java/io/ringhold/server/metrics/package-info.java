@@ -1,9 +1,9 @@
-/// What the node says of itself to a monitoring system: `ringhold_*` at the management port.
+/// The node's metrics for a monitoring system: `ringhold_*` at the management port.
 ///
-/// What happens is counted where it happens ([io.ringhold.server.edge] and
-/// [io.ringhold.server.raft] have meters of their own, [EngineMeters] hears of the engine's work);
-/// how things stand is asked for by each scrape ([NodeMeters], [ReplicaMeters]). Every metric is
-/// explained in `docs/reference/metrics.md`.
+/// Events are counted where they happen: [io.ringhold.server.edge] and [io.ringhold.server.raft]
+/// have meters of their own, and [EngineMeters] listens to the engine. Each scrape reads the
+/// current state ([NodeMeters], [ReplicaMeters]). `docs/reference/metrics.md` explains every
+/// metric.
 @NullMarked
 package io.ringhold.server.metrics;
 

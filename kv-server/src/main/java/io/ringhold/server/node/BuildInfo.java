@@ -8,7 +8,7 @@ import java.util.Properties;
 
 /// The version and feature level of this server binary.
 ///
-/// @param featureLevel the newest that it understands; a cluster uses what all its nodes do
+/// @param featureLevel the highest level that it supports; a cluster uses the lowest of its nodes
 public record BuildInfo(String version, int featureLevel) {
   private static final BuildInfo CURRENT = read();
 

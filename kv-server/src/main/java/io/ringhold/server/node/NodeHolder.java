@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Holds the node's lifecycle state and, once it has started, its [ServingNode]. The services need
 /// both, because the gRPC port is open before the node serves and while it stops.
 public final class NodeHolder {
-  /// Overload is refused long before this, so a node that takes longer is stuck.
+  /// The queueing delay above which a node counts as stuck. Overload is refused long before it.
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofSeconds(1);
 
   private final AuditLog audit = new AuditLog(System::nanoTime);
@@ -27,14 +27,13 @@ public final class NodeHolder {
   private volatile String waitingFor = "the node is starting";
   private volatile @Nullable Long stepBeganAtNanos = startedAtNanos;
 
-  /// Others may know this node from now on, though it does not serve yet.
+  /// Publishes this node's identity to other nodes, although it does not serve yet.
   public void introduce(ClusterBootstrap.Introduction self) {
     introduction = self;
     waiting("the node waits for the others to found the cluster");
   }
 
-  /// Must come before [#introduce]: a node that answers without a report seems to remember no
-  /// marks.
+  /// Sets the rollback detector. Call it before [#introduce], or peers would see no marks here.
   public void comparesMarksWith(DiskRollbackDetector started) {
     detector = started;
   }
@@ -43,19 +42,19 @@ public final class NodeHolder {
     return detector;
   }
 
-  /// Notes the step that the start has reached, so that one can see it move on.
+  /// Records the step that the start has reached, so that its progress can be observed.
   public void starting(String step) {
     waitingFor = step;
     stepBeganAtNanos = System.nanoTime();
   }
 
-  /// How long the start has been at its present step; nothing while it waits for other nodes.
+  /// Returns how long the present step of the start has taken; zero while it waits for other nodes.
   public Duration stepTakes() {
     Long began = stepBeganAtNanos;
     return began == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - began);
   }
 
-  /// The node can do nothing by itself until others do something.
+  /// Records that the start is waiting for other nodes, and for what.
   public void waiting(String what) {
     waitingFor = what;
     stepBeganAtNanos = null;
@@ -71,8 +70,7 @@ public final class NodeHolder {
     return raft;
   }
 
-  /// Whether a call for this disk of this cluster is for this node. Nothing is, until it has read
-  /// its disk.
+  /// Whether this node has this store id and cluster id. It is false until it has read its disk.
   public boolean is(String storeId, @Nullable String clusterId) {
     ClusterBootstrap.Introduction self = introduction;
     ServingNode node = serving;
@@ -108,7 +106,7 @@ public final class NodeHolder {
     clientsWait = measured;
   }
 
-  /// It goes on answering for a while, and should lead nothing.
+  /// Marks the node as stopping. It still answers for a while, but should lead no shard.
   public void beginToStop() {
     isStopping = true;
   }
@@ -152,7 +150,7 @@ public final class NodeHolder {
     return serving;
   }
 
-  /// It also notes who is refused before the node serves.
+  /// Returns the audit log, which also records refusals from before the node serves.
   public AuditLog audit() {
     return audit;
   }

@@ -36,7 +36,7 @@ public record ServingNode(
     return self.name();
   }
 
-  /// Without the meta group.
+  /// Returns the replicas that this node leads, without that of the meta group.
   public List<Replica> ledShards() {
     return raft.replicas().stream()
         .filter(replica -> replica.shard() != ClusterState.META && replica.leads())

@@ -1,4 +1,4 @@
-/// The running node: its parts, and where it stands between starting and stopping.
+/// The running node: its components and its lifecycle state.
 @NullMarked
 package io.ringhold.server.node;
 

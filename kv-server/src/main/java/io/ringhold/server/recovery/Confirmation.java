@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 
 /// An administrator's consent to a plan, as one survivor has stored it.
 ///
-/// @param storedAt by this node's clock; the epoch if an older version has stored no time
+/// @param storedAt the time by this node's clock; the epoch if an older version has stored none
 /// @param survivors the store ids of the plan's survivors, beginning with the one that decides;
-///   empty if an older version has not named them
+///     empty if an older version has not named them
 /// @param isReported whether another node may have this disk's final report, without which it
-///   cannot decide
+///     cannot decide
 /// @param replaced the earlier plans that another node may have decided with this disk's report
 record Confirmation(
     String planId,
@@ -27,16 +27,16 @@ record Confirmation(
     static final Replaced NONE = new Replaced(List.of(), List.of());
   }
 
-  /// A survivor that is down or cut off cannot see that the lost nodes serve again, so this should
-  /// be short. It allows for Kubernetes' longest delay of a restart, and for the longest replay
-  /// that a node waits for.
+  /// How long a confirmation is valid. A survivor that is down or cut off cannot see that the lost
+  /// nodes serve again, so this should be short. It allows for Kubernetes' longest delay of a
+  /// restart, and for the longest replay that a node waits for.
   static final Duration LIFETIME = Duration.ofMinutes(15);
 
   Instant expiresAt() {
     return storedAt.plus(LIFETIME);
   }
 
-  /// After the clock was set far back, the age is unknown, so that ends the confirmation too.
+  /// Whether the confirmation has expired. It also has if the clock was set far back.
   boolean isExpiredAt(Instant now) {
     return Duration.between(storedAt, now).abs().compareTo(LIFETIME) >= 0;
   }

@@ -66,7 +66,7 @@ final class ConfirmationStore {
             .formatted(planId, why));
   }
 
-  /// A repetition does not extend the time.
+  /// Stores the confirmation of a plan. Confirming it again does not extend its lifetime.
   synchronized Confirmation confirm(
       String planId,
       List<String> survivors,

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /// Judges from the statuses of the members whether a confirmation must end, and whether it has
 /// ended before any decision.
 ///
-/// @param byStore of the disks that have answered, this one included
+/// @param byStore the status of each disk that has answered, including this one
 record MemberStatuses(ClusterState state, Map<String, RecoveryStatus> byStore) {
   Optional<String> whyEnded(String planId) {
     return byStore.values().stream()

@@ -58,7 +58,7 @@ public final class RecoveryCoordinator {
     return waitingFor;
   }
 
-  /// The dry run.
+  /// Computes the recovery plan as a dry run, without stopping any node.
   public RecoveryPlan plan() throws IOException, InterruptedException {
     List<DiskReport> reports = complete(survey(Set.of()));
     RecoveryPlan plan = RecoveryPlanner.plan(reports, clock.millis());
@@ -80,14 +80,14 @@ public final class RecoveryCoordinator {
     return self.state().clusterId().equals(RecoveryPlan.clusterIdAfter(planId));
   }
 
-  /// Is empty unless this disk has survived that recovery.
+  /// Returns the plan with this id if it was decided and this disk is one of its survivors.
   public Optional<RecoveryPlan> decidedPlan(String planId) throws IOException {
     return self.decidedPlan(planId);
   }
 
-  /// Is empty unless this node has a confirmation of the plan.
+  /// Returns when this node's confirmation of the plan expires, or empty if it has none.
   ///
-  /// @throws Failure if that has ended
+  /// @throws Failure if the confirmation has ended
   public Optional<Instant> confirmedUntil(String planId) throws IOException {
     return confirmations.valid(planId).map(Confirmation::expiresAt);
   }
@@ -125,7 +125,7 @@ public final class RecoveryCoordinator {
     return statuses.inDoubt(planId);
   }
 
-  /// A node that misses the call gets it again from [#awaitOutcome].
+  /// Tells the other survivors to stop. A node that misses the call gets it from [#awaitOutcome].
   private void stopOthers(RecoveryPlan plan) throws InterruptedException {
     var _ =
         ParallelCalls.ask(
@@ -149,7 +149,7 @@ public final class RecoveryCoordinator {
     }
   }
 
-  /// Returns what it waits for, or null when the outcome is stored.
+  /// Takes the next step, and returns what the recovery waits for, or null once it has an outcome.
   @Nullable String advance() throws IOException, InterruptedException {
     try {
       Confirmation confirmation = confirmations.stored().orElseThrow();

@@ -48,7 +48,7 @@ record RecoveryFiles(Path directory) {
                 lines.stream().skip(2).map(Integer::valueOf).collect(Collectors.toSet())));
   }
 
-  /// It counts only together with the file `stop`, which is all that older versions write.
+  /// Reads the confirmation. It counts only with the file `stop`, which older versions write too.
   Optional<Confirmation> confirmation() throws IOException {
     if (!(stop().orElse(null) instanceof Stop stop)) {
       return Optional.empty();
@@ -71,7 +71,7 @@ record RecoveryFiles(Path directory) {
             replaced));
   }
 
-  /// The first word of the line is its label.
+  /// Returns the ids in a line, without the first word, which is the line's label.
   private static List<String> idsIn(String line) {
     return Stream.of(line.split(" ")).skip(1).toList();
   }
@@ -138,7 +138,7 @@ record RecoveryFiles(Path directory) {
     write("superseded", List.of(clusterId));
   }
 
-  /// Holds the replicas of the old cluster until the new one has all of its own.
+  /// Returns the directory that keeps the old cluster's replicas until the new one has all its own.
   Path oldReplicas() {
     return directory.resolve("old");
   }

@@ -24,7 +24,7 @@ public interface RecoveryPeers {
   /// Returns whether the member has stored the plan's id, or a decision.
   boolean stop(String clusterId, Member member, String planId, List<String> survivors);
 
-  /// Is empty unless the member's disk answers.
+  /// Returns the member's recovery status, or empty if the member's disk does not answer.
   Optional<RecoveryStatus> status(String clusterId, Member member);
 
   /// Ends the member's confirmation of the plan, if it has one and no decision. Returns its

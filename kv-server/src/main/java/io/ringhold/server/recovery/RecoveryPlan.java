@@ -26,7 +26,7 @@ public record RecoveryPlan(
     long versionFloor,
     List<String> warnings) {
 
-  /// @param copy null if none survives
+  /// @param copy the copy that the shard begins with; null if none survives
   /// @param hasMajority whether so many voters survive that the copy has every acknowledged write
   public record Source(int shard, String storeId, @Nullable ShardCopy copy, boolean hasMajority) {
     public long completeAtMs() {
@@ -43,7 +43,7 @@ public record RecoveryPlan(
     return UUID.nameUUIDFromBytes(planId.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /// Returns their store ids. The first one decides.
+  /// Returns the store ids of the surviving disks. The first one decides.
   List<String> survivors() {
     return after.active().stream().map(Member::storeId).toList();
   }

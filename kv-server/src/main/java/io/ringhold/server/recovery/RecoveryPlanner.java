@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// It chooses a copy for each range of hashes rather than for each shard, because the document and
 /// the copies may know of different splits.
 final class RecoveryPlanner {
-  /// No shard is so many writes ahead of all surviving copies.
+  /// The margin of the version floor. No shard is this many writes ahead of all surviving copies.
   private static final long VERSION_GAP = 1L << 40;
 
   /// A shard has a higher number than the one that it was split from, and newer data. Within a
@@ -140,8 +140,8 @@ final class RecoveryPlanner {
         .orElseGet(() -> new Source(shard, survivors.first(), null, false));
   }
 
-  /// A replica does not know the borders that the cluster was founded with. So where its arc has no
-  /// end, it reaches beyond its shard of today only as far as its keys prove.
+  /// Whether a copy holds a hash. A replica does not know the cluster's first borders, so where its
+  /// arc has no end, it reaches beyond its present shard only as far as its keys prove.
   private boolean covers(ShardCopy copy, long hash) {
     if (copy.shard() == ClusterState.META) {
       return false;

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /// This node's part in a recovery: it reports its copies, stops voting, and stores the decision.
 public final class Survivor {
-  /// The responses to the confirmation leave before the process exits.
+  /// Delays the exit of the process, so that the responses to the confirmation are sent first.
   private static final Executor AFTER_RESPONSES =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
@@ -145,8 +145,8 @@ public final class Survivor {
     return report(false);
   }
 
-  /// The other node can decide with a final report, so from then on this disk must not change until
-  /// that node is known to have no decision.
+  /// Returns this disk's report for another node. That node can decide with a final report, so from
+  /// then on this disk must not change until the node is known to have no decision.
   public DiskReport reportToPeer() throws IOException {
     return report(true);
   }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /// Runs SQL statements on this node, and limits how many run at once.
 public final class SqlRunner {
-  /// Each keeps a few MiB that the memory budget does not count.
+  /// Limits concurrent statements, because each keeps a few MiB outside of the memory budget.
   private final Semaphore running = new Semaphore(8, true);
 
   private final Requests requests;
@@ -22,8 +22,8 @@ public final class SqlRunner {
     this.requests = requests;
   }
 
-  /// @param call is asked for here, because SQL can refuse a parameter while it is read
-  /// @throws Failure when it has not run to its end
+  /// @param call is evaluated here, because reading a parameter can cause an SQL error
+  /// @throws Failure if the statement has not run to its end
   public Sql.Result run(Caller caller, Supplier<Sql.Call> call) throws InterruptedException {
     requests.admit(caller);
     if (!running.tryAcquire(
@@ -78,7 +78,7 @@ public final class SqlRunner {
 
   private static Failure refusal(SqlException e) {
     String message = String.valueOf(e.getMessage());
-    // gRPC carries it in headers, which have 8 KiB.
+    // gRPC carries the message in headers, which are limited to 8 KiB.
     String brief =
         message.length() <= 400
             ? message

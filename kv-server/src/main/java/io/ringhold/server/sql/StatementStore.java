@@ -36,7 +36,7 @@ final class StatementStore implements SqlStore {
   private static final Duration RETRYING_MAX = Duration.ofSeconds(5);
   private static final Duration QUOTA_WAIT_MAX = Duration.ofSeconds(2);
 
-  /// So many writes share a log entry.
+  /// The number of writes that share one log entry.
   private static final int CHANGES_AT_ONCE = 100;
 
   private final Requests requests;
@@ -45,7 +45,7 @@ final class StatementStore implements SqlStore {
   private long changed;
   private @Nullable Deadline lastRetry;
 
-  /// As in [PagedScan.Options].
+  /// The snapshot that the statement reads, encoded as in [PagedScan.Options].
   private @Nullable String snapshot;
 
   /// Whether the client knows the snapshot, and can send this call again.
@@ -59,7 +59,7 @@ final class StatementStore implements SqlStore {
     this.keyspace = keyspace;
   }
 
-  /// The writes that were applied.
+  /// Returns the number of writes that were applied.
   long changed() {
     return changed;
   }
@@ -84,7 +84,7 @@ final class StatementStore implements SqlStore {
     try {
       requests.endSnapshot(snapshot());
     } catch (Failure _) {
-      // The cursor was damaged, and names none.
+      // The cursor is damaged, and names no snapshot.
     }
   }
 
@@ -148,7 +148,7 @@ final class StatementStore implements SqlStore {
         .toList();
   }
 
-  /// With more than the quota of one second, the last call would fail at every retry.
+  /// Whether the rows fit one second of the caller's quota. With more, every retry would fail.
   @Override
   public boolean canGetAgain(int rows, long bytes) throws InterruptedException {
     requireWritable();
@@ -188,7 +188,7 @@ final class StatementStore implements SqlStore {
     return Result.await(requests.write(caller, new StrongWrite(keyspace, operations, null, scope)));
   }
 
-  /// Gives up well before the deadline, at which the outcome of a write would be unknown.
+  /// Pauses before a retry. It gives up well before the deadline, when a write would be in doubt.
   @Override
   public void awaitRetry() throws InterruptedException {
     Time time = requests.time();
@@ -243,8 +243,8 @@ final class StatementStore implements SqlStore {
         : new Operation.Delete(change.key(), condition);
   }
 
-  /// A statement makes many requests. If it failed at the first one above the quota, it would fail
-  /// at every retry.
+  /// Runs a request, and waits if the caller's quota is used up. A statement makes many requests,
+  /// so if it failed at the first one above the quota, it would fail at every retry.
   private <T> T withinQuota(BlockingTask<Result<T>> request) throws InterruptedException {
     Time time = requests.time();
     Deadline deadline = time.after(QUOTA_WAIT_MAX);

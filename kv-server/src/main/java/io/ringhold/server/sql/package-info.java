@@ -1,4 +1,4 @@
-/// SQL statements, as requests that a client could make itself.
+/// Runs SQL statements by making the requests that a client could make itself.
 @NullMarked
 package io.ringhold.server.sql;
 

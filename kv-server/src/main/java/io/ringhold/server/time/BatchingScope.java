@@ -65,7 +65,7 @@ public final class BatchingScope {
 
   /// Runs the task on this thread when its burst is over.
   ///
-  /// @return false if it is in none; the task is not run then
+  /// @return false if the thread is in no scope; the task is not run then
   public static boolean afterwards(Runnable task) {
     return CURRENT.isBound() && CURRENT.get().atEnd.add(task);
   }

@@ -25,7 +25,7 @@ public final class CoarseTimeouts {
   private final Executor soon;
   private final Queue<Timeout> timeouts = new ConcurrentLinkedQueue<>();
 
-  /// A poll is due exactly while this is above 0.
+  /// The number of pending timeouts. A poll is scheduled exactly while it is above 0.
   private final AtomicInteger count = new AtomicInteger();
 
   CoarseTimeouts(LongSupplier nanos, Executor soon) {

@@ -15,7 +15,7 @@ public final class PeriodicRunner implements AutoCloseable {
     timer = Executors.newSingleThreadScheduledExecutor(thread.factory());
   }
 
-  /// Begins with a pause.
+  /// Runs the task repeatedly with this pause between runs, and also before the first run.
   public void every(Duration pause, Runnable task) {
     every(pause, pause, task);
   }
@@ -26,7 +26,7 @@ public final class PeriodicRunner implements AutoCloseable {
             () -> run(task), first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /// The executor would silently end a task that throws.
+  /// Runs the task and catches what it throws, which would otherwise silently end its repetition.
   private void run(Runnable task) {
     try {
       task.run();

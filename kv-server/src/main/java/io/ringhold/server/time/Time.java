@@ -39,7 +39,7 @@ public interface Time {
     return new Deadline(nanos() + time.toNanos());
   }
 
-  /// In nanoseconds; 0 when it has passed.
+  /// Returns the nanoseconds until the deadline, or 0 if it has passed.
   default long until(Deadline deadline) {
     return Math.max(0, deadline.atNanos() - nanos());
   }

@@ -30,7 +30,7 @@ public record Timing(double scale) {
     return millis(2_000);
   }
 
-  /// For a replica that has just been opened.
+  /// The shortest election timeout of a replica that has just been opened.
   public Duration firstElectionMin() {
     return millis(300);
   }
@@ -39,27 +39,27 @@ public record Timing(double scale) {
     return millis(1_500);
   }
 
-  /// So long a replica that could not serve leaves the elections to others.
+  /// How long a replica that could not serve leaves the elections to others.
   public Duration yielding() {
     return millis(4_000);
   }
 
-  /// A follower that has answered within this time is alive, and can take over at once.
+  /// The time within which a follower must have answered to count as able to take over at once.
   public Duration prompt() {
     return millis(1_500);
   }
 
-  /// A leader whose majority is silent for longer is forced down.
+  /// How long a leader's majority may be silent before the leader is forced to step down.
   public Duration majoritySilence() {
     return millis(3_000);
   }
 
-  /// So long a leader may refuse writes for a follower that does not take over.
+  /// How long a leader may refuse writes while it waits for a follower to take over.
   public Duration handover() {
     return millis(3_000);
   }
 
-  /// A follower that is silent for longer, though its node answers, gets a new connection.
+  /// How long a follower may be silent, although its node answers, before it gets a new connection.
   public Duration followerSilence() {
     return millis(10_000);
   }
@@ -69,8 +69,8 @@ public record Timing(double scale) {
     return millis(1_000);
   }
 
-  /// A neighbour that answers after this silence gets a new connection. One lost answer is no
-  /// silence, two are.
+  /// The silence after which a peer that answers again gets a new connection. It takes two lost
+  /// answers to reach it.
   public Duration peerSilence() {
     return millis(2_500);
   }
@@ -84,23 +84,23 @@ public record Timing(double scale) {
     return millis(500);
   }
 
-  /// How often a node looks after its replicas, and tries again what has failed.
+  /// How often a node checks its replicas, and retries what has failed.
   public Duration replicaPeriod() {
     return millis(1_000);
   }
 
-  /// A leadership that came back from its preferred node is not given to it again sooner. A slow
-  /// leader that still commits keeps its shard for as long.
+  /// How long a leader waits before it hands a shard to its preferred node again, after the
+  /// leadership came back. A slow leader that still commits keeps its shard for as long.
   public Duration betweenHandovers() {
     return millis(30_000);
   }
 
-  /// So long after its start a node may decline leaderships because it is slow.
+  /// How long after its start a node may decline leaderships because it is still slow.
   public Duration warmUp() {
     return millis(60_000);
   }
 
-  /// How often a node looks at the cluster document, and the controller at its moves.
+  /// How often a node checks the cluster document, and the controller advances its moves.
   public Duration clusterPeriod() {
     return millis(250);
   }
@@ -111,7 +111,7 @@ public record Timing(double scale) {
     return millis(10_000);
   }
 
-  /// A replica counts its requests in periods of this length.
+  /// The length of the periods in which a replica counts its requests.
   public Duration loadPeriod() {
     return millis(60_000);
   }
@@ -125,22 +125,22 @@ public record Timing(double scale) {
     return millis(2_000);
   }
 
-  /// A node that lacks the new shard of a split for so long copies it.
+  /// How long a node waits for a split to create its replica of the new shard before it copies it.
   public Duration missingShard() {
     return millis(30_000);
   }
 
-  /// A client that takes nothing for so long loses its answer when others need the memory.
+  /// How long a client may read nothing before it loses its response, if others need the memory.
   public Duration stallUnderPressure() {
     return millis(10_000);
   }
 
-  /// A watcher or an HTTP client that takes nothing for so long is let go.
+  /// How long a watcher or an HTTP client may read nothing before it is disconnected.
   public Duration stall() {
     return millis(30_000);
   }
 
-  /// A connection is pinged after this silence, and closed when [#pongWithin] has passed, too.
+  /// How long a connection may be silent before a ping. It is closed [#pongWithin] after that.
   public Duration pingAfter() {
     return millis(20_000);
   }

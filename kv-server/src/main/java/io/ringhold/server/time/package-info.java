@@ -1,4 +1,4 @@
-/// How long a node waits, and until when.
+/// The node's clocks, deadlines, timeouts and periodic tasks.
 @NullMarked
 package io.ringhold.server.time;
 

@@ -49,10 +49,10 @@ public final class Certificates {
   private final Path directory;
   private final PlaintextPolicy plaintext;
 
-  /// Under this key a TLS session remembers who is at its other end.
+  /// The key under which a TLS session caches the identity of its peer.
   private static final String IDENTITY = "ringhold.identity";
 
-  /// What the names of the cluster's own begin with.
+  /// The prefix of the URIs in this cluster's certificates: `ringhold://CLUSTER/`.
   private final String uriPrefix;
 
   private final String nodeUri;
@@ -67,8 +67,8 @@ public final class Certificates {
   private boolean isChangeUntold;
   private final TlsMaterial first;
 
-  /// @param cluster its name
-  /// @throws StartRefused when the files cannot be used
+  /// @param cluster the cluster's name
+  /// @throws StartRefused if the files cannot be used
   public Certificates(Path directory, String cluster, PlaintextPolicy plaintext, Timing timing)
       throws StartRefused {
     this.plaintext = plaintext;
@@ -98,7 +98,6 @@ public final class Certificates {
     rereading.every(timing.reloadPeriod(), this::reread);
   }
 
-  /// @throws StartRefused when the files cannot be used
   public static void requireUsable(Path directory) throws StartRefused {
     try {
       var _ = TlsMaterial.read(directory);
@@ -130,7 +129,7 @@ public final class Certificates {
 
   private static AdvancedTlsX509TrustManager trust(AdvancedTlsX509TrustManager.Builder builder)
       throws CertificateException {
-    // Not by host name: see above.
+    // Nodes are identified by the URI in their certificate, not by their host name.
     return builder.setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION).build();
   }
 
@@ -141,19 +140,19 @@ public final class Certificates {
     own.updateIdentityCredentials(material.chain().toArray(X509Certificate[]::new), material.key());
   }
 
-  /// For the ports that read the files themselves. If the action throws, it is retried.
+  /// Sets the action that tells the web ports of changed files. If it throws, it is retried.
   public synchronized void onChange(Runnable action) {
     onChange = action;
     isChangeUntold |= !current.equals(first); // the ports may have read the files before a change
   }
 
-  /// Looks whether the files have changed.
+  /// Reads the files again, and uses them if they have changed.
   synchronized void reread() {
     try {
       TlsMaterial read = read();
       if (!read.text().equals(current.text())) {
         use(read);
-        // Before the action, which may fail or hang: a revocation must not wait for it.
+        // This precedes the action, which may fail or hang: a revocation must not wait for it.
         current = read;
         isChangeUntold = true;
       }
@@ -190,13 +189,13 @@ public final class Certificates {
     return own;
   }
 
-  /// For the port to which clients connect, with or without a certificate.
+  /// Returns the server TLS context for clients, which may connect with or without a certificate.
   public SslContext forClients() {
     return context(
         SslContextBuilder.forServer(own).trustManager(anyone).clientAuth(ClientAuth.OPTIONAL));
   }
 
-  /// For connections to other nodes.
+  /// Returns the client TLS context for connections to other nodes.
   public SslContext forNodes() {
     return context(SslContextBuilder.forClient().keyManager(own).trustManager(nodes));
   }
@@ -209,7 +208,7 @@ public final class Certificates {
     }
   }
 
-  /// Believes only the nodes of this cluster.
+  /// Returns a trust manager that accepts only the nodes of this cluster.
   public X509ExtendedTrustManager nodes() {
     return nodes;
   }

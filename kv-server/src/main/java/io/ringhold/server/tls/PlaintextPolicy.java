@@ -14,7 +14,7 @@ public enum PlaintextPolicy {
 
   private static final byte TLS_HANDSHAKE = 22;
 
-  /// By the first byte that a client sends. HTTP/2 without TLS begins with a letter.
+  /// Whether a client's first byte begins a TLS handshake. HTTP/2 without TLS begins with a letter.
   public static boolean isTls(byte first) {
     return first == TLS_HANDSHAKE;
   }

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 
 /// The parsed certificate and key files of the node's TLS directory, as read at one moment.
 ///
-/// @param chain the node's certificate first, then those that vouch for it
-/// @param authorities who may vouch for others
-/// @param revoked certificates that are refused
-/// @param text of all files, to see whether they have changed
+/// @param chain the node's certificate first, then those of its issuers
+/// @param authorities the trusted CAs
+/// @param revoked the certificates that are refused
+/// @param text the contents of all files, to detect changes
 record TlsMaterial(
     List<X509Certificate> chain,
     PrivateKey key,
@@ -53,8 +53,8 @@ record TlsMaterial(
     return read;
   }
 
-  /// Compares keys: the owner of a certificate can change the bytes of its signature and keep it
-  /// valid.
+  /// Whether a certificate is revoked. It compares public keys, because a certificate's owner can
+  /// change the bytes of its signature and keep it valid.
   boolean revokes(X509Certificate certificate) {
     return revoked.stream().anyMatch(one -> one.getPublicKey().equals(certificate.getPublicKey()));
   }
@@ -93,7 +93,7 @@ record TlsMaterial(
         return found;
       }
     } catch (GeneralSecurityException _) {
-      // said below
+      // The exception below reports it.
     }
     throw new Unusable(
         "%s holds no certificate in PEM form, which begins with -----BEGIN CERTIFICATE-----"
@@ -104,14 +104,14 @@ record TlsMaterial(
     try {
       return CertificateUtils.getPrivateKey(stream(pem));
     } catch (GeneralSecurityException | IOException | RuntimeException _) {
-      // Without the cause: it may quote the key.
+      // The cause is left out, because it may quote the key.
       throw new Unusable(
           "%s is not a private key in PKCS #8 form, which begins with -----BEGIN PRIVATE KEY-----. To convert another key: openssl pkcs8 -topk8 -nocrypt -in OLD.key -out %s"
               .formatted(directory.resolve(KEY), KEY));
     }
   }
 
-  /// Whoever replaces the files may have replaced only one yet.
+  /// Requires that the key matches the certificate: only one of the files may be replaced so far.
   private void requirePair(Path directory) throws Unusable {
     String algorithm =
         switch (key.getAlgorithm()) {
@@ -131,7 +131,7 @@ record TlsMaterial(
         return;
       }
     } catch (GeneralSecurityException _) {
-      // of another kind than the certificate's
+      // The key has another algorithm than the certificate.
     }
     throw new Unusable(
         "%s is not the key of the certificate in %s"
@@ -142,7 +142,7 @@ record TlsMaterial(
     return new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /// Says nothing of the key.
+  /// Leaves out the private key.
   @Override
   public String toString() {
     return "certificate of %s, valid until %s"
@@ -150,7 +150,7 @@ record TlsMaterial(
             chain.getFirst().getSubjectX500Principal(), chain.getFirst().getNotAfter().toInstant());
   }
 
-  /// One line for a person: which file, and what is wrong with it.
+  /// Thrown if a TLS file cannot be used. The message is one line: which file, and what is wrong.
   static final class Unusable extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-/// Who this node is and whom it believes: certificates that may change while it runs.
+/// The node's TLS certificate and trusted CAs, which may change while it runs.
 @NullMarked
 package io.ringhold.server.tls;
 

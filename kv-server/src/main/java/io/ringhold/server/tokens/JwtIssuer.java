@@ -61,7 +61,7 @@ final class JwtIssuer {
         });
   }
 
-  /// @param text see [TokenIssuers]
+  /// @param text the JSON that [TokenIssuers] describes
   static List<JwtIssuer> read(String text, LongSupplier clockMs) throws ParseException {
     List<JwtIssuer> issuers = new ArrayList<>();
     for (Map<String, Object> one :
@@ -86,11 +86,11 @@ final class JwtIssuer {
     return value;
   }
 
-  /// The user whom a token names, and until when it does.
+  /// The user that a verified token names, and the token's expiry time.
   record Verified(String user, long expiresAtMs) {}
 
-  /// @throws BadJOSEException when the token is not of this issuer, is not for this cluster, or has
-  ///   expired
+  /// @throws BadJOSEException if the token is from another issuer, is for another cluster, or has
+  ///     expired
   Verified verify(String token) throws ParseException, BadJOSEException, JOSEException {
     JWTClaimsSet claims = verifier.process(token, null);
     return new Verified(

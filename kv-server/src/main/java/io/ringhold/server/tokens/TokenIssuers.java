@@ -35,7 +35,7 @@ import java.util.function.LongSupplier;
 public final class TokenIssuers {
   private static final Logger LOG = System.getLogger(TokenIssuers.class.getName());
 
-  /// A signature takes much longer to check than a call may cost.
+  /// How many verified tokens are cached, because a signature check is too slow for every call.
   private static final int REMEMBERED_MAX = 10_000;
 
   private final Optional<Path> file;
@@ -45,7 +45,7 @@ public final class TokenIssuers {
   private String text = "";
   private volatile long lookedAtMs;
 
-  /// @param file empty: nobody's tokens are believed
+  /// @param file the file that lists the issuers; if empty, no token is accepted
   public TokenIssuers(Optional<Path> file, Timing timing, LongSupplier clockMs) {
     this.lookAgainMs = timing.reloadPeriod().toMillis();
     this.file = file;
@@ -53,14 +53,14 @@ public final class TokenIssuers {
     reread();
   }
 
-  /// @param verified tokens of these issuers
+  /// @param verified the cache of the tokens that these issuers have verified
   private record Trusted(List<JwtIssuer> issuers, Map<String, Verified> verified) {
     Trusted(List<JwtIssuer> issuers) {
       this(issuers, new ConcurrentHashMap<>());
     }
   }
 
-  /// Why a token is not believed.
+  /// Thrown if a token is not accepted. The message says why.
   public static final class Refused extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -69,7 +69,7 @@ public final class TokenIssuers {
     }
   }
 
-  /// Who the owner of a token is.
+  /// Verifies a token, and returns the identity of its owner.
   public Identity identity(String token) throws Refused {
     long now = clockMs.getAsLong();
     // The clock may have been set back.

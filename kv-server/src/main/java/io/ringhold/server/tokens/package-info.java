@@ -1,4 +1,4 @@
-/// Tokens by which others say who a caller is, such as those of Kubernetes' service accounts.
+/// Authenticates callers by bearer tokens, such as those of Kubernetes service accounts.
 @NullMarked
 package io.ringhold.server.tokens;
 

@@ -83,7 +83,7 @@ public final class RequestSpan {
     return String.join("-", "00", ids.getTraceId(), ids.getSpanId(), ids.getTraceFlags().asHex());
   }
 
-  /// Ends a commit.
+  /// Ends the span of a commit with the shard's outcome.
   public void end(Outcome outcome) {
     switch (outcome) {
       case Outcome.Written written -> end(written.receipt(), OK);
@@ -103,7 +103,7 @@ public final class RequestSpan {
     end(outcome);
   }
 
-  /// Only the first end counts.
+  /// Ends the span. Later calls have no effect.
   ///
   /// @param outcome [#OK], or the reason of an error; never its message
   public synchronized void end(String outcome) {

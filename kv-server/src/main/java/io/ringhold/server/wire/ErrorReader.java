@@ -26,7 +26,7 @@ import java.util.Optional;
 public final class ErrorReader {
   private ErrorReader() {}
 
-  /// Empty for an error that Ringhold did not write.
+  /// Returns the error's `ErrorInfo`, or empty if the error does not come from Ringhold.
   public static Optional<ErrorInfo> info(Throwable e) {
     return detail(e, ErrorInfo.class);
   }
@@ -57,7 +57,7 @@ public final class ErrorReader {
     }
   }
 
-  /// What became of a write; empty when no outcome says it, as of one that is not valid.
+  /// Returns the write outcome that an error stands for; empty if none does, as for invalid input.
   public static Optional<Outcome> outcome(StatusRuntimeException e) {
     ErrorInfo info = info(e).orElse(ErrorInfo.getDefaultInstance());
     return switch (info.getReason()) {
@@ -84,7 +84,7 @@ public final class ErrorReader {
     };
   }
 
-  /// Errors do not tell the term.
+  /// Returns the receipt in an error's metadata. Its term is 0, because errors do not carry one.
   private static Receipt receipt(ErrorInfo info) {
     return new Receipt((int) number(info, "shard"), 0, number(info, "index"));
   }
@@ -105,7 +105,7 @@ public final class ErrorReader {
         : Enums.getIfPresent(Refusal.Reason.class, info.getReason()).toJavaUtil();
   }
 
-  /// Without an `ErrorInfo` nobody knows what became of the request.
+  /// Converts a gRPC error to a [Failure]. One without an `ErrorInfo` counts as indeterminate.
   public static Failure failure(StatusRuntimeException e) {
     ErrorInfo info =
         info(e).orElseGet(() -> ErrorInfo.newBuilder().setReason(Errors.INDETERMINATE).build());
@@ -124,7 +124,7 @@ public final class ErrorReader {
     return info(e).map(ErrorInfo::getReason).filter(Errors.INDETERMINATE::equals).isPresent();
   }
 
-  /// Whether asking again, or asking somebody else, would bring the same answer.
+  /// Whether a retry, on the same node or another, would fail in the same way.
   public static boolean isFinal(StatusRuntimeException e) {
     return switch (e.getStatus().getCode()) {
       case FAILED_PRECONDITION, NOT_FOUND, INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE -> true;
@@ -137,18 +137,18 @@ public final class ErrorReader {
     return Throwables.getCausalChain(e).stream().anyMatch(ConnectException.class::isInstance);
   }
 
-  /// What an error says, without what gRPC adds.
+  /// Returns the error's message, without what gRPC adds to it.
   public static String description(StatusRuntimeException e) {
     String description = e.getStatus().getDescription();
     return description == null ? e.getStatus().getCode().toString() : description;
   }
 
-  /// As a node says it that does not start.
+  /// Returns `REASON: description`, the form in which a node reports why it does not start.
   public static String reasonAndDescription(StatusRuntimeException e) {
     return info(e).map(info -> info.getReason() + ": ").orElse("") + description(e);
   }
 
-  /// Empty unless the same request can safely be sent again.
+  /// Returns the delay before a retry, or empty unless the same request can safely be sent again.
   private static Optional<Long> retryAfterMs(Throwable e) {
     return detail(e, RetryInfo.class).map(retry -> Durations.toMillis(retry.getRetryDelay()));
   }

@@ -19,7 +19,7 @@ import java.util.Objects;
 public final class GrpcErrors {
   private GrpcErrors() {}
 
-  /// The error of another node goes on as it came.
+  /// Converts an exception to a gRPC error. The error of another node is passed on unchanged.
   public static StatusRuntimeException of(Throwable thrown) {
     if (thrown instanceof StatusRuntimeException error) {
       return error;

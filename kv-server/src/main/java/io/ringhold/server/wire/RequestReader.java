@@ -119,7 +119,7 @@ public final class RequestReader {
     }
   }
 
-  /// Null when the request names none.
+  /// Returns the read level that the request names, or null if it names none.
   public static @Nullable ReadLevel askedLevel(io.ringhold.api.v1.ReadLevel level) {
     return level.getSerializedSize() == 0 ? null : level(level);
   }

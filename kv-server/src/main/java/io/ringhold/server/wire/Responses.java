@@ -41,7 +41,7 @@ public final class Responses {
         response.getNumber());
   }
 
-  /// An older node does not tell which keys existed before.
+  /// Decodes the response to a batch. An older node does not report which keys existed before.
   public static Outcome.Written outcome(BatchResponse response) {
     return new Outcome.Written(
         receipt(response.getReceipts(0)),
@@ -66,7 +66,7 @@ public final class Responses {
     return wire == 0 ? Versioned.NEVER : wire;
   }
 
-  /// 0 = never.
+  /// Converts an expiry time to its wire form, in which 0 means never.
   static long wire(long expiresAtMs) {
     return expiresAtMs == Versioned.NEVER ? 0 : expiresAtMs;
   }
@@ -92,7 +92,7 @@ public final class Responses {
     return ShardArc.newBuilder().setShard(shard).setStart(arc.start()).setEnd(arc.end());
   }
 
-  /// Stored bytes are never changed, so they need no copy.
+  /// Wraps the bytes without a copy, which is safe because stored bytes never change.
   public static ByteString wrap(Bytes bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }

@@ -1,5 +1,5 @@
-/// The messages and errors of gRPC, and the commands, queries, outcomes and answers that they stand
-/// for, both ways: for the services that answer, and for requests that are passed on.
+/// Converts between gRPC messages and errors and the node's commands, queries, outcomes and
+/// results, for the services and for forwarded requests.
 @NullMarked
 package io.ringhold.server.wire;
 

@@ -165,7 +165,7 @@ public final class AccessCalls {
         node, MetaLeaderRouter.changed(node, epoch, now -> command.apply(AccessCommands.on(now))));
   }
 
-  /// The answer to a change of permissions.
+  /// Waits for the other nodes to learn of a change of permissions, and returns the response.
   static ChangeResponse announce(ServingNode node, ClusterState state) throws InterruptedException {
     return ChangeResponse.newBuilder()
         .setEpoch(state.epoch())
@@ -173,8 +173,8 @@ public final class AccessCalls {
         .build();
   }
 
-  /// Waits until the others go by the document, so that a new user is let in, and an old one is
-  /// not, wherever it comes next.
+  /// Waits until the other nodes have the document, so that a change of users applies on every
+  /// node. Returns the names of the nodes that have not confirmed it in time.
   static List<String> notTold(ServingNode node, ClusterState state) throws InterruptedException {
     // The change is made: the answer must reach the caller before its deadline.
     long nanos = Math.min(TELLING_MAX.toNanos(), CallRunner.deadline().remainingNanos() / 2);
@@ -199,7 +199,7 @@ public final class AccessCalls {
     return true;
   }
 
-  /// A node that hears of a newer epoch looks for the document at once.
+  /// Whether a member has reached an epoch. The call also makes it fetch a newer document at once.
   private static boolean knows(ServingNode node, Member member, long epoch, Deadline deadline) {
     Metadata headers = new Metadata();
     headers.put(EpochSyncInterceptor.EPOCH, Long.toString(epoch));

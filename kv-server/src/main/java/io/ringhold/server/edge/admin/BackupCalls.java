@@ -38,14 +38,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class BackupCalls {
   private static final String READER = "backup";
 
-  /// A digest that the caller does not pace takes at most a fifteenth of one processor.
+  /// The work between two pauses of a digest that the caller does not pace: 1/15 of a processor.
   private static final Duration WORK = Duration.ofMillis(5);
 
   private static final Duration PAUSE = Duration.ofMillis(70);
 
   private static final int DIGEST_BYTES_PER_CALL = 16 << 20;
 
-  /// By the ids of their checkpoints.
+  /// The digests in progress, by the ids of their checkpoints.
   private final Map<String, BackupDigest> digests = new ConcurrentHashMap<>();
 
   void open(

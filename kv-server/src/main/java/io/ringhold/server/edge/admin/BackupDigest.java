@@ -17,7 +17,7 @@ final class BackupDigest implements AutoCloseable {
   private final long atMs;
   private final StateDigest digest = new StateDigest();
 
-  /// Both are let go as soon as possible, because they keep memtables on the heap.
+  /// This snapshot and the cursor are released as early as possible: they keep memtables in memory.
   private @Nullable Snapshot unread;
 
   private @Nullable Cursor cursor;
@@ -44,7 +44,7 @@ final class BackupDigest implements AutoCloseable {
     }
   }
 
-  /// Returns how many bytes it has read: 0 at the end.
+  /// Hashes the next piece, and returns how many bytes it has read: 0 at the end.
   synchronized long readPiece() {
     long bytes = 0;
     while (cursor != null && bytes < PIECE_BYTES) {
@@ -61,7 +61,7 @@ final class BackupDigest implements AutoCloseable {
     return bytes;
   }
 
-  /// Empty unless all was read.
+  /// Returns the digest, or empty bytes if not all entries have been read.
   synchronized Bytes result() {
     return result;
   }

@@ -63,7 +63,7 @@ public final class ClusterChangeCalls {
     return change(node, request.getEpoch(), commands -> commands.endMaintenance(request.getNode()));
   }
 
-  /// Drained is what is proven: the node says that it holds nothing, and no group names its disk.
+  /// Removes a node, given proof that it is drained: it holds nothing, and no group lists its disk.
   static ChangeResponse remove(ServingNode node, NodeRequest request) throws InterruptedException {
     ClusterState state = ClusterStateMapper.confirmed(node);
     Member member = state.node(request.getNode()).orElse(null);
@@ -85,7 +85,7 @@ public final class ClusterChangeCalls {
         });
   }
 
-  /// Each answer takes a round of its group, so one after the other would outlast the caller.
+  /// Returns the shards whose group lists the disk. It asks in parallel, to meet the deadline.
   private static List<Integer> groupsThatName(ServingNode node, ClusterState state, Member member) {
     return IntStream.range(ClusterState.META, state.shards())
         .boxed()
@@ -226,7 +226,7 @@ public final class ClusterChangeCalls {
         node, request.getEpoch(), commands -> commands.limit(request.getAtOnce(), bytesPerSecond));
   }
 
-  /// Needs no change of the document; the preferred leader takes the shard back in time.
+  /// Transfers a leadership without changing the document, so the preferred leader takes it back.
   static TransferLeaderResponse transferLeader(ServingNode node, TransferLeaderRequest request)
       throws InterruptedException {
     ClusterState state = node.view().state();
@@ -277,7 +277,7 @@ public final class ClusterChangeCalls {
     return ChangeResponse.newBuilder().setEpoch(changed(node, epoch, command).epoch()).build();
   }
 
-  /// @throws io.ringhold.server.failure.Failure when it was refused or could not be had
+  /// @throws io.ringhold.server.failure.Failure if the command is refused or the meta group fails
   private static ClusterState changed(
       ServingNode node, long epoch, Function<AdminCommands, ClusterDecision> command)
       throws InterruptedException {

@@ -17,7 +17,7 @@ final class CountPacer {
   private final Time time;
   private final ReentrantLock fairLock = new ReentrantLock(true);
 
-  /// When the work so far will have been made up for by rest.
+  /// The time at which the pauses will have made up for the work so far.
   private long restedAtNanos;
 
   CountPacer(Time time) {

@@ -105,7 +105,7 @@ public final class HealthReports {
         .toList();
   }
 
-  /// As the leaders of the shards say.
+  /// Returns the sizes of the shards as their leaders report them.
   private static SizeSplitPolicy sizes(NodeStatusSurvey survey) {
     OptionalLong[] bytes = new OptionalLong[survey.state().shards()];
     Arrays.fill(bytes, OptionalLong.empty());
@@ -126,7 +126,7 @@ public final class HealthReports {
         .toList();
   }
 
-  /// What to do about clocks that are wrong.
+  /// Returns advice about the nodes whose clocks are wrong.
   static List<String> clocks(Collection<StatusResponse> nodes) {
     return nodes.stream()
         .filter(status -> status.getClockAheadMs() != 0)
@@ -157,7 +157,8 @@ public final class HealthReports {
         .toList();
   }
 
-  /// An older node reports none. It is judged by its indexes and by its leader's report alone.
+  /// Returns the lag that a replica reports. An older node reports none, and is judged by its
+  /// indexes and its leader's report.
   private static ReplicaLag ownLag(ReplicaStatus replica) {
     ReplicaStatus.Lag lag = replica.getLag();
     return replica.hasLag()
@@ -168,7 +169,7 @@ public final class HealthReports {
         : ReplicaLag.NONE;
   }
 
-  /// While a disk is replaced, two followers have the same name.
+  /// Returns each follower's lag by node name. During a disk replacement, two share a name.
   private static Map<String, ReplicaLag> followerLags(ReplicaStatus leader) {
     return leader.getPeersList().stream()
         .collect(

@@ -24,24 +24,24 @@ import org.jspecify.annotations.Nullable;
 /// Caches key and byte counts per keyspace and shard. When asked, it recounts only those that have
 /// changed, in the background and with a bounded share of a processor.
 final class KeyCountCache {
-  /// One keyspace in one shard. After a split it is another part.
+  /// One keyspace in one shard. A split changes the arc, and so makes a different part.
   record Part(int keyspaceId, int shard, Arc arc) {}
 
   interface Source {
     Part part();
 
-    /// Differs after a write.
+    /// Returns a number that changes with each write to the part.
     long version();
 
     /// Whether an equal version proves that nothing has changed.
     boolean isExact();
 
-    /// A few milliseconds of counting, from a user's key on. Empty if the keys cannot be read now.
+    /// Counts for a few milliseconds from a user key on. Returns empty if the keys cannot be read.
     Optional<Page> page(Bytes from, long nowMs) throws InterruptedException;
   }
 
-  /// @param expiresAtMs of the first of its keys to expire
-  /// @param next null after the last page
+  /// @param expiresAtMs the earliest expiry time among the page's keys
+  /// @param next the key at which the next page begins; null after the last page
   record Page(KeyspaceSize size, long expiresAtMs, @Nullable Bytes next) {
     Page then(Page other) {
       return new Page(size.plus(other.size), Math.min(expiresAtMs, other.expiresAtMs), other.next);

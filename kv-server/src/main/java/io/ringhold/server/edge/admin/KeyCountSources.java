@@ -74,7 +74,7 @@ final class KeyCountSources {
       return replica.stats().lag() == 0 && replica.arc().covers(part.arc());
     }
 
-    /// Past the log and without a copy of any value: a look at the console must not write.
+    /// Counts one page without the Raft log or copies of values: the console must cause no write.
     @Override
     public Optional<KeyCountCache.Page> page(Bytes from, long nowMs) {
       try {
@@ -115,7 +115,7 @@ final class KeyCountSources {
           .orElse(0);
     }
 
-    /// This replica may have missed a write.
+    /// Returns false, because this replica may have missed a write.
     @Override
     public boolean isExact() {
       return false;

@@ -59,7 +59,7 @@ public final class KeyspaceTotals {
     return new KeyCountCache.Part(count.getKeyspaceId(), arc.getShard(), Responses.arc(arc));
   }
 
-  /// Two nodes take themselves for the leader, so one of them is out of date.
+  /// Picks the more accurate count of two nodes that both claim to lead, and marks it an estimate.
   private static Amount either(Amount one, Amount other) {
     Amount better = one.getAccuracyValue() <= other.getAccuracyValue() ? one : other;
     return plus(better, Amount.newBuilder().setAccuracy(Accuracy.ESTIMATE).build());

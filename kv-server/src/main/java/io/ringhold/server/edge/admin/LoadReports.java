@@ -26,7 +26,7 @@ final class LoadReports {
     rates.border().ifPresent(status::setLoadBorder);
   }
 
-  /// @param health has the meta group, and then all shards
+  /// @param health the report to extend; it lists the meta group first, and then all shards
   static void add(ShardLoads loads, HealthResponse.Builder health) {
     for (int shard = 0; shard < loads.shards().size(); shard++) {
       RequestRates rates = loads.shards().get(shard).demand();
@@ -72,7 +72,7 @@ final class LoadReports {
         level == RaftHealth.Level.WHOLE);
   }
 
-  /// The smallest replica wavers least between compactions.
+  /// Merges the reports of a shard. It takes the smallest size, which compactions vary least.
   private static ShardLoads.Shard shard(List<ReplicaStatus> replicas) {
     return ShardLoads.Shard.of(
         replicas.stream()

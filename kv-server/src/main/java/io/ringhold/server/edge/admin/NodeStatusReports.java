@@ -53,7 +53,7 @@ final class NodeStatusReports {
         .addAllHeld(node.reconciler().held());
     addAvailable(node, status);
     node.raft().transfers().copies().forEach(copy -> status.addCopies(copy(node.name(), copy)));
-    // First, or a replica that opens in between would be in neither.
+    // Read these first, or a replica that opens in between would be in neither list.
     Map<Integer, String> quarantined = node.raft().locals().quarantined();
     return status.addAllReplicas(
         onePerShard(
@@ -66,14 +66,14 @@ final class NodeStatusReports {
     replica.bytes().ifPresent(one::setOwnBytes);
     one.setSlowedBecause(Objects.requireNonNullElse(replica.flowControl().slowedBecause(), ""));
     LoadReports.add(replica.stats().demand(), one);
-    // This waits for the entry that is being applied, which a check of the health must not.
+    // This waits for the entry that is being applied, which a health check must not do.
     if (asked.getTransactions()) {
       one.setTransactions(transactions(replica.stats().locks()));
     }
     return one.build();
   }
 
-  /// A quarantined replica is also among the reported ones while the node tries to open it again.
+  /// Merges both lists by shard: a quarantined replica is also reported while it is being reopened.
   static List<ReplicaStatus> onePerShard(
       List<ReplicaStatus> reported, Map<Integer, String> quarantined) {
     Map<Integer, ReplicaStatus> byShard = new LinkedHashMap<>();

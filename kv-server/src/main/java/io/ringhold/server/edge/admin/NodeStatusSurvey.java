@@ -42,7 +42,7 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
     return new NodeStatusSurvey(state, answers);
   }
 
-  /// The answers that came, by store id.
+  /// Asks all nodes, and returns the answers that arrive, by store id.
   static <A> Map<String, A> askAll(
       ServingNode node, ClusterState state, Function<AdminGrpc.AdminBlockingStub, A> question)
       throws InterruptedException {
@@ -57,7 +57,7 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
                     answers.put(
                         store, question.apply(node.peers().admin(store, Deadline.in(TIMEOUT))));
                   } catch (StatusRuntimeException _) {
-                    // Not in the survey, then.
+                    // The node is left out of the survey.
                   }
                 }))
             .toList();
@@ -67,14 +67,14 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
     return answers;
   }
 
-  /// What a disk says that it holds; null when it could not be asked, or does not know yet.
+  /// Returns the shards that a disk reports to hold; null if it is silent or does not know yet.
   @Nullable List<Integer> heldBy(String storeId) {
     StatusResponse answer = described().get(storeId);
     return answer == null ? null : answer.getHeldList();
   }
 
-  /// A node that starts or stops answers without a word of its disk, which would look full and
-  /// empty at once.
+  /// Returns the responses that describe a disk. A node that starts or stops leaves its disk out,
+  /// which would look both full and empty.
   private Map<String, StatusResponse> described() {
     return Maps.filterValues(
         byStore, answer -> answer.getReady() || answer.getDiskTotalBytes() > 0);
@@ -94,7 +94,7 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
             .toList());
   }
 
-  /// Returns what a copy of each shard takes, as its leader says.
+  /// Returns the size of one replica of each shard, as its leader reports it.
   Map<Integer, Long> shardBytes() {
     return leaders()
         .collect(

@@ -26,7 +26,7 @@ class RecentLogEvents {
   private static final int KEPT = 200;
   private static final int CHARACTERS_MAX = 500;
 
-  /// Held, because a logger that nobody holds may forget its handlers.
+  /// The loggers that are recorded. A logger that nobody references may lose its handlers.
   private final List<Logger> sources =
       Stream.of("boot.NodeBoot", "boot.RaftEvents", "available", "disk", "membership", "raft")
           .map(name -> Logger.getLogger("io.ringhold.server." + name))

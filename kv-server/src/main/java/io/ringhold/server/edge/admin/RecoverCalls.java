@@ -106,7 +106,7 @@ final class RecoverCalls {
     }
   }
 
-  /// Every node keeps the document, so the meta group never loses everything.
+  /// Rates what a shard may lose. The meta group never loses all, as every node keeps the document.
   private static Loss loss(RecoveryPlan.Source source) {
     if (source.copy() == null && source.shard() != ClusterState.META) {
       return Loss.EVERYTHING;

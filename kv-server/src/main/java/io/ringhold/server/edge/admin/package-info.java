@@ -1,4 +1,4 @@
-/// The admin service: what the cluster looks like, and the verbs that change it.
+/// The admin service: the state of the cluster, and the commands that change it.
 @NullMarked
 package io.ringhold.server.edge.admin;
 

@@ -31,14 +31,14 @@ public class ConnectionLimiter {
   private final Pool withoutLogin;
   private final Pool loggedIn;
 
-  /// Both ends: a client can use one port for several addresses of this node.
+  /// Identifies a connection by both ends, as a client can use one port for several addresses.
   private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
     static Ends of(Channel channel) {
       return new Ends(channel.localAddress(), channel.remoteAddress());
     }
   }
 
-  /// @param owner a user, or before the login a network address
+  /// @param owner the user of the connection, or its network address before the login
   private record Owned(Ends ends, String owner, PreLoginThrottle throttle) {}
 
   ConnectionLimiter(MeterRegistry registry) {
@@ -63,7 +63,7 @@ public class ConnectionLimiter {
     }
   }
 
-  /// A known caller makes a call.
+  /// Records that an authenticated user has made a call on this connection.
   public void used(Attributes call, String user) {
     used(
         new Ends(

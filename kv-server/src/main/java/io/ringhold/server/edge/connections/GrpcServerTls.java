@@ -54,7 +54,8 @@ public class GrpcServerTls implements ServerBuilderCustomizer<VertxServerBuilder
     return new Counted(tls, ours.acceptsPlaintext(), connections);
   }
 
-  /// gRPC's stable API shows a connection only after its handshake, and cannot close it.
+  /// Registers each new connection with the limiter. gRPC's stable API shows a connection only
+  /// after its handshake, and cannot close it.
   private record Counted(ProtocolNegotiator tls, boolean isOptional, ConnectionLimiter connections)
       implements ProtocolNegotiator {
     @Override

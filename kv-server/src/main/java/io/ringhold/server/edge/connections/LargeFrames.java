@@ -37,7 +37,7 @@ public final class LargeFrames extends ChannelInboundHandlerAdapter {
     this.grpc = grpc;
   }
 
-  /// Allows them from the first call of a method on. It must run after the login.
+  /// Returns an interceptor that allows large frames once `method` is called. Run it after login.
   public static ServerInterceptor after(MethodDescriptor<?, ?> method) {
     return new ServerInterceptor() {
       @Override

@@ -16,7 +16,7 @@ final class OptionalTls extends ByteToMessageDecoder {
   private final ProtocolNegotiator tls;
   private final GrpcHttp2ConnectionHandler grpc;
 
-  // One of them starts gRPC's negotiation, so they wait for the choice.
+  // The events that wait until TLS or plaintext is chosen, as one starts gRPC's negotiation.
   private final List<Object> events = new ArrayList<>();
 
   OptionalTls(ProtocolNegotiator tls, GrpcHttp2ConnectionHandler grpc) {

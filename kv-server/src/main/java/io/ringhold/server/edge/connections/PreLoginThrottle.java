@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class PreLoginThrottle extends ChannelDuplexHandler {
   static final int BYTES_PER_SECOND = 4 * 1024;
 
-  /// Time for the calls that were read to log in, or to get their errors.
+  /// The delay before closing, in which the calls already read can log in or get their errors.
   static final int CLOSE_AFTER_SECONDS = 2;
 
   private final Channel channel;
@@ -25,7 +25,7 @@ final class PreLoginThrottle extends ChannelDuplexHandler {
   private long unpaidBytes;
   private boolean isPaused;
 
-  /// @param bytesAtOnce what it may send in one burst before the login
+  /// @param bytesAtOnce how much the client may send in one burst before the login
   PreLoginThrottle(Channel channel, int bytesAtOnce) {
     this.bytesAtOnce = bytesAtOnce;
     this.channel = channel;

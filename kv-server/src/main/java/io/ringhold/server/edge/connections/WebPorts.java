@@ -68,7 +68,7 @@ class WebPorts {
   private void reload(TlsConfiguration tls) {
     acceptor.submit(() -> accept(false)).awaitUninterruptibly();
     try {
-      // Those that are accepted already still get the old certificate.
+      // Connections that are accepted already still get the old certificate.
       vertx.getEventLoopGroup().forEach(loop -> loop.submit(() -> {}).awaitUninterruptibly());
       if (tls.reload()) {
         updates.fire(new CertificateUpdatedEvent(TLS, tls));

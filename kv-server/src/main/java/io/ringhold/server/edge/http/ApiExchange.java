@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Drives one HTTP request: reads the body on the event loop, runs the endpoint and replies.
 final class ApiExchange {
-  /// Room for the largest batch in Base64.
+  /// The limit on a request body. It has room for the largest batch in Base64.
   private static final int BODY_BYTES_MAX = 5 << 20;
 
-  /// Many clients read the refusal only after they have sent their whole body.
+  /// How much of a refused body is read: many clients read the response only after sending it all.
   private static final int DISCARDED_BYTES_MAX = 16 << 20;
 
   private final HttpServerRequest http;

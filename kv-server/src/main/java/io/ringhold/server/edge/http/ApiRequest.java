@@ -84,7 +84,7 @@ final class ApiRequest {
     return body;
   }
 
-  /// The body, as it shall be stored.
+  /// Returns the body as the value to store. A JSON body is validated and converted to UTF-8.
   Bytes value() {
     Bytes value = body;
     if (header("Content-Type").startsWith(ApiResponse.JSON)) {
@@ -99,7 +99,7 @@ final class ApiRequest {
     return JsonText.parse(JsonBody.inUtf8(body));
   }
 
-  /// The rest of the path, after a beginning such as `kv/`.
+  /// Returns the rest of the path after the endpoint's prefix, such as `kv/`.
   Bytes name() {
     String path = requireNonNull(http.path());
     return decode(path.substring(path.indexOf('/', HttpApi.ROOT.length()) + 1).replace("+", "%2B"));
@@ -147,7 +147,7 @@ final class ApiRequest {
     return String.join(", ", http.headers().getAll(name));
   }
 
-  /// 0 if it is not given.
+  /// Returns a duration parameter in milliseconds, or 0 if it is not given.
   long millis(String parameter) {
     if (!isGiven(parameter)) {
       return 0;
@@ -178,7 +178,7 @@ final class ApiRequest {
     }
   }
 
-  /// Null when it names none.
+  /// Returns the read level that the request names, or null if it names none.
   @Nullable ReadLevel level() {
     String text = text("level");
     if (!text.isEmpty() && !LEVEL.matcher(text).matches()) {
@@ -229,8 +229,8 @@ final class ApiRequest {
         "a write takes either If-None-Match: * or If-Match with one version in double quotes");
   }
 
-  /// The whole request and its user go into the identity. So a key that is used again by mistake
-  /// never swallows another write.
+  /// Derives the request's identity from its `Idempotency-Key`, if it has one. The hash covers the
+  /// whole request and its user, so a key that is reused by mistake never suppresses another write.
   @Nullable RequestIdentity identity(long nowMs) {
     String key = header("Idempotency-Key");
     if (key.isEmpty()) {
@@ -247,7 +247,7 @@ final class ApiRequest {
     return new RequestIdentity(Bytes.wrap(Arrays.copyOf(hash, 16)), 1, 1, issuedAtMs, isTimed);
   }
 
-  /// For headers that promise a safety which this endpoint does not give.
+  /// Refuses the request if it has one of these headers, whose guarantee this endpoint cannot give.
   void refuse(String advice, String... headers) {
     for (String header : headers) {
       if (has(header)) {

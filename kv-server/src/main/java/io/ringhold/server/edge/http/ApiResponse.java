@@ -15,7 +15,7 @@ record ApiResponse(int status, Map<String, String> headers, Bytes body, @Nullabl
   static final String JSON = "application/json";
 
   interface Parts {
-    /// Null after the last part.
+    /// Returns the next part of the body, or null after the last part.
     @Nullable Bytes next() throws InterruptedException;
 
     /// Called when the stream has ended, also by a failure or because the client has gone.

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 record AvailableKeyEndpoints(NodeHolder nodes) {
   private static final String CONTEXT = "Ringhold-Context";
 
-  /// Whether a request is meant for this class. One that asks for what only STRONG keyspaces have
-  /// is not: the calls of [KeyEndpoints] refuse it and say why.
+  /// Whether this class serves the request. It does not serve one that uses a feature of STRONG
+  /// keyspaces: [KeyEndpoints] refuses that and says why.
   boolean takes(ApiRequest request) throws InterruptedException {
     if (Stream.of("ttl", "fence", "attach", "level", "pointer").anyMatch(request::isGiven)
         || Stream.of("If-Match", "If-None-Match", "Idempotency-Key").anyMatch(request::has)) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class EntryJson {
   private EntryJson() {}
 
-  /// JSON's null for a key that does not exist.
+  /// Renders the result of a read as JSON, which is `null` for a key that does not exist.
   static Object of(UserEntry.Found found) {
     return found.entry() instanceof UserEntry entry ? of(entry, false) : JsonText.of(null);
   }
@@ -50,7 +50,7 @@ final class EntryJson {
         .ifPresentOrElse(whole -> json.put(name, whole), () -> put(json, name, value));
   }
 
-  /// Empty unless the value is a JSON object or array.
+  /// Returns the value as JSON if it is an object or an array, and otherwise empty.
   static Optional<JsonText> document(Bytes value) {
     return value.length() > 0 && (value.at(0) == '{' || value.at(0) == '[')
         ? JsonText.tryParse(value)

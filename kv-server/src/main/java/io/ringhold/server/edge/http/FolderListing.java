@@ -21,10 +21,10 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
 
   sealed interface Child {}
 
-  /// @param bytes of the key and its values
+  /// @param bytes the size of the key and its values
   record Key(Bytes key, long bytes, long expiresAtMs, boolean leased) implements Child {}
 
-  /// @param complete whether the size is that of all its keys
+  /// @param complete whether the size covers all keys of the folder
   record Folder(Bytes prefix, KeyspaceSize size, boolean complete) implements Child {}
 
   interface Pages {
@@ -58,7 +58,7 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
     }
   }
 
-  /// False if the page is full.
+  /// Adds an entry to the listing, as a key or to its folder. Returns false if the page is full.
   private static boolean add(List<Child> children, Bytes prefix, UserEntry entry) {
     KeyspaceSize size = size(entry);
     if (!children.isEmpty()

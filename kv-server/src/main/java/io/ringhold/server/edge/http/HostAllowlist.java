@@ -9,17 +9,17 @@ import java.util.regex.Pattern;
 /// Checks the `Host` header of HTTP requests against DNS rebinding. Another site can point its own
 /// name at 127.0.0.1, and then only that header tells its pages from ours.
 ///
-/// @param listensOn the node's interface
-/// @param listed by the administrator
+/// @param listensOn the address that the node listens on
+/// @param listed the host names that the administrator has allowed
 record HostAllowlist(String listensOn, List<String> listed, boolean isInPod) {
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127(\\.\\d+){3}|\\[?(::|(0:){7})1]?");
   private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|\\[[\\p{XDigit}:.]+]");
 
-  /// What a sidecar passes on. No site can have such a name.
+  /// Matches the Kubernetes Service names that a sidecar passes on. No website has such a name.
   private static final Pattern SERVICE = Pattern.compile("[^.]+|.+\\.svc(\\.cluster\\.local)?");
 
-  /// @param host the header
+  /// @param host the value of the `Host` header
   /// @param arrivedAt the address of this node that the connection was made to
   void require(String host, String arrivedAt, boolean isEncrypted) {
     String name = host.replaceFirst(":\\d+$", "").toLowerCase(ROOT);

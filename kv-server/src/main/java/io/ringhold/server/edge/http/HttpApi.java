@@ -33,7 +33,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 class HttpApi {
   static final String ROOT = "/api/v1/";
 
-  /// Before Quarkus' limit on bodies, which refuses without saying why.
+  /// The order of the routes: before Quarkus' limit on bodies, which refuses without saying why.
   private static final int ORDER = -10;
 
   /// Quarkus checks no URL ([MalformedRequests]), so only plain paths may reach its files.
@@ -46,7 +46,7 @@ class HttpApi {
   private final HostAllowlist names;
   private final Timing timing;
 
-  /// By path, then by method. A star stands for the rest of the path.
+  /// The endpoints by path, then by method. A star stands for the rest of the path.
   private final Map<String, Map<String, Endpoint>> endpoints = new HashMap<>();
 
   HttpApi(
@@ -80,7 +80,7 @@ class HttpApi {
         "DELETE kv/range?keyspace&prefix&from&to&all&cursor",
         KvGrpc.getDeleteRangeMethod(),
         many::deleteRange);
-    // Not below kv/, where they would hide the keys with these names.
+    // These paths are not below kv/, where they would hide the keys with these names.
     add("POST txn?keyspace", KvGrpc.getTxnMethod(), new TxnEndpoint(nodes));
     add(
         "GET count?keyspace&level&prefix&from&to&cursor&snapshot",
@@ -153,7 +153,7 @@ class HttpApi {
     router.route().last().handler(context -> context.fail(404));
   }
 
-  /// Quarkus would answer with a page, or with nothing.
+  /// Answers a routing error (4xx) with a problem document. Quarkus would send a page, or nothing.
   private static void explain(RoutingContext context) {
     int status = context.statusCode();
     if (status / 100 != 4 || context.response().headWritten()) {
@@ -173,7 +173,7 @@ class HttpApi {
     management.router().route().order(ORDER).handler(HttpApi::requireReading);
   }
 
-  /// A client that sends requests and reads no replies would fill the memory with them.
+  /// Stops a client that sends requests without reading the replies, which would fill the memory.
   private static void requireReading(RoutingContext context) {
     if (context.response().writeQueueFull()) {
       ApiExchange.abort(context.request());

@@ -47,7 +47,7 @@ record JsonFields(Map<String, JsonText> members) {
     return get(name, JsonText.Kind.STRING).map(string -> unicode(string, name)).orElse("");
   }
 
-  /// JSON can escape half of a surrogate pair, which UTF-8 would turn into a question mark.
+  /// Returns a JSON string's text. It refuses half of a surrogate pair, which UTF-8 cannot encode.
   static String unicode(JsonText string, String name) {
     String text = string.string();
     if (!UTF_8.newEncoder().canEncode(text)) {
@@ -60,7 +60,7 @@ record JsonFields(Map<String, JsonText> members) {
     return get(name, JsonText.Kind.BOOLEAN).map(JsonText::toString).orElse("").equals("true");
   }
 
-  /// 0 if it is missing.
+  /// Returns the value of a field that must be a positive integer, or 0 if the field is missing.
   long positive(String name) {
     JsonText number = members.get(name);
     if (number != null && !number.toString().matches("[1-9]\\d{0,17}")) {

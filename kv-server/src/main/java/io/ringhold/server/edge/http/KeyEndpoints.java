@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /// HTTP endpoints that read and write one key. AVAILABLE keys go to [AvailableKeyEndpoints].
 record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
-  /// A larger value is parsed on a thread of its own, so that it holds up no event loop.
+  /// The size above which a value is parsed on its own thread, so that it holds up no event loop.
   private static final int SMALL_VALUE_BYTES = 16 * 1024;
 
   CompletableFuture<ApiResponse> get(ApiRequest request) {
@@ -81,7 +81,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
             .with("Ringhold-Ttl-Ms", nodes.requests().ttlMsUntil(entry.expiresAtMs()));
   }
 
-  /// Fails when the key does not exist.
+  /// Reads the request's key, and fails if the key does not exist.
   private UserEntry.Found read(ApiRequest request) {
     request.caller().call().memory().shrinksTo(0);
     var found =
@@ -160,8 +160,8 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
         : merge(request);
   }
 
-  /// Writes only if the key still has the version that was patched. Otherwise it patches the newer
-  /// one.
+  /// Applies a merge patch with compare-and-set. If the key has changed meanwhile, it patches the
+  /// newer value.
   private ApiResponse merge(ApiRequest request) throws InterruptedException {
     request.refuse(
         "With If-Match a patch is applied at most once", "Idempotency-Key", "If-None-Match");
@@ -194,8 +194,8 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     }
   }
 
-  /// As a merge patch, a JSON Patch (RFC 6902) would replace the value with its list of operations.
-  /// The type alone does not tell: curl sends both as a form, or as plain JSON.
+  /// Returns the body as a merge patch. It refuses a JSON Patch (RFC 6902), whose list would
+  /// replace the value. The content type does not tell: curl sends both as a form or as JSON.
   private static JsonText mergePatch(ApiRequest request) {
     JsonText patch = request.json();
     if (request.header("Content-Type").toLowerCase(Locale.ROOT).contains("json-patch")

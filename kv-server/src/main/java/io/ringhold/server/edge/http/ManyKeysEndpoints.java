@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// HTTP endpoints that read or delete a list of keys, and count or delete a range.
 record ManyKeysEndpoints(NodeHolder nodes) {
-  /// As long as one call of a statement.
+  /// How long one request counts or deletes a range: as long as one call of an SQL statement.
   private static final Duration WALK = Duration.ofSeconds(2);
 
   ApiResponse get(ApiRequest request) {
@@ -93,7 +93,7 @@ record ManyKeysEndpoints(NodeHolder nodes) {
                 request.caller(), range.keyspace(), from.resume(), range.end(), all));
   }
 
-  /// A variable that a script has not set must not stand for the default keyspace.
+  /// Refuses an empty `keyspace`: an unset variable in a script must not mean the default keyspace.
   private static void refuseEmptyKeyspace(ApiRequest request) {
     if (request.isGiven("keyspace") && request.keyspace().isEmpty()) {
       throw HttpErrors.invalid("keyspace is empty; nothing was deleted. Name one, or leave it out");

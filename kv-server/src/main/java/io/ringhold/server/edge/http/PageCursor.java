@@ -6,15 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The pagination token of an HTTP range request: the key to resume at, and the snapshot.
 ///
-/// @param snapshot null for none, and empty for one that is still to be taken
+/// @param snapshot null if the request uses none, and empty if it is still to be taken
 record PageCursor(Bytes resume, @Nullable String snapshot) {
-  /// @param snapshot as a page has it: empty for none
+  /// @param snapshot the snapshot of the previous page; empty if it has none
   static PageCursor after(Bytes resume, String snapshot) {
     return new PageCursor(resume, snapshot.isEmpty() ? null : snapshot);
   }
 
-  /// @param text empty for the first page
-  /// @param inSnapshot the same for all pages, or they would show different states unnoticed
+  /// @param text the cursor that the client has sent; empty for the first page
+  /// @param inSnapshot must be the same for all pages, or they would silently mix states
   static PageCursor of(String text, boolean inSnapshot) {
     if (text.isEmpty()) {
       return new PageCursor(Bytes.EMPTY, inSnapshot ? "" : null);

@@ -51,7 +51,7 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
       return scan.hasNext() ? lines(scan.next().orThrow(), keysOnly) : null;
     }
 
-    /// A stream has no cursor, so nobody can read on after its limit or a failure.
+    /// Ends the scan's snapshot: a stream has no cursor, so nobody can continue it.
     @Override
     public void close() {
       scan.endSnapshot();

@@ -10,10 +10,10 @@ import java.util.function.Function;
 final class RangeSteps {
   private RangeSteps() {}
 
-  /// A refusal after the first step only ends the walk: it would say that nothing was changed. If
-  /// it lasts, the next request meets it.
+  /// Runs steps while `goesOn` is true. A refusal after the first step only ends the loop, because
+  /// it would claim that nothing was changed. If its cause lasts, the next request reports it.
   ///
-  /// @param from takes the step that begins there
+  /// @param from runs the step that begins at a cursor
   static RangeProgress walk(
       PageCursor start, Function<PageCursor, Result<RangeProgress>> from, BooleanSupplier goesOn) {
     RangeProgress all = from.apply(start).orThrow();

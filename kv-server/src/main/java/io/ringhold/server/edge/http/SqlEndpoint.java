@@ -37,7 +37,7 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     return ApiResponse.page(json, result.cursor());
   }
 
-  /// Returns an empty text for a body that has no statement.
+  /// Returns the SQL statement in a request body, or an empty text if it has none.
   static String statementIn(Bytes body) {
     try {
       return JsonText.membersOf(body).get("statement") instanceof JsonText statement

@@ -12,20 +12,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// without effect on a node that keeps up. It falls below its first value only on a node that is so
 /// slow that clients give up their requests (ADR 27).
 public final class AdaptiveConcurrencyLimiter {
-  /// Set for the calls that an overloaded node refuses.
+  /// The limiter of the current call. It is set only for calls that an overloaded node refuses.
   public static final Context.Key<AdaptiveConcurrencyLimiter> OF_CALL =
       Context.key("ringhold-inflow");
 
-  /// Well below the time after which clients give up an attempt, and above a pause of the
-  /// collector.
+  /// The queueing delay that counts as overload. It is well below the timeout of a client's
+  /// attempt, and above a GC pause.
   static final Duration WAIT_MAX = Duration.ofMillis(200);
 
-  /// A client with 256 calls under way is not refused as long as all clients wait for their
-  /// answers. It takes some more than that, because a call leaves only after its answer, when the
-  /// next may be here.
+  /// The usual minimum of the limit. It admits a client with 256 calls in flight as long as all
+  /// clients wait for their answers. It is somewhat higher, because a call leaves only after its
+  /// answer, when the next may have arrived.
   public static final int LIMIT_MIN = 320;
 
-  /// Even a new process on a shared core answers this many requests before their clients give up.
+  /// The minimum while clients time out. Even a new process on a shared core answers this many.
   static final int LIMIT_MIN_WHILE_ABANDONED = 32;
 
   private static final int LIMIT_MAX = 1 << 16;
@@ -37,7 +37,7 @@ public final class AdaptiveConcurrencyLimiter {
   private volatile int limit = LIMIT_MIN;
   private boolean waitedBefore;
 
-  /// @return whether the request may go on; then [#leave] must follow
+  /// @return whether the request is admitted; if so, the caller must call [#leave] later
   public boolean enter() {
     if (underWay.incrementAndGet() <= limit) {
       return true;
@@ -55,8 +55,8 @@ public final class AdaptiveConcurrencyLimiter {
     sawAbandoned.set(true);
   }
 
-  /// For one thread, about ten times a second. One long wait is a pause or a burst; two in a row
-  /// are a queue.
+  /// Adjusts the limit to a measured delay. One thread calls it about ten times a second. One long
+  /// wait is a pause or a burst; two in a row are a queue.
   public void measured(Duration wait) {
     boolean waits = wait.compareTo(WAIT_MAX) > 0;
     int lowest =

@@ -71,7 +71,7 @@ public class CallLimits
         .maxConnectionIdle(CONNECTION_IDLE_MINUTES_MAX, TimeUnit.MINUTES);
   }
 
-  /// Inside of the others, so that `OperationMetrics` counts what is refused here.
+  /// Runs this interceptor inside the others, so that `OperationMetrics` counts what it refuses.
   @Override
   public int getPriority() {
     return -1;
@@ -82,7 +82,7 @@ public class CallLimits
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     CallMemory memory = CallMemory.current();
     memory.arrived(call);
-    // Nodes must hear each other also when clients have taken everything.
+    // Calls between nodes must pass even when clients have used up the budget.
     if (budget.taken() > budget.limit()
         && KvGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       budget.endForgottenCalls();
@@ -107,7 +107,7 @@ public class CallLimits
     };
   }
 
-  /// For a call that does not come through gRPC.
+  /// Returns the memory account for a call that does not come through gRPC.
   public CallMemory newMemory() {
     if (budget.taken() > budget.limit()) {
       budget.endForgottenCalls();

@@ -22,24 +22,24 @@ import org.jspecify.annotations.Nullable;
 /// Accounts for one call's share of the node's [MemoryBudget], from its first byte until its
 /// handler has ended and its client has the whole response or is gone.
 public final class CallMemory extends ServerStreamTracer implements ResponseMemory {
-  /// Taken for every call: its stream, contexts and thread, and small messages.
+  /// The bytes charged to every call, for its stream, contexts, thread and small messages.
   static final long CALL_BYTES = 8 * 1024;
 
-  /// More than the largest batch takes on the wire.
+  /// The size limit of a request, which is more than the largest batch takes on the wire.
   static final int REQUEST_BYTES_MAX = 8 * 1024 * 1024;
 
-  /// A request that is carried out is there as it came, as a command and as a log entry.
+  /// How often a running request is in memory: as it arrived, as a command and as a log entry.
   private static final int COPIES = 3;
 
-  /// Each piece of a request keeps the buffer that it came in.
+  /// The overhead charged for each piece of a request, which keeps the buffer that it arrived in.
   private static final int PIECE_BYTES = 256;
 
-  /// Room comes back within milliseconds, or there is too much to do.
+  /// How long a call waits for memory. Without overload, some is freed within milliseconds.
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   private static final Context.Key<CallMemory> CURRENT = Context.key("ringhold-call-memory");
 
-  /// There was no room for what was read.
+  /// Thrown if the budget has no room for the data that was read.
   private static final class NoRoom extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -55,7 +55,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
   private final List<CallMemory> parts = new ArrayList<>();
   private volatile boolean isClosed;
 
-  /// The connection, and whoever works on the call.
+  /// The reference count: one for the connection, and one for each handler that works on the call.
   private int users = 1;
 
   private long received;
@@ -77,7 +77,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     budget.join(this);
   }
 
-  /// Of the call that the current thread works for.
+  /// Returns the memory account of the call that the current thread works for.
   public static CallMemory current() {
     return Objects.requireNonNull(CURRENT.get(), "no call of a server with CallLimits");
   }
@@ -88,7 +88,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return context;
   }
 
-  /// Before any of the request is read.
+  /// Attaches the gRPC call, before any of its request is read.
   synchronized void arrived(ServerCall<?, ?> call) {
     this.call = call;
   }
@@ -139,7 +139,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return refused;
   }
 
-  /// Takes what the call has and was not taken yet.
+  /// Takes the bytes that the call still lacks from the budget, and returns whether they fitted.
   private boolean fits(boolean inAnyCase) {
     long missing = request + answer - taken;
     if (missing <= 0 || users == 0) {
@@ -161,7 +161,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return answer > 0 ? budget.forAnswers() : budget.forRequests();
   }
 
-  /// Somebody works on the call, until [#ends]. Its client may have gone before.
+  /// Notes that a handler works on the call until [#ends], even if the client leaves earlier.
   public synchronized void begins() {
     users++;
     arriving = 0;
@@ -185,8 +185,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
   }
 
-  /// Carries out one of several requests that came in this call. Within it, [#current] is a memory
-  /// of its own: until [#taken], or until the call is over.
+  /// Runs one of several requests of this call. Within it, [#current] is a separate account, which
+  /// lasts until [#taken] or the end of the call.
   public void part(Runnable request) {
     CallMemory part = new CallMemory(budget);
     synchronized (this) {
@@ -199,12 +199,12 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     Context.current().withValue(CURRENT, part).run(request);
   }
 
-  /// A stream may stay open long after its parts have given their memory back.
+  /// Drops the parts that have released their memory, because a stream may stay open for long.
   public synchronized void forgetTakenParts() {
     parts.removeIf(part -> part.isClosed);
   }
 
-  /// The client has the answer of this part.
+  /// Notes that the client has received the response of this part, which releases its memory.
   public void taken() {
     streamClosed(Status.OK);
   }
@@ -229,7 +229,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
   }
 
-  /// The call cannot go on before its client has taken what was sent.
+  /// Notes that the call cannot continue until its client has read what was sent.
   public synchronized void clientsTurn() {
     if (!isTheClientsTurn) {
       isTheClientsTurn = true;
@@ -248,7 +248,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
         : Duration.ZERO;
   }
 
-  /// Gives up what the client has not taken. It sees a broken stream.
+  /// Discards what the client has not read. The client sees a broken stream.
   void end() {
     Context.CancellableContext context;
     synchronized (this) {
@@ -263,9 +263,9 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
   }
 
-  /// Takes room for so many bytes of a request that gRPC does not read, and for their copies.
+  /// Reserves memory for bytes of a request that gRPC does not read, and for their copies.
   ///
-  /// @throws Failure when there is none
+  /// @throws Failure if the budget has no room
   public void reserve(long bytes) {
     synchronized (this) {
       request += 2 * COPIES * bytes;
@@ -328,8 +328,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return true;
   }
 
-  /// Waits until there is room for an answer that is there already. Long enough for clients that do
-  /// not read to lose theirs: what has been sent before would have to be sent again.
+  /// Charges a response that is in memory already. It waits long enough for stalled clients to lose
+  /// their memory, because after a failure the parts sent before would have to be sent again.
   public void holds(long bytes) throws InterruptedException {
     shrinksTo(0);
     try {
@@ -376,7 +376,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
       giveBack();
       wanted -= taken;
     }
-    // Else the largest would never fit.
+    // Without the cap, the largest responses would never fit.
     take(Math.min(wanted, budget.forAnswers() / 2), deadline);
     synchronized (this) {
       hasWaited = true;

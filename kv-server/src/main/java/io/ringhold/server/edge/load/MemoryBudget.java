@@ -30,17 +30,16 @@ final class MemoryBudget {
   private final AtomicLong taken = new AtomicLong();
   private final Set<CallMemory> calls = ConcurrentHashMap.newKeySet();
 
-  /// Watches never end by themselves, so they may take only a part of the memory.
+  /// The open watches. They never end by themselves, so they may take only a part of the memory.
   private final Map<CallMemory, Identity> watches = new ConcurrentHashMap<>();
 
-  /// Whoever has to wait does so in the order of arrival, so that much room is found as well as
-  /// little.
+  /// Serves waiting calls in the order of arrival, so that small ones do not starve large ones.
   private final ReentrantLock fairLock = new ReentrantLock(true);
 
   private volatile @Nullable Thread next;
 
-  /// @param stallTimeout a client that takes nothing for so long loses its answer when others need
-  ///   the room
+  /// @param stallTimeout how long a client may read nothing before it loses its response, if others
+  ///     need the memory
   MemoryBudget(long limit, Duration stallTimeout) {
     this.limit = limit;
     this.stallTimeout = stallTimeout;
@@ -86,14 +85,14 @@ final class MemoryBudget {
     watches.put(call, caller);
   }
 
-  /// Takes what is needed in any case.
+  /// Takes bytes from the budget, even if that exceeds the limit.
   void take(long bytes) {
     taken.addAndGet(bytes);
   }
 
-  /// Takes more for a call if there is room.
+  /// Takes bytes from the budget if there is room, and returns whether it did.
   ///
-  /// @param ceiling what all calls may have then, one of those below
+  /// @param ceiling the most that all calls together may have afterwards
   boolean tryTake(long bytes, long ceiling) {
     if (taken.addAndGet(bytes) <= ceiling) {
       return true;
@@ -115,9 +114,9 @@ final class MemoryBudget {
     LockSupport.unpark(next);
   }
 
-  /// Takes more for a large answer as soon as there is room.
+  /// Takes bytes for a large response as soon as there is room.
   ///
-  /// @return whether there was, before the deadline
+  /// @return whether there was room before the deadline
   boolean await(long bytes, Deadline deadline) throws InterruptedException {
     if (!fairLock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
       return false;

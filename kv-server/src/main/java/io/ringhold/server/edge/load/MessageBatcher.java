@@ -25,16 +25,16 @@ public final class MessageBatcher {
   /// overload a node that answers in time.
   static final int BATCH_REQUESTS_ENOUGH = 128;
 
-  /// A batch whose first message has only writes may wait twice as long.
+  /// The longest delay of a batch. One whose first message has only writes may wait twice as long.
   static final Duration DELAY_MAX = Duration.ofMillis(50);
 
   /// A message whose deadline is nearer than this is not held.
   private static final Duration URGENT_WITHIN = Duration.ofMillis(400);
 
-  /// Even an idle node can take this long to wake its threads.
+  /// The queueing delay that counts as none: even an idle node takes this long to wake a thread.
   private static final long IDLE_WAIT_NANOS = 500_000;
 
-  /// Longer waits count as this one, so that a single pause does not look like load.
+  /// The cap on a measured wait, so that a single pause does not look like load.
   private static final long WAIT_NANOS_MAX = 10_000_000;
 
   private static final int SMOOTHING = 16;
@@ -63,7 +63,7 @@ public final class MessageBatcher {
       return readBatch;
     }
 
-    /// Must be called once for each request.
+    /// Notes that a request of the batch was answered. It must be called once for each request.
     public void answered() {
       unanswered.decrementAndGet();
       unansweredInAll.decrementAndGet();
@@ -76,7 +76,7 @@ public final class MessageBatcher {
       unansweredInAll.addAndGet(requests);
     }
 
-    /// In a burst, the requests for one log entry or for one other node stay together.
+    /// Begins all messages in one [BatchingScope], so that requests for one shard stay together.
     private void begin() {
       BatchingScope.of(() -> messages.forEach(message -> message.accept(this)));
       messages.clear();

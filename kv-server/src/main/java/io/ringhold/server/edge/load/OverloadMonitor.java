@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuilder> {
   private static final long PERIOD_MS = 100;
 
-  /// Not the map, by which a client finds another node; not leases, whose holders would lose their
-  /// locks; and not watches and turns, which wait.
+  /// The methods that an overloaded node refuses. Exempt are the map, by which a client finds
+  /// another node; leases, whose holders would lose their locks; and watches and turns, which wait.
   private static final Set<String> LIMITED =
       Stream.<MethodDescriptor<?, ?>>of(
               KvGrpc.getPutMethod(),
@@ -108,7 +108,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
             task -> loop.runOnContext(_ -> Thread.startVirtualThread(task)), System::nanoTime));
   }
 
-  /// The slowest event loop counts, because its clients cannot choose another.
+  /// Measures the delay of the slowest event loop, because its clients cannot choose another.
   private void measure() {
     Duration wait =
         probes.stream()
@@ -129,7 +129,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
     return batcher;
   }
 
-  /// The context of a call of this method.
+  /// Returns the context with the limiter added, if the method is subject to admission control.
   public Context limited(String method, Context context) {
     return LIMITED.contains(method)
         ? context.withValue(AdaptiveConcurrencyLimiter.OF_CALL, limiter)

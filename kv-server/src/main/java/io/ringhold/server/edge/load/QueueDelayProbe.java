@@ -17,7 +17,7 @@ final class QueueDelayProbe {
     this.nanos = nanos;
   }
 
-  /// How long the last probe took, or has taken so far. Sends the next one if it has arrived.
+  /// Returns how long the last probe took, or has taken so far. Sends the next once it has arrived.
   synchronized Duration next() {
     if (isUnderWay) {
       return Duration.ofNanos(Math.max(tookNanos, nanos.getAsLong() - sentAtNanos));

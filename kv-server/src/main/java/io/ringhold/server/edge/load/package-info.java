@@ -1,4 +1,4 @@
-/// How much the calls of clients may take of a node: memory, and places among those under way.
+/// Limits what the calls of clients may use on a node: memory, and the number of calls in flight.
 @NullMarked
 package io.ringhold.server.edge.load;
 

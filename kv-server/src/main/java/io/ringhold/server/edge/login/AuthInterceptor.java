@@ -57,7 +57,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
   private static final Context.Key<Identity> CALLER = Context.key("ringhold-caller");
   private static final Context.Key<Runnable> RECHECK = Context.key("ringhold-login-recheck");
 
-  /// Calls that are open to everybody and not answered yet. Each takes memory that others need.
+  /// The limit on concurrent calls of methods that need no login. Each takes memory from others.
   private static final int UNKNOWN_CALLERS_MAX = 1_000;
 
   private final AtomicInteger unknownCallers = new AtomicInteger();
@@ -83,7 +83,6 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
     this.connections = connections;
   }
 
-  /// Who makes the current call.
   public static Identity caller() {
     return Objects.requireNonNullElse(CALLER.get(), Identity.ANONYMOUS);
   }
@@ -109,7 +108,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
     }
   }
 
-  /// Before all others: they do something for the caller.
+  /// Runs this interceptor before all others, because they do work on behalf of the caller.
   @Override
   public int getPriority() {
     return 1;
@@ -150,7 +149,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
           connections.used(call.getAttributes(), again.name());
         };
     Context context = Context.current().withValues(CALLER, caller, RECHECK, recheck);
-    // What a node passes on was noted where it came from.
+    // A forwarded call was already audited on the node that received it.
     return required == MethodPermission.ADMIN && !caller.equals(Identity.NODE)
         ? audited(caller, context, call, headers, next)
         : Contexts.interceptCall(context, call, headers, next);
@@ -247,7 +246,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
     };
   }
 
-  /// A GiB has thousands. The call that ends an upload stands for them.
+  /// Whether a request is one of an upload's many pieces. The call that ends it is audited instead.
   private static boolean isPiece(Message request) {
     return request instanceof UploadShardRequest upload && !upload.getFile().isEmpty();
   }
@@ -263,7 +262,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
             });
   }
 
-  /// What a caller says of itself goes before its certificate.
+  /// Authenticates a call. An `Authorization` header takes precedence over the certificate.
   private Identity identity(ServerCall<?, ?> call, Metadata headers) {
     String authorization = headers.get(AUTHORIZATION);
     if (authorization != null) {
@@ -286,7 +285,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
         : byPassword(authorization);
   }
 
-  /// A scheme ignores case (RFC 9110, 11.1).
+  /// Whether the header uses this authentication scheme, ignoring case (RFC 9110, 11.1).
   private static boolean hasScheme(String authorization, String scheme) {
     return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
   }
@@ -320,7 +319,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
         }
       }
     } catch (IllegalArgumentException _) {
-      // said below
+      // The exception below reports it.
     }
     throw Errors.unauthenticated(
         "the header 'authorization' must be 'Basic ' and the Base64 form of USER:PASSWORD, or 'Bearer ' and a token");

@@ -14,7 +14,7 @@ public enum MethodPermission {
 
   private static final String ADMIN_SERVICE = AdminGrpc.SERVICE_NAME + "/";
 
-  /// Whatever is missing here is for nodes alone.
+  /// The permission of each method. Only nodes may call a method that is not listed.
   private static final Map<String, MethodPermission> METHODS =
       Map.ofEntries(
           Map.entry(KvGrpc.SERVICE_NAME + "/Put", USER),

@@ -1,4 +1,4 @@
-/// Who makes a call, and whether that caller may make it at all.
+/// Authenticates the caller of each call, and checks that it may use the method.
 @NullMarked
 package io.ringhold.server.edge.login;
 
