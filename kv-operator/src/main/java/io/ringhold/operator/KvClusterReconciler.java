@@ -62,12 +62,12 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private static final Logger LOG = System.getLogger(KvClusterReconciler.class.getName());
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  /// The operator copies an authority to applications once a minute, and a kubelet with its default
-  /// settings renews files within 90 s. The rest is for the time that both take.
+  /// The least time for a new CA to reach all pods. The operator copies it once a minute, and a
+  /// kubelet renews files within 90 s by default. The rest is for the time that both take.
   private static final Duration TLS_SPREAD_MIN = Duration.ofMinutes(3);
 
-  /// How long a cluster waits for something on the word of the caches: a stalled watch must not
-  /// hold up a repair.
+  /// How long a cluster may wait on cached state alone, so that a stalled watch does not hold up a
+  /// repair.
   private static final Duration WAITS_ON_CACHES = Duration.ofMinutes(1);
 
   private static final Set<Operation.Type> IDLE =
@@ -79,8 +79,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private final RestoreJobRunner restoreJobs;
   private final OperatorMeters meters;
 
-  /// What takes something away is done when two looks in a row lead to it. Forgetting this, in a
-  /// restart, costs one more look. A cluster is in here until a fresh look finds nothing to write.
+  /// The action that each cluster's last round planned. A destructive one needs two rounds in a
+  /// row, so a restart costs one more. An entry stays until fresh reads find nothing to write.
   private final Map<ResourceID, Action> intended = new ConcurrentHashMap<>();
 
   private final Map<ResourceID, Instant> lastFresh = new ConcurrentHashMap<>();
@@ -136,8 +136,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
         && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null);
   }
 
-  /// Empty when there seems to be something to write. The status counts as much as a step: later
-  /// steps rely on it, for example on the time since which a machine has been gone.
+  /// Runs a round on the caches. Returns empty if there seems to be something to write, even only a
+  /// status: later steps rely on it, for example on the time since which a machine has been gone.
   private Optional<UpdateControl<KvCluster>> cachedRound(ResourceID id, KvCluster resource) {
     ObservedState cached = observer.fromCaches(resource);
     Plan next = Planner.next(cached);
@@ -212,16 +212,16 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
       meters.refused(e.reason());
       RecoveryStatus recovery =
           Recovery.failed(seen, action, e.reason(), String.valueOf(e.getMessage()));
-      // The cluster has changed since it was looked at, or its survivors restart: look again.
+      // The cluster has changed since it was observed, or its survivors restart. Observe again.
       boolean isExpected = e.reason().equals("EPOCH_OLD") || Recovery.isProgressCheck(seen, action);
       return new Outcome(isExpected ? null : e.getMessage(), recovery);
     } catch (KubernetesClientException e) {
       if (Thread.currentThread().isInterrupted()) {
-        // Being stopped is no failure of the step; the next operator begins with a look.
+        // A shutdown is no failure of the step. The next operator begins by observing.
         throw e;
       }
       if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-        // The object has changed since it was looked at: look again.
+        // The object has changed since it was observed. Observe again.
         return Outcome.NONE;
       }
       meters.failed();
@@ -243,7 +243,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     return Serialization.asJson(before).equals(Serialization.asJson(after));
   }
 
-  /// Nothing but what is applied: the rest belongs to others.
+  /// Returns a patch with only the status, because all other fields belong to other managers.
   private static KvCluster withStatus(ResourceID id, KvClusterStatus status) {
     KvCluster patch = new KvCluster();
     patch.getMetadata().setNamespace(id.getNamespace().orElseThrow());

@@ -10,7 +10,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /// Configures the Lease that elects the active operator. If two act at once, each write names the
 /// epoch or resource version that it was planned on, so only one of two conflicting ones succeeds.
 final class LeaderElection {
-  /// Beside the operator's own pod, unless `kv-operator.lease-namespace` says otherwise.
+  /// Puts the Lease into the operator's namespace, unless `kv-operator.lease-namespace` is set.
   @Produces
   @Singleton
   LeaderElectionConfiguration lease(

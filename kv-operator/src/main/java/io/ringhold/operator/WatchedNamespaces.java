@@ -27,7 +27,7 @@ final class WatchedNamespaces implements HealthCheck {
   private final Operator operator;
   private final MeterRegistry registry;
 
-  /// The registry warns if a gauge is registered twice.
+  /// The namespaces that have a gauge already. The registry warns if one is registered twice.
   private final Set<String> published = ConcurrentHashMap.newKeySet();
 
   WatchedNamespaces(Operator operator, MeterRegistry registry) {

@@ -1,9 +1,9 @@
-/// The operator: makes clusters of what a `KvCluster` resource says, and keeps them so.
+/// The operator, which creates the cluster that a `KvCluster` describes and keeps it that way.
 ///
-/// [KvClusterReconciler#reconcile] is the whole of it: observe, plan, act, report. It is called
-/// again and again, remembers nothing that matters, and takes one step at a time. What to do next
-/// is decided by pure functions in [io.ringhold.operator.plan], from what `observe` saw just now,
-/// so the operator may be killed between any two steps.
+/// [KvClusterReconciler#reconcile] is the whole loop: observe, plan, act, report. It is called
+/// again and again, keeps no essential state, and takes one step at a time. Pure functions in
+/// [io.ringhold.operator.plan] choose each step from what was just observed, so the operator may be
+/// killed between any two steps.
 @NullMarked
 package io.ringhold.operator;
 

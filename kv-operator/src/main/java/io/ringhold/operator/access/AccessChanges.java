@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Applies the change of a KvUser, KvRole or KvKeyspace to its cluster, and sets the resource's
 /// Ready condition.
 ///
-/// @param address `host:port` of a cluster
+/// @param address returns the `host:port` of a cluster
 record AccessChanges(KubernetesClient client, Function<KvCluster, String> address) {
   private static final Logger LOG = System.getLogger(AccessChanges.class.getName());
 
@@ -100,7 +100,7 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
     return cluster == null || cluster.isMarkedForDeletion() ? null : cluster;
   }
 
-  /// Null when the change was made.
+  /// Makes the change, and returns why it has failed, or null if it has succeeded.
   private @Nullable String problem(KvCluster cluster, Change change) {
     String name = cluster.getMetadata().getName();
     if (cluster.getSpec().paused || cluster.getSpec().hibernated) {

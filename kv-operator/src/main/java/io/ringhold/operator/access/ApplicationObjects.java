@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// The operator can write to namespaces that the author of a KvUser cannot. So another namespace
 /// has to agree first, and objects that somebody else has made are never touched.
 record ApplicationObjects(KubernetesClient client, KvUser user) {
-  /// On a namespace: the clusters whose objects it accepts, as `NAMESPACE.NAME`, separated by
-  /// commas.
+  /// The namespace annotation that lists the clusters whose objects the namespace accepts, as
+  /// `NAMESPACE.NAME`, separated by commas.
   private static final String CLUSTERS = "ringhold.io/clusters";
 
   private static final String PASSWORD = "RINGHOLD_PASSWORD";

@@ -75,7 +75,7 @@ public final class KvKeyspaceReconciler implements Reconciler<KvKeyspace>, Clean
     return DeleteControl.defaultDelete();
   }
 
-  /// The cache may lack the id from the last round, or a change of `whenDeleted`.
+  /// Reads the resource from the API server: the cache may lack its id or a new `whenDeleted`.
   private @Nullable KvKeyspace current(KvKeyspace cached) {
     KvKeyspace now = changes.client().resource(cached).get();
     return now != null && now.getMetadata().getUid().equals(cached.getMetadata().getUid())

@@ -86,7 +86,7 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
         : changes.delete(user, user.getSpec().cluster, (_, access) -> access.dropUser(name(user)));
   }
 
-  /// As the cluster knows the user.
+  /// Returns the name under which the cluster knows the user.
   private static String name(KvUser user) {
     return user.getSpec().serviceAccount == null
         ? user.getMetadata().getName()

@@ -140,9 +140,9 @@ public final class Actuator {
     return NodeRequest.newBuilder().setNode(name).setEpoch(epoch).build();
   }
 
-  /// On the version that was seen, and with its uid: of two operators that want different sizes one
-  /// fails, and an object that somebody has made under this name meanwhile is refused. Where there
-  /// was none, whatever another has made since is not taken from him by force.
+  /// Applies an object on the condition that its version and uid are those observed. So one of two
+  /// operators that want different sizes fails, and a new object of this name is not changed. If
+  /// none was observed, the fields of one that somebody has created since are not taken by force.
   private void apply(ObservedState seen, HasMetadata wanted) {
     HasMetadata there = seen.kube().object(wanted).orElse(null);
     if (there == null) {
@@ -162,19 +162,19 @@ public final class Actuator {
     return new DeleteOptionsBuilder().withPreconditions(new Preconditions(null, uid)).build();
   }
 
-  /// The client's own way to delete knows no uid.
+  /// Deletes an object with a raw request, because the client's own method cannot require a uid.
   private void delete(String path, DeleteOptions options) {
     client.raw(path, "DELETE", options);
   }
 
-  /// Through the disruption budget, so that it holds for us as for others.
+  /// Evicts a pod through the eviction API, so that the disruption budget binds the operator too.
   private void evict(String namespace, String name, String uid) {
     Eviction eviction =
         new EvictionBuilder()
             .withMetadata(new ObjectMetaBuilder().withName(name).withNamespace(namespace).build())
             .withDeleteOptions(only(uid))
             .build();
-    // The client's own way to evict keeps a refusal, and its reason, to itself.
+    // The client's own method would hide a refusal and its reason.
     client.raw(
         "/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, name), "POST", eviction);
   }

@@ -1,4 +1,4 @@
-/// Does what was planned.
+/// Executes the actions that the planner has chosen.
 @NullMarked
 package io.ringhold.operator.act;
 

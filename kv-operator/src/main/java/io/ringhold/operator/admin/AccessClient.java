@@ -74,7 +74,7 @@ public record AccessClient(AdminClient admin) {
     return requireNonNullElse(text, "").getBytes(UTF_8);
   }
 
-  /// A role that users still have stays, but permits nothing any more.
+  /// Drops a role. If users still have it, the role stays, but loses all its grants.
   public void dropRole(String name) throws AdminCallException {
     AccessResponse now = admin.call(AccessClient::list);
     if (now.getUsersList().stream().anyMatch(user -> user.getRolesList().contains(name))) {
@@ -113,7 +113,7 @@ public record AccessClient(AdminClient admin) {
     });
   }
 
-  /// All other passwords of the user stop working.
+  /// Sets a user's password. All other passwords of the user stop working.
   public void setPassword(String user, String password) throws AdminCallException {
     ByteString hash = ByteString.copyFrom(Hashing.sha256().hashString(password, UTF_8).asBytes());
     admin.call(stub ->

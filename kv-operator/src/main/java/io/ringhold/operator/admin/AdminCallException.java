@@ -25,7 +25,7 @@ public final class AdminCallException extends Exception {
     return new AdminCallException(reason(e), member + said(timeout, e), e);
   }
 
-  /// What gRPC itself says of a member that does not answer is for programmers.
+  /// Describes a failed call for users. gRPC's own text for a silent member is too technical.
   private static String said(Duration timeout, StatusRuntimeException e) {
     if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return " did not answer within %d s".formatted(timeout.toSeconds());
@@ -45,12 +45,12 @@ public final class AdminCallException extends Exception {
         "UNREACHABLE", "no member runs", new IllegalStateException("no pods"));
   }
 
-  /// As the server names it, such as `EPOCH_OLD`, or gRPC's code when no server has answered.
+  /// Returns the server's reason, such as `EPOCH_OLD`, or gRPC's code if no server has answered.
   public String reason() {
     return reason;
   }
 
-  /// Without the address, which stands for the member, and the names of functions.
+  /// Returns the message of the root cause, without the address and the names of functions.
   private static String root(StatusRuntimeException e) {
     return String.valueOf(Throwables.getRootCause(e).getMessage()).replaceFirst("^.*: ", "");
   }

@@ -18,22 +18,22 @@ public final class AdminClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
   private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(10);
 
-  /// @param member for people
-  /// @param address `host:port`
+  /// @param member the member's name, for messages
+  /// @param address the member's `host:port`
   public record Endpoint(String member, String address) {}
 
   private final AdminCredentials credentials;
   private final List<Endpoint> endpoints;
 
-  /// @param endpoints the likeliest to answer first
+  /// @param endpoints the members to try, beginning with the likeliest to answer
   public AdminClient(AdminCredentials credentials, List<Endpoint> endpoints) {
     this.credentials = credentials;
     this.endpoints = List.copyOf(endpoints);
   }
 
-  /// @throws AdminCallException a refusal, or why the first one did not answer when nobody did
-  /// @throws CancellationException when the operator is being stopped, which says nothing about the
-  ///   cluster
+  /// @throws AdminCallException with a refusal, or with the first member's error if none answers
+  /// @throws CancellationException if the operator is being stopped, which says nothing about the
+  ///     cluster
   public <T> T call(Function<AdminBlockingStub, T> rpc) throws AdminCallException {
     AdminCallException first = null;
     for (Endpoint endpoint : endpoints) {
@@ -65,7 +65,7 @@ public final class AdminClient {
     });
   }
 
-  /// A refusal would be the same anywhere.
+  /// Whether the error is a refusal by the cluster, which every other member would repeat.
   private static boolean isAnswer(StatusRuntimeException e) {
     return switch (e.getStatus().getCode()) {
       case FAILED_PRECONDITION, INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, ABORTED -> true;

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// read, so it cannot hit a newer keyspace of the same name.
 public record KeyspaceClient(AdminClient admin, String name) {
   public sealed interface Result {
-    /// @param id no other keyspace of any cluster has it
+    /// @param id an id that no other keyspace of any cluster has
     record Applied(String id) implements Result {}
 
     /// The keyspace exists with this mode and policy, and was left alone.
@@ -52,7 +52,7 @@ public record KeyspaceClient(AdminClient admin, String name) {
     return new Result.Applied(id(cluster, there));
   }
 
-  /// A keyspace has either a quota or quorums.
+  /// Updates the keyspace's quota or its quorums. A keyspace has only one of the two.
   private void change(Keyspace there, Keyspace wanted, long epoch) throws AdminCallException {
     Quorums quorums = wanted.getAvailable().getQuorums();
     if (!there.getQuota().equals(wanted.getQuota())) {
@@ -65,7 +65,7 @@ public record KeyspaceClient(AdminClient admin, String name) {
     }
   }
 
-  /// Does nothing if the keyspace is gone, or has another id.
+  /// Drops the keyspace, unless it is gone or has another id.
   public void drop(String id) throws AdminCallException {
     ClusterResponse cluster = cluster();
     if (find(cluster).filter(there -> id(cluster, there).equals(id)).isPresent()) {

@@ -1,4 +1,4 @@
-/// The cluster's own admin service, over the wire.
+/// The clients for the admin gRPC service of a cluster.
 @NullMarked
 package io.ringhold.operator.admin;
 

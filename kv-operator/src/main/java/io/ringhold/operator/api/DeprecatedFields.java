@@ -21,7 +21,7 @@ public final class DeprecatedFields {
     return either(spec.rollout.readyTimeoutSeconds, spec.rollout.readyTimeout);
   }
 
-  /// An operation may have been begun by an operator that wrote only the deprecated name.
+  /// Returns when an operation began. An older operator wrote that only in the deprecated field.
   public static String startTime(KvClusterStatus.Operation operation) {
     return operation.startTime.isEmpty() ? operation.startedAt : operation.startTime;
   }
@@ -30,7 +30,7 @@ public final class DeprecatedFields {
     return operation.stepTime.isEmpty() ? operation.stepAt : operation.stepTime;
   }
 
-  /// The API server fills in the seconds, so only another value than the default is a user's word.
+  /// Returns `seconds`, or the deprecated `text` if `seconds` has the API server's default.
   private static Duration either(int seconds, @Nullable String text) {
     if (text == null || seconds != DEFAULT_SECONDS) {
       return Duration.ofSeconds(seconds);

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
     value = "has(oldSelf.restoreFrom) || !has(self.restoreFrom)",
     message = "restoreFrom is only for a new cluster; for a running one use kv backup restore")
 public final class KvClusterSpec {
-  /// Of members.
+  /// The largest number of members.
   public static final int REPLICAS_MAX = 200;
 
   // Defaults stand in the schema, so a resource that the API server has taken has a value

@@ -1,5 +1,4 @@
-/// The `KvCluster` resource: what a user wishes for and what the operator answers. `crds/` is
-/// generated from these classes.
+/// The custom resources, with their specs and statuses. `crds/` is generated from these classes.
 @NullMarked
 package io.ringhold.operator.api;
 

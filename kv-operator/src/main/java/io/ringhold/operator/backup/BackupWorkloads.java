@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies the Jobs, CronJobs and Deployments of backups and restores, and reports their status.
 record BackupWorkloads(KubernetesClient client) {
-  /// What a resource waits for, or why it has failed.
+  /// Thrown with what a resource waits for, or with why it has failed.
   static sealed class Unfinished extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -33,7 +33,7 @@ record BackupWorkloads(KubernetesClient client) {
     }
   }
 
-  /// It has its own reason in the condition, so that a health check can tell it from waiting.
+  /// A failed job. It has its own reason in the condition, so that tools can tell it from waiting.
   static final class JobFailed extends Unfinished {
     private static final long serialVersionUID = 1L;
 
@@ -43,7 +43,7 @@ record BackupWorkloads(KubernetesClient client) {
   }
 
   interface Work {
-    /// Returns the message of success.
+    /// Does the work for a resource, and returns the message for its condition on success.
     String run(BackupStatus status) throws Unfinished;
   }
 
@@ -80,7 +80,7 @@ record BackupWorkloads(KubernetesClient client) {
             : e.getMessage());
   }
 
-  /// A cluster that exists, and is not half restored.
+  /// Returns the named cluster, or throws if it is not created yet or is still being restored.
   KvCluster cluster(HasMetadata resource, String name) throws Unfinished {
     KvCluster cluster =
         client
@@ -138,8 +138,8 @@ record BackupWorkloads(KubernetesClient client) {
         .orElse("");
   }
 
-  /// Writes only if the wish or the object has changed since the last write. A comparison of the
-  /// two would miss a field that is no longer wanted.
+  /// Applies an object if its desired or its live state has changed since the last write. Comparing
+  /// the two would miss a field that is no longer wanted.
   <T extends HasMetadata> T apply(T wanted, NoOpApplyCache unchanged) throws Unfinished {
     T found = existing(wanted);
     if (found != null && unchanged.of(List.of(found)).contains(wanted)) {

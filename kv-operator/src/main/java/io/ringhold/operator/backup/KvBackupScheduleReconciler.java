@@ -181,8 +181,8 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     }
   }
 
-  /// Before the first success it shows when the schedule was created, so an alert also finds a
-  /// schedule that has never worked. After its deletion it shows NaN.
+  /// Publishes the time of the last success as a gauge. Before the first, it shows the schedule's
+  /// creation, so an alert also finds one that has never worked. After its deletion it shows NaN.
   private void publish(
       String name,
       KvBackupSchedule schedule,

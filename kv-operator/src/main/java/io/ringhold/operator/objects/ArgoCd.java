@@ -16,7 +16,7 @@ public final class ArgoCd {
 
   public static final List<String> FOR_CLAIMS = List.of("Prune=false", "Delete=false");
 
-  /// Unlike its claims, the pods of a cluster may be deleted together with the Application.
+  /// The sync options of pods. Unlike claims, pods may be deleted together with the Application.
   public static final List<String> FOR_PODS = List.of("Prune=false");
 
   private ArgoCd() {}

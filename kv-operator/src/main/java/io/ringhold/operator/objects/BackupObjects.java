@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the Jobs, CronJobs and Deployment that run `kv backup` with a cluster's server image.
 ///
-/// @param owner they are named after it, and deleted with it
-/// @param scratch where their pods rebuild data; null for the disk of the machine
+/// @param owner the resource that the objects are named after and deleted with
+/// @param scratch the volume on which the pods rebuild data; null for the disk of the machine
 public record BackupObjects(
     HasMetadata owner,
     KvCluster cluster,
@@ -50,7 +50,7 @@ public record BackupObjects(
   private static final String STORE_CA_DIR = "/etc/ringhold-store-ca";
   private static final int RETRIES = 3;
 
-  /// With these, `kv backup` says that its result is incomplete, or that it refuses the work.
+  /// The exit codes with which `kv backup` reports an incomplete result, or refuses the work.
   private static final List<Integer> FINAL_EXIT_CODES = List.of(5, 6);
 
   private static final List<String> OPTIONAL_SECRETS =
@@ -65,7 +65,7 @@ public record BackupObjects(
     this(owner, cluster, repository, null);
   }
 
-  /// @param command of `kv backup`
+  /// @param command the subcommand of `kv backup`
   public Job job(String command, List<String> options) {
     return new JobBuilder()
         .withMetadata(metadata(command))
@@ -257,12 +257,12 @@ public record BackupObjects(
         .addToVolumeMounts(StatefulSets.mount("tmp", "/tmp"));
   }
 
-  /// Kubernetes would replace `$(NAME)` with a secret, and an error message would show it.
+  /// Escapes an argument, or Kubernetes would expand `$(NAME)` to a secret that errors could show.
   private static String literal(String argument) {
     return argument.replace("$", "$$");
   }
 
-  /// Not the whole Secret: a variable such as JAVA_TOOL_OPTIONS would run code as an administrator.
+  /// Passes one key of the Secret. With all keys, JAVA_TOOL_OPTIONS could run code as an admin.
   private EnvVar secret(String name, boolean optional) {
     return new EnvVarBuilder()
         .withName(name)
@@ -272,7 +272,7 @@ public record BackupObjects(
         .build();
   }
 
-  /// The Service leads nowhere until the restore has finished.
+  /// Returns the addresses of all members, because the Service has no endpoints during a restore.
   private String members() {
     String name = cluster.getMetadata().getName();
     return IntStream.range(0, cluster.getSpec().replicas)

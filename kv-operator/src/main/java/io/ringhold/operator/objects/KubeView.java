@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The observed Kubernetes state of one cluster: its objects, pods, volumes and the machines.
 ///
-/// @param objects all that the operator writes, the stateful set included
-/// @param others what has a name that one of them should have, and is not this cluster's
-/// @param unchanged wishes for these objects that the API server answers with what is there
-/// @param growable the storage class of the volumes lets them grow
-/// @param tls what there is for TLS, besides the objects
+/// @param objects all objects that the operator writes, including the stateful set
+/// @param others objects that have a name which the cluster needs, but belong to somebody else
+/// @param unchanged desired objects for which an apply is known to change nothing
+/// @param growable whether the storage class of the volumes allows expansion
+/// @param tls the TLS state that is not part of `objects`
 public record KubeView(
     List<HasMetadata> objects,
     List<HasMetadata> others,
@@ -35,11 +35,11 @@ public record KubeView(
   }
 
   /// @param certificate the Secret that the nodes use; null while there is none
-  /// @param issuers whose tokens the nodes shall believe; null when nobody knows
-  /// @param lowest of all pods and their template; the last stage if there are none
+  /// @param issuers the token issuers that the nodes should trust; null if they are unknown
+  /// @param lowest the lowest stage of all pods and their template; the last stage without any
   /// @param spread how long a changed Secret or ConfigMap needs to reach all pods
   /// @param problems what could not be read, what that means, and what to do
-  /// @param copies they are read only while the nodes have a certificate of an earlier authority
+  /// @param copies the applications' CA bundles; read only while the nodes use an earlier CA
   public record Tls(
       @Nullable Secret certificate,
       @Nullable String issuers,
@@ -47,13 +47,13 @@ public record KubeView(
       Duration spread,
       List<String> problems,
       List<CaBundleCopy> copies) {
-    /// With its default settings, Kubernetes renews the files in pods within two minutes.
+    /// The default `spread`. With its default settings, Kubernetes renews files within two minutes.
     public static final Duration SPREAD = Duration.ofMinutes(5);
 
     public static final Tls NONE = new Tls(null, null, TlsStage.OFF, SPREAD, List.of(), List.of());
   }
 
-  /// What there is of an object.
+  /// Returns the live object with the kind and name of a desired one, if it exists.
   public Optional<HasMetadata> object(HasMetadata wanted) {
     return objects.stream()
         .filter(object ->
@@ -69,7 +69,7 @@ public record KubeView(
         .findFirst();
   }
 
-  /// How many members there should be pods for, now; 0 while there is no set.
+  /// Returns the `replicas` of the stateful set, or 0 if there is no stateful set.
   public int size() {
     return set().map(set -> set.getSpec().getReplicas()).orElse(0);
   }
@@ -82,17 +82,16 @@ public record KubeView(
     return volumes.stream().filter(volume -> volume.ordinal() == ordinal).findFirst();
   }
 
-  /// Whether the claim of a member's volume was deleted: what is on it stays only while its pod
-  /// does.
+  /// Whether a member's volume claim was deleted. Its data then lasts only as long as its pod.
   public boolean isDeleted(int ordinal) {
     return volume(ordinal).filter(Volume::terminating).isPresent();
   }
 
-  /// @param machine that it runs on; null while it has none
-  /// @param address null while it has none
-  /// @param revision of the template that it was made from
-  /// @param unschedulableSince null unless no machine can take it
-  /// @param stuck why its container does not run, null when nothing keeps it from running
+  /// @param machine the machine that the pod runs on; null while it has none
+  /// @param address the pod's IP address; null while it has none
+  /// @param revision the revision of the template that the pod was made from
+  /// @param unschedulableSince since when no machine can take the pod; otherwise null
+  /// @param stuck why its container does not run; null if nothing keeps it from running
   public record Pod(
       int ordinal,
       String name,
@@ -107,10 +106,10 @@ public record KubeView(
       int lastExitCode,
       Instant createdAt) {}
 
-  /// @param boundTo hostname of the only machine that it can be reached from; null when there is no
-  ///   such, or when nobody has to know because its pod runs
-  /// @param storeId the disk that was seen on it last; null before one was
-  /// @param lost Kubernetes says that what was behind it is gone
+  /// @param boundTo the hostname of the only machine that can reach the volume; null if there is no
+  ///     such machine, or if it was not looked up because the pod runs
+  /// @param storeId the id of the disk that was last seen on the volume; null before one was seen
+  /// @param lost whether Kubernetes reports that the claim's volume is gone
   /// @param unprotected see [ArgoCd#mayDelete]
   public record Volume(
       int ordinal,
@@ -124,8 +123,8 @@ public record KubeView(
       long capacityBytes,
       boolean unprotected) {}
 
-  /// @param hostname by which volumes are bound to it
-  /// @param outOfService somebody has said that it will not come back as it was
+  /// @param hostname the name by which volumes are bound to the machine
+  /// @param outOfService whether the machine has the taint that marks it as out of service
   public record Machine(
       String name, String hostname, String zone, boolean ready, boolean outOfService) {}
 }

@@ -16,7 +16,7 @@ public final class ObjectDiff {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Set<String> QUANTITIES = Set.of("requests", "limits", "divisor");
 
-  /// To which Kubernetes rounds amounts up.
+  /// The precision to which Kubernetes rounds quantities up.
   private static final BigDecimal MILLI = new BigDecimal("0.001");
 
   private ObjectDiff() {}
@@ -33,7 +33,7 @@ public final class ObjectDiff {
     }
   }
 
-  /// @param actual a missing node when there is none
+  /// @param actual the live value; a missing node if there is none
   private static boolean holds(JsonNode actual, JsonNode wanted, boolean quantity) {
     if (wanted.isObject()) {
       return wanted.properties().stream()
@@ -59,14 +59,14 @@ public final class ObjectDiff {
         || (quantity && sameQuantity(wanted.asText(), actual.asText()));
   }
 
-  /// Kubernetes leaves out what is empty, or has a default for it. That a user has emptied
-  /// something can be seen by the revision of the pods' template.
+  /// Whether a desired value is empty, and so is not compared: Kubernetes omits or defaults it. The
+  /// revision of the pod template shows when a user has emptied a field.
   private static boolean isEmpty(JsonNode wanted) {
     return wanted.isNull()
         || (wanted.isContainerNode() ? wanted.isEmpty() : wanted.asText().isEmpty());
   }
 
-  /// `1000m` comes back as `1`, and `0.5m` as `1m`.
+  /// Compares two quantities by value: Kubernetes returns `1000m` as `1`, and `0.5m` as `1m`.
   private static boolean sameQuantity(String wanted, String actual) {
     try {
       BigDecimal more =

@@ -8,11 +8,11 @@ import java.util.Optional;
 
 /// Says who owns an existing Kubernetes object whose name a cluster needs.
 public enum ObjectOwner {
-  /// The cluster's own.
+  /// The object belongs to this cluster.
   CLUSTER,
-  /// That of a deleted cluster of the same name: Kubernetes collects it.
+  /// The object belongs to a deleted cluster of the same name, and will be garbage-collected.
   DELETED_CLUSTER,
-  /// Somebody else's, and never touched.
+  /// The object belongs to somebody else, and is never touched.
   OTHER;
 
   public static ObjectOwner of(KvCluster cluster, HasMetadata object) {
@@ -26,11 +26,11 @@ public enum ObjectOwner {
               ? DELETED_CLUSTER
               : OTHER;
         })
-        // `kubectl delete kvc --cascade=orphan` leaves them so, with all members at work.
+        // `kubectl delete kvc --cascade=orphan` leaves running objects without an owner.
         .orElseGet(() -> isLabelled(cluster, object) ? CLUSTER : OTHER);
   }
 
-  /// Who makes the object what it is; of all its owners there is one such at most.
+  /// Returns the owner reference that is the object's controller. An object has at most one.
   public static Optional<OwnerReference> controller(HasMetadata object) {
     return object.getMetadata().getOwnerReferences().stream()
         .filter(owner -> Boolean.TRUE.equals(owner.getController()))

@@ -16,23 +16,23 @@ public final class ResourceNames {
   public static final String OPERATOR = "kv-operator";
   public static final String INSTANCE = "app.kubernetes.io/instance";
 
-  /// On a pod template, its pods and the external Service: from which wish it was made.
+  /// Holds the hash of the desired state on a pod template, its pods and the external Service.
   public static final String REVISION = "ringhold.io/revision";
 
-  /// On a stateful set: how many members its pods name as founders.
+  /// The annotation of a stateful set that says how many members its pods name as founders.
   public static final String FOUNDERS = "ringhold.io/founders";
 
-  /// On a stateful set: what the user could see and change went into this.
+  /// The annotation of a stateful set with the hash of the pod settings that the user has given.
   public static final String WISH = "ringhold.io/wish";
 
-  /// On a volume claim: the store id of the disk that is on it.
+  /// The annotation of a volume claim with the store id of the disk that is on it.
   public static final String STORE = "ringhold.io/store-id";
 
-  /// On the objects of an application: whose they are. Owner references cannot name an owner in
+  /// Names the owner of an application's objects, because owner references cannot name an owner in
   /// another namespace.
   public static final String OWNER = "ringhold.io/owner";
 
-  /// On an application's copy of the authorities: when the operator last changed it.
+  /// The annotation that says when the operator last changed an application's copy of the CAs.
   public static final String CHANGE_TIME = "ringhold.io/change-time";
 
   /// The volume claim of a member is `data-MEMBER`.
@@ -77,40 +77,39 @@ public final class ResourceNames {
         && ordinal(name) < KvClusterSpec.REPLICAS_MAX;
   }
 
-  /// As its nodes know it.
+  /// Returns the name of the cluster as its nodes know it.
   public static String clusterName(KvCluster cluster) {
     return cluster.getMetadata().getNamespace() + "." + cluster.getMetadata().getName();
   }
 
-  /// Under which clients find it, and which its nodes' certificate must have.
+  /// Returns the host name under which clients find the cluster. The nodes' certificate needs it.
   public static String host(KvCluster cluster) {
     return "%s.%s.svc"
         .formatted(cluster.getMetadata().getName(), cluster.getMetadata().getNamespace());
   }
 
-  /// The `host:port` of its gRPC Service.
+  /// Returns the `host:port` of the cluster's gRPC Service.
   public static String address(KvCluster cluster) {
     return host(cluster) + ":" + GRPC;
   }
 
-  /// The DNS name of one member.
   static String memberHost(KvCluster cluster, String member) {
     return "%s.%s.%s.svc".formatted(member, peers(cluster), cluster.getMetadata().getNamespace());
   }
 
-  /// The Secret with the nodes' certificate: the user's, or the operator's own.
+  /// Returns the name of the Secret with the nodes' certificate: the user's, or the operator's own.
   public static String certificate(KvCluster cluster) {
     return cluster.getSpec().tls == null || cluster.getSpec().tls.secretName == null
         ? cluster.getMetadata().getName() + "-tls"
         : cluster.getSpec().tls.secretName;
   }
 
-  /// The Secret with a certificate for administrators.
+  /// Returns the name of the Secret with the certificate for administrators.
   static String admin(KvCluster cluster) {
     return cluster.getMetadata().getName() + "-admin";
   }
 
-  /// What others trust, a ConfigMap; and the key of the authority, a Secret.
+  /// Returns the name of both the ConfigMap with the trusted CAs and the Secret with the CA's key.
   public static String trust(KvCluster cluster) {
     return cluster.getMetadata().getName() + "-ca";
   }
@@ -119,7 +118,7 @@ public final class ResourceNames {
     return cluster.getMetadata().getName() + "-cluster-info";
   }
 
-  /// The ones that never change, by which a cluster's pods are found.
+  /// Returns the labels that select a cluster's pods. They never change.
   public static Map<String, String> selector(KvCluster cluster) {
     Map<String, String> labels = new LinkedHashMap<>();
     labels.put("app.kubernetes.io/name", "ringhold");
@@ -128,7 +127,7 @@ public final class ResourceNames {
     return labels;
   }
 
-  /// Named, labelled, and collected by Kubernetes when the cluster's resource is deleted.
+  /// Returns metadata with the name, the labels and an owner reference to the KvCluster.
   static ObjectMeta owned(KvCluster cluster, String name) {
     return new ObjectMetaBuilder()
         .withName(name)

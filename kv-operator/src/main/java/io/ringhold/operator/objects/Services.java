@@ -16,7 +16,7 @@ import java.util.Map;
 public final class Services {
   private static final String NAME = "app.kubernetes.io/name";
 
-  /// No pod has it. An additional label would never be taken away again: see [ObjectDiff].
+  /// A selector value that matches no pod. An extra label could never be removed: see [ObjectDiff].
   private static final String CLOSED = "ringhold-restoring";
 
   /// Tells a service mesh to pass the bytes on. Otherwise it goes by the name of the port and reads
@@ -25,7 +25,7 @@ public final class Services {
 
   private Services() {}
 
-  /// Members find each other before they are ready.
+  /// Builds the headless Service through which members find each other, even before they are ready.
   static Service peers(KvCluster cluster) {
     return headless(
         cluster,
@@ -34,13 +34,13 @@ public final class Services {
         List.of(grpc(cluster), port("raft", ResourceNames.RAFT, rpcProtocol(cluster))));
   }
 
-  /// Clients that balance over all ready members themselves.
+  /// Builds the headless Service for clients that balance over all ready members themselves.
   static Service ready(KvCluster cluster) {
     return headless(
         cluster, cluster.getMetadata().getName() + "-ready", false, List.of(grpc(cluster)));
   }
 
-  /// One address for all clients.
+  /// Builds the Service that gives all clients one address.
   static Service clients(KvCluster cluster) {
     return new ServiceBuilder()
         .withMetadata(ResourceNames.owned(cluster, cluster.getMetadata().getName()))
@@ -54,7 +54,6 @@ public final class Services {
         .build();
   }
 
-  /// One address for the clients outside of Kubernetes.
   public static Service external(KvCluster cluster, ExternalAccess access) {
     return new ServiceBuilder()
         .withMetadata(ResourceNames.owned(cluster, ResourceNames.external(cluster)))
@@ -88,7 +87,7 @@ public final class Services {
     return kube.objects().stream().anyMatch(Services::isClosed);
   }
 
-  /// Only a new Service is closed. One that an older operator has made may have clients.
+  /// Whether an apply would close an existing open Service, which may have clients.
   public static boolean wouldClose(HasMetadata wanted, HasMetadata there) {
     return isClosed(wanted) && !isClosed(there);
   }

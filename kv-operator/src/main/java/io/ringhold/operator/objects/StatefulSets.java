@@ -46,19 +46,19 @@ public final class StatefulSets {
   private static final String TLS_DIR = "/etc/ringhold-tls";
   private static final String REPLICATION_VARIABLE = "RINGHOLD_REPLICATION";
 
-  /// Time for readiness to be seen to be gone, before requests are refused.
+  /// How long a stopping pod still serves, so that it is seen to be unready before it refuses.
   private static final String SHUTDOWN_DELAY = "5s";
 
   private StatefulSets() {}
 
-  /// @param replicas members for now
-  /// @param founders members that found the cluster, the first `founders` ordinals
+  /// @param replicas the number of pods at this step
+  /// @param founders the number of members that found the cluster, counted from ordinal 0
   public static StatefulSet of(KvCluster cluster, int replicas, int founders) {
     return of(
         cluster, replicas, founders, cluster.getSpec().replicationFactor, TlsStage.goal(cluster));
   }
 
-  /// The set of a cluster that may still be on its way to TLS.
+  /// Builds the stateful set of a cluster at one stage of its migration to TLS.
   public static StatefulSet of(
       KvCluster cluster, int replicas, int founders, int replication, TlsStage tls) {
     PodTemplateSpec template = template(cluster, founders, replication, tls);
@@ -110,8 +110,8 @@ public final class StatefulSets {
         .map(EnvVar::getValue);
   }
 
-  /// Of all that a user can say about the pods. While it stays the same, a change of their template
-  /// comes from the operator itself.
+  /// Returns a hash of all pod settings that a user can give. While it stays the same, a change of
+  /// the pod template comes from the operator itself.
   public static String wish(KvCluster cluster) {
     KvClusterSpec spec = cluster.getSpec();
     Map<String, Object> podSettings = podSettings(spec);
@@ -122,7 +122,7 @@ public final class StatefulSets {
     return hash(podSettings);
   }
 
-  /// Whether a hash is that of the wish, also as an operator wrote it that knew only `restartAt`.
+  /// Whether a hash equals [#wish], or its form from an operator that knew only `restartAt`.
   public static boolean isWish(KvCluster cluster, @Nullable String hash) {
     KvClusterSpec spec = cluster.getSpec();
     Map<String, Object> podSettings = podSettings(spec);
@@ -194,7 +194,7 @@ public final class StatefulSets {
     return spec.tls == null ? template : withTls(cluster, template);
   }
 
-  /// One directory with the nodes' certificate and whose tokens they believe.
+  /// Mounts one directory with the nodes' certificate and their trusted token issuers.
   private static PodTemplateSpec withTls(KvCluster cluster, PodTemplateSpec template) {
     return template
         .edit()
@@ -240,7 +240,7 @@ public final class StatefulSets {
             port("management", ResourceNames.MANAGEMENT))
         .withEnv(environment(cluster, founders, replication, tls))
         .withResources(spec.resources)
-        // Half an hour: it reads logs, and says that it is stuck when it makes no progress.
+        // Allow half an hour: the node replays logs, and reports by itself if it is stuck.
         .withStartupProbe(probe(spec, "started", 1, 1800))
         .withLivenessProbe(probe(spec, "live", 10, 6))
         .withReadinessProbe(probe(spec, "ready", 2, 2))
@@ -325,7 +325,7 @@ public final class StatefulSets {
     return Optional.ofNullable(setting).map(set -> value(name, set.toString()));
   }
 
-  /// Names, never addresses: a pod that comes back has another one.
+  /// Returns a member's addresses as DNS names, because a restarted pod gets another IP address.
   private static String addresses(KvCluster cluster, String member) {
     String host = ResourceNames.memberHost(cluster, member);
     return "%s:%s/%s:%s".formatted(host, ResourceNames.GRPC, host, ResourceNames.RAFT);

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class SupportObjects {
   private SupportObjects() {}
 
-  /// In the order in which they are made.
+  /// Returns the objects in the order in which they are created.
   ///
-  /// @param clusterId once it is known
+  /// @param clusterId null until the cluster's id is known
   public static List<HasMetadata> around(
       KvCluster cluster, List<KubeView.Machine> machines, @Nullable String clusterId) {
     List<HasMetadata> objects =
@@ -37,7 +37,7 @@ public final class SupportObjects {
     return List.copyOf(objects);
   }
 
-  /// The cluster may have more replicas than the spec says. A budget stays after they are given up.
+  /// Whether the cluster needs a disruption budget. One that ever had several replicas keeps it.
   private static boolean needsBudget(KvCluster cluster) {
     var status = cluster.getStatus();
     return cluster.getSpec().replicationFactor > 1
@@ -46,7 +46,7 @@ public final class SupportObjects {
                 .anyMatch(factor -> factor != null && factor > 1));
   }
 
-  /// Without any right: it only keeps the pods off the default account.
+  /// Builds a ServiceAccount without any rights, which only keeps the pods off the default account.
   private static ServiceAccount account(KvCluster cluster) {
     return new ServiceAccountBuilder()
         .withMetadata(ResourceNames.owned(cluster, cluster.getMetadata().getName()))
@@ -54,11 +54,11 @@ public final class SupportObjects {
         .build();
   }
 
-  /// What members must know and cannot see from inside of their pods.
+  /// Builds the ConfigMap with the zones and the cluster id, which pods cannot find out themselves.
   private static ConfigMap clusterInfo(
       KvCluster cluster, List<KubeView.Machine> machines, @Nullable String clusterId) {
     Map<String, String> data = new LinkedHashMap<>();
-    // One without a zone is named too: a member on one that is not waits for it.
+    // Machines without a zone are listed too, because a member on an unlisted machine waits.
     data.put(
         "zones",
         machines.stream()

@@ -33,12 +33,12 @@ public final class TlsObjects {
   public static final String KEY = "tls.key";
   public static final String AUTHORITIES = "ca.crt";
 
-  /// Whose tokens the nodes believe.
+  /// The name of the file that lists the token issuers which the nodes trust.
   static final String ISSUERS = "issuers.json";
 
   private TlsObjects() {}
 
-  /// Their names; what is in them is decided by [#of].
+  /// Returns the TLS objects with their names but no data. [#of] decides their data.
   public static List<HasMetadata> empty(KvCluster cluster) {
     if (cluster.getSpec().tls == null) {
       return List.of();
@@ -53,7 +53,7 @@ public final class TlsObjects {
         : List.of(trust);
   }
 
-  /// In the order in which they are made. Whatever is still good stays as it is.
+  /// Returns the TLS objects in the order of their creation. Certificates that are still good stay.
   public static List<HasMetadata> of(KvCluster cluster, KubeView kube, Instant now) {
     if (cluster.getSpec().tls == null) {
       return List.of();
@@ -113,9 +113,9 @@ public final class TlsObjects {
         .orElse(Instant.MIN);
   }
 
-  /// The present one first, then those from before until they end or a rotation is complete. So a
-  /// new authority, also one in the place of a lost one, is trusted everywhere before anybody shows
-  /// a certificate of it.
+  /// Returns the CAs to trust: the present one, then earlier ones until they expire or a rotation
+  /// is complete. So a new CA, even one that replaces a lost one, is trusted everywhere before
+  /// anybody shows a certificate of it.
   private static List<X509Certificate> authorities(
       KvCluster cluster, KubeView kube, ClusterCa present, Instant now) {
     TlsKeyPair inUse = keyPair(kube.objects(), ResourceNames.certificate(cluster));
@@ -202,7 +202,7 @@ public final class TlsObjects {
     return data;
   }
 
-  /// What others trust, with the present keys of tokens and no other change; empty if it has them.
+  /// Returns the trust ConfigMap with only its token keys updated, or empty if they are current.
   public static Optional<ConfigMap> withNewIssuers(KvCluster cluster, KubeView kube) {
     String issuers = kube.tls().issuers();
     if (issuers == null || issuers.equals(issuers(kube.objects()))) {
@@ -217,7 +217,7 @@ public final class TlsObjects {
         });
   }
 
-  /// What the nodes were told last. The API server may be out of reach for its keys.
+  /// Returns the token issuers that the nodes were last given, for when the keys cannot be read.
   public static @Nullable String issuers(List<HasMetadata> objects) {
     return objects.stream()
         .filter(ConfigMap.class::isInstance)
@@ -245,7 +245,7 @@ public final class TlsObjects {
     }
   }
 
-  /// Empty when it is missing.
+  /// Returns the decoded value of a key in a Secret, or an empty text if the key is missing.
   public static String text(Secret secret, String name) {
     String encoded = secret.getData() == null ? null : secret.getData().get(name);
     return encoded == null

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads Kubernetes objects from the informers and from cached API server responses, and never
 /// sends a list request. Any result may be stale.
 final class CachedKubeReader implements KubeReader {
-  /// For kinds without an informer. One for Secrets would need the right to list all of them.
+  /// How long objects without an informer are cached. One for Secrets would need to list them all.
   private static final Duration OBJECTS_KEPT = Duration.ofMinutes(1);
 
-  /// Tokens are refused until the nodes have the new key. All clusters share these answers.
+  /// How long all clusters share an API document. It is short, as new token keys wait for it.
   private static final Duration DOCUMENTS_KEPT = Duration.ofSeconds(10);
 
   private record Key(Class<?> kind, @Nullable String namespace, String name) {}
@@ -71,7 +71,7 @@ final class CachedKubeReader implements KubeReader {
     return found;
   }
 
-  /// Drops the Secrets of a cluster, so that none is older than its last fresh look.
+  /// Drops a cluster's cached Secrets, so that none is older than its last fresh read.
   void forget(KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     Stream.concat(

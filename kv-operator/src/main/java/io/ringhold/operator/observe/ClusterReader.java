@@ -26,12 +26,12 @@ import java.util.stream.Stream;
 
 /// Builds a [KvView] from the responses of a cluster's admin service.
 final class ClusterReader {
-  /// Every released build of this feature level or a later one empties a member in maintenance.
+  /// The feature level from which every released build empties a member in maintenance.
   private static final int LEAVES_MAINTENANCE_LEVEL = 8;
 
   private static final int AUTOMATIC_MOVES_LEVEL = 12;
 
-  /// A cluster is founded with at most so many, whatever its replication is.
+  /// The most meta group voters that a cluster is founded with, whatever its replication is.
   private static final int META_VOTERS = 3;
 
   private ClusterReader() {}
@@ -57,8 +57,8 @@ final class ClusterReader {
     }
   }
 
-  /// How many splits and moves would even the load out; looked at only when nothing else is the
-  /// matter.
+  /// Returns how many splits, moves and leader changes a rebalance would make. It is 0 unless all
+  /// shards are whole and no move is open.
   private static int imbalance(AdminClient admin, ClusterResponse cluster, HealthResponse health) {
     if (health.getLevel() != HealthResponse.Level.WHOLE || open(cluster) > 0) {
       return 0;
@@ -158,8 +158,8 @@ final class ClusterReader {
         copies(member.getNode(), cluster, health));
   }
 
-  /// A rollout waits for a member that copies. So a copy that may never end does not count: the new
-  /// template may be what mends it.
+  /// Whether a member copies shards, so that a rollout waits for it. A copy that may never end does
+  /// not count, because the new template may be what repairs it.
   private static boolean copies(String node, ClusterResponse cluster, HealthResponse health) {
     List<CopyStatus> copies =
         health.getShardsList().stream()

@@ -31,22 +31,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Sets up the informers that cache Kubernetes Nodes and the objects with the operator's label.
 final class Informers {
-  /// A change of one of these starts a round at once.
+  /// The kinds of objects whose changes start a round at once.
   private static final List<Class<? extends HasMetadata>> WAKING =
       List.of(Pod.class, PersistentVolumeClaim.class, StatefulSet.class);
 
-  /// These wait for the next round, so a controller that undoes our writes causes no busy loop.
+  /// The kinds whose changes start no round, so a controller that undoes our writes causes no loop.
   private static final List<Class<? extends HasMetadata>> SILENT =
       List.of(Service.class, ConfigMap.class, ServiceAccount.class, PodDisruptionBudget.class);
 
-  /// A page of the first list is in memory before it is trimmed.
+  /// The page size of the first list request. A whole page is in memory before it is trimmed.
   private static final long PAGE = 100;
 
   private final Map<Class<?>, List<ItemStore<? extends HasMetadata>>> stores =
       new ConcurrentHashMap<>();
 
-  /// One for each kind and namespace. A source for several namespaces would give all of them the
-  /// same store, and a list of one namespace would remove the objects of the others.
+  /// Returns one informer for each kind and namespace. One for several namespaces would give them
+  /// the same store, and a list of one namespace would remove the objects of the others.
   List<EventSource<?, KvCluster>> sources(EventSourceContext<KvCluster> context) {
     List<EventSource<?, KvCluster>> sources = new ArrayList<>();
     sources.add(source(Node.class, Constants.WATCH_ALL_NAMESPACES, context));

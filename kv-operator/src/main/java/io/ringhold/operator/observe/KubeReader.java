@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads Kubernetes objects for a reconciliation, live or cached. Callers must not modify them.
 sealed interface KubeReader permits LiveKubeReader, CachedKubeReader {
-  /// @param namespace null for a kind that has none
+  /// @param namespace null for a cluster-scoped kind
   <R extends HasMetadata> @Nullable R get(Class<R> kind, @Nullable String namespace, String name);
 
   /// Like [#get], but it may miss a Service without the operator's label. In return, a cache needs

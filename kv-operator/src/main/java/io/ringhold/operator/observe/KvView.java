@@ -5,12 +5,12 @@ import java.util.Optional;
 
 /// A cluster's members and shard health as its nodes report them; if unconfirmed, it is `Unknown`.
 public sealed interface KvView {
-  /// Nothing that destroys may follow from this.
+  /// The cluster's state could not be confirmed. No destructive action may be planned on this.
   record Unknown(String why) implements KvView {}
 
-  /// Confirmed by a majority of the meta group.
+  /// The cluster's state, confirmed by a majority of the meta group.
   ///
-  /// @param moves that have not ended
+  /// @param moves the number of moves that have not ended
   /// @param imbalance splits and moves that would even out the load; 0 while moves are open
   record Known(
       String clusterId,
@@ -42,7 +42,7 @@ public sealed interface KvView {
       return members.stream().filter(m -> m.name().equals(name) && m.state().belongs()).findFirst();
     }
 
-    /// A new disk that asks for the place of another.
+    /// Returns the new disk that waits to replace the member of this name, if there is one.
     public Optional<Member> waiting(String name) {
       return members.stream()
           .filter(m -> m.name().equals(name) && m.state() == State.WAITING)
@@ -69,7 +69,7 @@ public sealed interface KvView {
       return members.stream().anyMatch(m -> m.name().equals(name) && m.state() == State.REMOVED);
     }
 
-    /// What the cluster itself says that should be done first.
+    /// Returns the cluster's most urgent advice, or `otherwise` if it has none.
     public String adviceOr(String otherwise) {
       return advice.isEmpty() ? otherwise : advice.getFirst();
     }
@@ -92,7 +92,7 @@ public sealed interface KvView {
     }
   }
 
-  /// As the cluster judges itself, or a shard.
+  /// The health of the cluster or of a shard, as the cluster itself reports it.
   enum Level {
     WHOLE,
     AT_RISK,
@@ -100,7 +100,7 @@ public sealed interface KvView {
     UNKNOWN
   }
 
-  /// Of a disk.
+  /// The membership state of a disk.
   enum State {
     ACTIVE,
     DRAINING,
@@ -113,10 +113,10 @@ public sealed interface KvView {
     }
   }
 
-  /// @param answers it was asked just now and answered
-  /// @param replicas that the placement gives it, or that its disk still holds
+  /// @param answers whether the member has answered in this round
+  /// @param replicas the number of replicas that are placed on it, or that its disk still holds
   /// @param copies whether it fetches shards from other members, or is going to. False if a copy
-  ///   has failed or moves are paused
+  ///     has failed or moves are paused
   record Member(
       String name,
       String storeId,
@@ -129,16 +129,15 @@ public sealed interface KvView {
       int leaders,
       boolean copies) {}
 
-  /// @param number -1 is the meta group
-  /// @param voters names of the nodes that vote, answering or not
-  /// @param current those of them that could carry the shard within seconds
+  /// @param number the shard's number; -1 is the meta group
+  /// @param voters the names of the nodes that vote, whether they answer or not
+  /// @param current the voters that could carry the shard within seconds
   record Shard(int number, Level level, List<String> voters, List<String> current, String why) {
     public Shard {
       voters = List.copyOf(voters);
       current = List.copyOf(current);
     }
 
-    /// For people.
     public String label() {
       return number < 0 ? "meta" : Integer.toString(number);
     }
@@ -157,9 +156,9 @@ public sealed interface KvView {
   /// A shard of an AVAILABLE keyspace.
   ///
   /// @param n how many replicas it should have
-  /// @param nodes that hold a replica, complete or not
-  /// @param complete those of them that answer and are known to have a complete one
-  /// @param current those of the complete ones that do not catch up
+  /// @param nodes the nodes that hold a replica, complete or not
+  /// @param complete the nodes that answer and are known to have a complete replica
+  /// @param current the nodes in `complete` that are not catching up
   /// @param filling whether a replica still fetches data from the others
   /// @param leavesMaintenance whether the servers move an only replica off a member in maintenance
   record AvailableShard(
@@ -177,14 +176,13 @@ public sealed interface KvView {
       current = List.copyOf(current);
     }
 
-    /// A majority of the replicas must stay. With one or two, the loss of one is always accepted.
+    /// Whether the shard needs this member for a majority. With N = 1 or 2, one may be lost.
     boolean needs(String name) {
       int replicas = Math.min(n, nodes.size());
       long left = current.stream().filter(other -> !other.equals(name)).count();
       return complete.contains(name) && left < Math.min(replicas / 2 + 1, replicas - 1);
     }
 
-    /// For people.
     public String label() {
       return "shard %d of keyspace %s".formatted(number, keyspace);
     }

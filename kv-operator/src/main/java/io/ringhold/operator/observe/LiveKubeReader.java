@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads from the Kubernetes API server. No call names a `resourceVersion`, so results are current.
 record LiveKubeReader(KubernetesClient client) implements KubeReader {
-  /// A new machine sends all clusters here at once, and a whole list is in memory until it is
-  /// reduced.
+  /// Limits concurrent list requests: a new machine wakes all clusters, and each list takes memory.
   private static final Semaphore LONG_LISTS = new Semaphore(2, true);
 
   @Override
@@ -50,8 +49,8 @@ record LiveKubeReader(KubernetesClient client) implements KubeReader {
         .getItems();
   }
 
-  /// By their names alone, as the set's controller finds them: a backup may have their labels, and
-  /// one that a person has brought back may have none.
+  /// Finds claims by name alone, as the set's controller does: a backup may have the same labels,
+  /// and a claim that a person has brought back may have none.
   @Override
   public List<PersistentVolumeClaim> claims(KvCluster cluster) {
     return inTurn(() ->

@@ -14,13 +14,13 @@ public final class NoOpApplyCache {
 
   private final Map<String, Answer> byUid = new ConcurrentHashMap<>();
 
-  /// @param there what the API server answered, and would leave as it is
+  /// @param there the live object, which an apply of `wanted` leaves unchanged
   public void add(HasMetadata wanted, HasMetadata there) {
     byUid.put(
         there.getMetadata().getUid(), new Answer(there.getMetadata().getResourceVersion(), wanted));
   }
 
-  /// What was wanted of these objects when they became what they still are.
+  /// Returns the desired objects last applied to these live ones, if those are unchanged since.
   public List<HasMetadata> of(List<HasMetadata> objects) {
     return objects.stream()
         .flatMap(there ->

@@ -68,12 +68,12 @@ public final class Observer {
     return unchanged;
   }
 
-  /// They fill the caches. The framework starts them, and waits for them before the first round.
+  /// Returns the informers that fill the caches. The framework syncs them before the first round.
   public List<EventSource<?, KvCluster>> informers(EventSourceContext<KvCluster> context) {
     return informers.sources(context);
   }
 
-  /// What the API server has now. Empty when the resource is gone.
+  /// Observes a cluster with fresh reads from the API server; empty if the resource is gone.
   public Optional<ObservedState> observe(String namespace, String name) {
     return Optional.ofNullable(live.get(KvCluster.class, namespace, name))
         .map(cluster -> {
@@ -82,7 +82,7 @@ public final class Observer {
         });
   }
 
-  /// What the caches have. It may be older than the last step, so no write may follow from it.
+  /// Observes a cluster from the caches. The result may be stale, so no write may follow from it.
   public ObservedState fromCaches(KvCluster cluster) {
     return read(cached, cluster);
   }
@@ -92,7 +92,7 @@ public final class Observer {
     return new ObservedState(clock.instant(), cluster, kube, askNodes.apply(cluster, kube));
   }
 
-  /// Ready members first.
+  /// Returns an admin client for the cluster's pods, which tries the ready ones first.
   public static AdminClient admin(KvCluster cluster, KubeView kube) {
     return new AdminClient(
         kube.tls().lowest() == TlsStage.OFF
@@ -134,7 +134,7 @@ public final class Observer {
         TlsReader.read(reader, cluster, ours, members, tlsSpread));
   }
 
-  /// All that there is under a name that the cluster needs, whosever it is.
+  /// Returns all objects that have a name which the cluster needs, whoever owns them.
   private static List<HasMetadata> objects(KubeReader reader, KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     return Stream.of(
@@ -159,8 +159,7 @@ public final class Observer {
         : Optional.ofNullable(reader.get(Service.class, namespace, name));
   }
 
-  /// A copy that somebody looks into has the labels, too. A set adopts pods that have no
-  /// controller.
+  /// Whether a pod is the set's own, or an orphan that it adopts. A debug copy has the labels too.
   private static boolean isMember(KvCluster cluster, List<HasMetadata> ours, Pod pod) {
     return ResourceNames.isMember(cluster, pod.getMetadata().getName())
         && ObjectOwner.controller(pod)

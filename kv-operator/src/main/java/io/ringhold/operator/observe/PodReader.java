@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reduces a Kubernetes Pod to the fields that the planner needs.
 final class PodReader {
-  /// Kubernetes waits with these, and only a change helps.
+  /// The waiting reasons of a container that end only when somebody changes something.
   private static final List<String> STUCK =
       List.of(
           "CrashLoopBackOff",
@@ -54,7 +54,7 @@ final class PodReader {
         .findFirst();
   }
 
-  /// Returns 0 if the server has not exited yet.
+  /// Returns the exit code of the pod's last server process, or 0 if none has exited yet.
   private static int lastExitCode(Pod pod) {
     return pod.getStatus().getContainerStatuses().stream()
         .filter(container -> container.getName().equals(ResourceNames.CONTAINER))

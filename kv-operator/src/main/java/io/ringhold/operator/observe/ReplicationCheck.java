@@ -7,6 +7,6 @@ public sealed interface ReplicationCheck {
 
   record Accepted() implements ReplicationCheck {}
 
-  /// @param reason as the server names it, or gRPC's code
+  /// @param reason the reason code of the server, or gRPC's status code
   record Refused(String reason, String message) implements ReplicationCheck {}
 }

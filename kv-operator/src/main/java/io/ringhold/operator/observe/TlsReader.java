@@ -88,7 +88,7 @@ public final class TlsReader {
             Secret.class, cluster.getMetadata().getNamespace(), ResourceNames.certificate(cluster));
   }
 
-  /// The operator shows what the nodes show to each other: whoever has that may do everything.
+  /// Returns the operator's credentials: the nodes' own certificate, which permits everything.
   public static AdminCredentials credentials(KvCluster cluster, @Nullable Secret certificate) {
     return Optional.ofNullable(certificate)
         .flatMap(TlsReader::secure)
@@ -96,7 +96,7 @@ public final class TlsReader {
         .orElse(AdminCredentials.PLAIN);
   }
 
-  /// Empty when the Secret cannot be used. Why not is left out: it could quote the key.
+  /// Returns TLS credentials, or empty if the Secret is unusable. An error could quote the key.
   private static Optional<ChannelCredentials> secure(Secret certificate) {
     try {
       ChannelCredentials credentials =
@@ -104,7 +104,7 @@ public final class TlsReader {
               .trustManager(in(certificate, TlsObjects.AUTHORITIES))
               .keyManager(in(certificate, TlsObjects.CERTIFICATE), in(certificate, TlsObjects.KEY))
               .build();
-      // Only this looks at the key.
+      // Only building a channel checks the key.
       Grpc.newChannelBuilder("localhost", credentials);
       return Optional.of(credentials);
     } catch (IOException | RuntimeException _) {

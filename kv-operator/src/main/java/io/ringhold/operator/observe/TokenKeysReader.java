@@ -15,9 +15,9 @@ final class TokenKeysReader {
 
   private TokenKeysReader() {}
 
-  /// The file for the nodes.
+  /// Returns the contents of the nodes' issuers file.
   ///
-  /// @throws IOException when the API server does not tell
+  /// @throws IOException if the API server does not provide the keys
   static String read(KubeReader reader, KvCluster cluster) throws IOException {
     ObjectNode one = JSON.createObjectNode();
     one.set(
@@ -29,7 +29,7 @@ final class TokenKeysReader {
     return JSON.writeValueAsString(all);
   }
 
-  /// @param field that it must have
+  /// @param field a field that the document must have
   private static JsonNode document(KubeReader reader, String path, String field)
       throws IOException {
     try {

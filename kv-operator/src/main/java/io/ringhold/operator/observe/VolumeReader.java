@@ -62,7 +62,7 @@ record VolumeReader(
     return hosts.size() == 1 ? hosts.getFirst() : null;
   }
 
-  /// Whether the class of the volumes lets them grow; asked only when one should.
+  /// Whether every volume that is smaller than the spec has a storage class that allows expansion.
   boolean canGrow(KvCluster cluster) {
     long wanted = Quantity.getAmountInBytes(cluster.getSpec().storage.size).longValue();
     return claims.stream()
@@ -72,7 +72,7 @@ record VolumeReader(
         .allMatch(this::letsGrow);
   }
 
-  /// A volume without a class was made by hand, and Kubernetes has nobody who could let it grow.
+  /// Whether a storage class allows expansion. A volume without a class cannot be expanded.
   private boolean letsGrow(@Nullable String storageClass) {
     if (storageClass == null || storageClass.isEmpty()) {
       return false;

@@ -1,5 +1,5 @@
-/// What there is: Kubernetes' objects, read from the API server or from caches, and the cluster as
-/// its own nodes tell it. What could not be learnt is said to be unknown.
+/// Observes Kubernetes' objects, from the API server or from caches, and the cluster as its nodes
+/// report it. What cannot be observed is marked as unknown.
 @NullMarked
 package io.ringhold.operator.observe;
 

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 /// One small change that the operator makes to Kubernetes or to a cluster. Each carries the object
 /// uid or cluster epoch that it was planned on, and fails if that has changed.
 public sealed interface Action {
-  /// Whether it takes something away that cannot be had back. It is done only when two looks, one
-  /// after the other, lead to it.
+  /// Whether the action is destructive and cannot be undone. Such an action runs only if two rounds
+  /// in a row plan it.
   default boolean isFinal() {
     return switch (this) {
       case ConfirmRecovery _,
@@ -40,10 +40,10 @@ public sealed interface Action {
 
   record Nothing() implements Action {}
 
-  /// Makes the object what it should be.
+  /// Creates or updates a Kubernetes object.
   record Apply(HasMetadata object) implements Action {}
 
-  /// The set has fewer members from now on.
+  /// Lowers the number of replicas of the stateful set.
   record Shrink(StatefulSet set) implements Action {}
 
   /// Deletes a pod that does not serve, bypassing the disruption budget. Its set makes another one.
@@ -52,15 +52,15 @@ public sealed interface Action {
   /// Ends a pod that serves, unless the disruption budget forbids it.
   record EvictPod(String name, String uid) implements Action {}
 
-  /// Evicts the pod that a deleted volume still waits for: with it goes what is on the volume.
+  /// Evicts the pod that keeps a deleted volume claim alive, which destroys the volume's data.
   record FreeVolume(String pod, String uid) implements Action {}
 
-  /// The address of its load balancer is lost with it.
+  /// Deletes a Service. The address of its load balancer is lost with it.
   record DeleteService(String name, String uid) implements Action {}
 
   record DeleteVolume(String name, String uid) implements Action {}
 
-  /// Writes on a volume which disk of the cluster is on it.
+  /// Annotates a volume claim with the store id of the disk that is on it.
   record NoteDisk(String name, String uid, String storeId) implements Action {}
 
   /// Annotates a claim so that Argo CD does not delete it.
@@ -87,7 +87,7 @@ public sealed interface Action {
 
   record SetReplication(int replicas, long epoch) implements Action {}
 
-  /// The id of the plan takes the place of an epoch.
+  /// Confirms a recovery plan. The plan's id guards it against stale state, in place of an epoch.
   record ConfirmRecovery(String planId) implements Action {}
 
   record CancelRecovery(String planId) implements Action {}

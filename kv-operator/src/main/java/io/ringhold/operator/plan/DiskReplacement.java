@@ -15,7 +15,7 @@ final class DiskReplacement {
   private DiskReplacement() {}
 
   static Optional<Plan> next(ObservedState seen) {
-    // One that has to wait for another must not keep it waiting.
+    // Prefer a plan that acts, so that a member which waits for another does not block that one.
     return IntStream.range(0, seen.kube().size())
         .mapToObj(ordinal -> member(seen, ordinal))
         .flatMap(Optional::stream)
@@ -29,7 +29,7 @@ final class DiskReplacement {
     String name = seen.member(ordinal);
     Optional<KvView.Member> old = kv.member(name);
     if (old.isPresent() && kv.waiting(name).filter(KvView.Member::answers).isPresent()) {
-      // Replacing a volume that was set back erases it, so wait until the maintenance has ended.
+      // Replacing a volume that was rolled back erases it, so wait until maintenance has ended.
       return seen.spec().maintenance.contains(name)
           ? Optional.empty()
           : Optional.of(give(kv, old.get()));
@@ -51,13 +51,13 @@ final class DiskReplacement {
         .or(() -> old.filter(member -> isAskedFor(seen, member)).map(_ -> awaitNewDisk(name)));
   }
 
-  /// Its set makes a volume, and the pod that comes with it asks for the place.
+  /// Waits until the stateful set has made a new volume, and its pod has asked to join.
   private static Plan awaitNewDisk(String name) {
     return Plan.await(
         Operation.Type.Replace, name, "AwaitNewDisk", "waits for the new disk to ask");
   }
 
-  /// The new disk waits; the old one must not be there any more.
+  /// Gives the old disk's place to the new disk that waits, unless the old one still answers.
   private static Plan give(KvView.Known kv, KvView.Member old) {
     if (old.answers()) {
       return blocked(
@@ -79,8 +79,8 @@ final class DiskReplacement {
             .formatted(old.storeId(), old.name()));
   }
 
-  /// Its claim was deleted, by us or by somebody else. Volume and data stay while a pod uses them,
-  /// so that pod goes only when the others can do without it.
+  /// Evicts the pod of a member whose claim was deleted, by anybody. Volume and data stay while a
+  /// pod uses them, so the pod goes only when the other members can do without it.
   private static Optional<Plan> freeVolume(ObservedState seen, int ordinal, String name) {
     Optional<KubeView.Pod> pod = seen.kube().pod(ordinal).filter(p -> !p.terminating());
     if (pod.isEmpty()) {
@@ -110,7 +110,7 @@ final class DiskReplacement {
     return MemberLoss.danger(seen, pod.name()).or(() -> unready(seen, pod));
   }
 
-  /// Another member for which the disruption budget would not let a pod go.
+  /// Names another member that is not ready, for which the disruption budget would refuse eviction.
   private static Optional<String> unready(ObservedState seen, KubeView.Pod pod) {
     return seen.kube().pods().stream()
         .filter(_ -> pod.machine() != null)
@@ -119,7 +119,7 @@ final class DiskReplacement {
         .map(other -> other.name() + " is not ready");
   }
 
-  /// Volumes that somebody has deleted and that cannot go yet. Nothing else waits for them.
+  /// Reports a deleted volume claim whose pod must stay for now. No other step waits for it.
   static Optional<Plan> kept(ObservedState seen) {
     return seen.kube().volumes().stream()
         .filter(KubeView.Volume::terminating)
@@ -138,7 +138,7 @@ final class DiskReplacement {
         .findFirst();
   }
 
-  /// Why the disk is lost; empty when it is not, or not for long enough.
+  /// Returns why the member's disk is lost, or empty if it is not, or not for long enough.
   private static Optional<String> why(
       ObservedState seen, int ordinal, Optional<KvView.Member> old, KubeView.Volume volume) {
     if (old.filter(member -> isAskedFor(seen, member) && MemberLoss.isOn(volume, member))
@@ -164,8 +164,8 @@ final class DiskReplacement {
         .anyMatch(member -> !MemberLoss.waitedForUntil(seen, member).isAfter(seen.now()));
   }
 
-  /// A member that a person works on keeps its disk until the work is done. With one replica, a
-  /// disk also stays until the later steps have raised that number.
+  /// Whether the user's request to replace this disk is due. A member in maintenance keeps its
+  /// disk. With one replica, a disk also stays until the later steps have raised that number.
   private static boolean isAskedFor(ObservedState seen, KvView.Member member) {
     boolean awaitsReplicas =
         member.answers()
@@ -196,7 +196,7 @@ final class DiskReplacement {
                 "deletes the volume of %s: %s".formatted(name, why)));
   }
 
-  /// A disk that is well waits for its turn: nobody else may be away, or be about to lose a disk.
+  /// Returns why a healthy disk must wait: another member is unready, or is about to lose its disk.
   private static Optional<String> whyNotNow(
       ObservedState seen, String name, KubeView.Volume volume) {
     if (Planner.known(seen).member(name).filter(KvView.Member::answers).isEmpty()) {

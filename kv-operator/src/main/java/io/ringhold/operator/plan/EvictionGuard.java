@@ -46,9 +46,8 @@ final class EvictionGuard {
         : Optional.of(write(seen, closed, "RefuseEvictions", message));
   }
 
-  /// The open budget lets a pod go when all others are ready, which can be so at any moment unless
-  /// readiness covers what is lacking. A member is ready long before its AVAILABLE replicas are
-  /// full.
+  /// Whether the open budget could let a needed pod go. It lets a pod go when all others are ready,
+  /// and a member is ready long before its AVAILABLE replicas are full.
   private static boolean couldBeEvicted(ObservedState seen, KvView.Known kv, List<String> needed) {
     List<String> unready = unready(seen);
     return unready.isEmpty()
@@ -99,7 +98,7 @@ final class EvictionGuard {
         .toList();
   }
 
-  /// The write counts as a step of the running operation, whose clock would otherwise begin again.
+  /// Plans a write of the budget as a step of the running operation, so that its clock runs on.
   private static Plan write(ObservedState seen, HasMetadata budget, String step, String message) {
     var running = seen.status().operation;
     Operation.Type type =

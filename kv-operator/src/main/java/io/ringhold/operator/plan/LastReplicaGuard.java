@@ -36,7 +36,7 @@ final class LastReplicaGuard {
         : Optional.of("%s is not known to have another complete replica".formatted(shard.label()));
   }
 
-  /// A shard cannot finish filling while one of its disks is silent, so that is not waited for.
+  /// Returns why a silent disk must stay. It does not wait for filling, which that disk blocks.
   private static Optional<String> ofSilentDisk(AvailableShard shard, String name) {
     return hasAnother(shard, name)
         ? Optional.empty()
@@ -50,7 +50,7 @@ final class LastReplicaGuard {
   }
 
   /// Empties a working disk of the shards that have N = 1. A drain would need a spare member;
-  /// maintenance moves only these. If the wish is withdrawn, [Maintenance] ends it.
+  /// maintenance moves only these. If the request is withdrawn, [Maintenance] ends it.
   static Optional<Plan> empty(KvView.Known kv, String name) {
     KvView.Member member = kv.member(name).filter(KvView.Member::answers).orElse(null);
     if (member == null
@@ -73,7 +73,7 @@ final class LastReplicaGuard {
             : Plan.await(Operation.Type.Replace, name, "EmptyDisk", message));
   }
 
-  /// A member that is being emptied is not ready, and the repair of another would wait for that.
+  /// Ends the maintenance of a member that is being emptied, as it would block another's repair.
   static Optional<Plan> giveWay(ObservedState seen, String name, String danger) {
     KvView.Known kv = Planner.known(seen);
     return kv.member(name)

@@ -59,7 +59,7 @@ final class Maintenance {
                     .formatted(String.join(", ", worked))));
   }
 
-  /// Shards with N = 1 would move back to a disk that is gone.
+  /// Whether maintenance must last until the disk is replaced, or N = 1 shards would move back.
   private static boolean awaitsItsDisk(ObservedState seen, KvView.Member member) {
     int ordinal = ResourceNames.ordinal(member.name());
     return Planner.known(seen).available().stream().anyMatch(shard -> shard.n() == 1)

@@ -24,7 +24,7 @@ public final class MemberLoss {
                 .allMatch(KubeView.Machine::outOfService));
   }
 
-  /// When its disk is given up.
+  /// Returns the time at which the operator stops waiting for a lost member, and replaces its disk.
   public static Instant waitedForUntil(ObservedState seen, KvClusterStatus.LostMember member) {
     return Instant.parse(member.lostTime).plus(DeprecatedFields.failoverAfter(seen.spec()));
   }
@@ -63,7 +63,7 @@ public final class MemberLoss {
         .anyMatch(KvView.Member::answers);
   }
 
-  /// Not the volume that was made in the place of the old one, before anything is on it.
+  /// Whether the member's disk is on this volume. It is not on a new volume with the same name.
   static boolean isOn(KubeView.Volume volume, KvView.Member member) {
     return member.storeId().equals(volume.storeId());
   }
@@ -88,7 +88,7 @@ public final class MemberLoss {
         && kv.health().stream().anyMatch(shard -> shard.voters().size() == 1)) {
       return Optional.of("moves may make it one of only two voters of a shard");
     }
-    // Of those that are lost already, several can be replaced at once.
+    // Several members that are lost already can be replaced at once.
     List<String> away =
         kv.belonging().stream()
             .filter(other -> !other.name().equals(name))

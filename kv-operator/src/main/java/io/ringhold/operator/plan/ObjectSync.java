@@ -33,8 +33,8 @@ public final class ObjectSync {
     return takenNames(seen).or(() -> around(seen)).or(() -> set(seen));
   }
 
-  /// The volume template of a stateful set cannot be changed, so a set that an earlier operator has
-  /// made goes on making claims without the annotation.
+  /// Protects volume claims from Argo CD. A set's volume template cannot be changed, so a set from
+  /// an earlier operator goes on making claims without the annotation.
   static Optional<Plan> protectVolumes(ObservedState seen) {
     return seen.kube().volumes().stream()
         .filter(volume -> volume.unprotected() && !volume.terminating())
@@ -48,7 +48,7 @@ public final class ObjectSync {
                 "annotates %s so that Argo CD does not delete it".formatted(volume.name())));
   }
 
-  /// Nothing is made before all names are free: the cluster may get another one.
+  /// Waits until all names are free before creating anything, as the cluster may get another name.
   private static Optional<Plan> takenNames(ObservedState seen) {
     String foreign =
         seen.kube().others().stream()
@@ -138,7 +138,7 @@ public final class ObjectSync {
     return object.getKind() + " " + object.getMetadata().getName();
   }
 
-  /// Whether a rollout waits for the user's word, because only the operator itself has changed.
+  /// Whether a rollout waits for the user, because only an operator upgrade changed the template.
   public static boolean isDeferred(ObservedState seen) {
     return isDeferred(seen, () -> wanted(seen, 0));
   }
@@ -155,8 +155,8 @@ public final class ObjectSync {
             .isPresent();
   }
 
-  /// The set with so many members. Its volume template stays what it was, for it cannot be changed,
-  /// and so does that of its pods while a rollout waits for the user's word.
+  /// Returns the stateful set with this many members. Its volume template stays, because it cannot
+  /// be changed, and so does its pod template while a rollout is deferred.
   static StatefulSet sized(ObservedState seen, int replicas) {
     StatefulSet actual = seen.kube().set().orElseThrow();
     StatefulSet sized = wanted(seen, replicas);
@@ -167,16 +167,16 @@ public final class ObjectSync {
     return sized;
   }
 
-  /// Members to begin with: as many as are wished for, and one for each volume that was left by an
-  /// earlier cluster of this name, for it may hold the last copy of something.
+  /// Returns the first number of pods: those in the spec, and one for each volume that an earlier
+  /// cluster of this name has left, because it may hold the last copy of some data.
   static int firstSize(ObservedState seen) {
     return Math.max(
         seen.spec().replicas,
         seen.kube().volumes().stream().mapToInt(volume -> volume.ordinal() + 1).max().orElse(0));
   }
 
-  /// An empty disk asks only the founders to let it in. If none of them is left, all members become
-  /// founders. That is not done earlier, because it restarts the pods.
+  /// Returns the number of founders, which are the only members that an empty disk asks to join. If
+  /// none is left, all members become founders. That is not done earlier, as it restarts the pods.
   public static int founders(ObservedState seen) {
     int founders = writtenFounders(seen);
     boolean areLost =
@@ -187,7 +187,7 @@ public final class ObjectSync {
     return areLost ? Math.max(founders, seen.kube().size()) : founders;
   }
 
-  /// The status remembers the number while the set is made anew.
+  /// Returns the number of founders so far. The status keeps it while the set is recreated.
   private static int writtenFounders(ObservedState seen) {
     return seen.kube()
         .set()
@@ -197,8 +197,8 @@ public final class ObjectSync {
         .orElse(seen.spec().replicas);
   }
 
-  /// The pods keep their first setting: another one would restart them, and older servers would
-  /// refuse to start with it.
+  /// Returns the replication factor in the pods' settings. It never changes: that would restart
+  /// them, and older servers would refuse to start.
   public static int initialReplication(ObservedState seen) {
     return seen.kube()
         .set()
@@ -207,8 +207,8 @@ public final class ObjectSync {
         .orElse(seen.spec().replicationFactor);
   }
 
-  /// A pod that cannot run as it is may go at once: it serves nobody, and whatever is wrong with it
-  /// may be mended in the newest template.
+  /// Deletes an outdated pod that cannot run, without waiting: it serves nobody, and the newest
+  /// template may fix it.
   static Optional<Plan> stuckPods(ObservedState seen) {
     return seen.kube().pods().stream()
         .filter(pod -> !pod.terminating() && isOld(seen, pod))
@@ -231,8 +231,8 @@ public final class ObjectSync {
         "%s cannot run (%s) and its template is old: it is made anew".formatted(pod.name(), why));
   }
 
-  /// Somebody has scaled the stateful set down by hand, and so far that nobody can be asked:
-  /// members that have volumes get their pods back.
+  /// Gives members that have volumes their pods back, after somebody has scaled the stateful set
+  /// down by hand so far that the cluster does not answer.
   static Optional<Plan> restore(ObservedState seen) {
     int size = seen.kube().size();
     return seen.kube().volumes().stream()

@@ -5,7 +5,7 @@ package io.ringhold.operator.plan;
 /// @param target the member that it is about, or empty
 /// @param message what is done or waited for, in words for people
 public record Operation(Type type, String target, String step, String message) {
-  /// From the first pod to the end of all of them.
+  /// The kinds of operation on a cluster.
   public enum Type {
     None,
     Paused,
@@ -20,9 +20,9 @@ public record Operation(Type type, String target, String step, String message) {
     GrowStorage,
     ScaleOut,
     Rebalance,
-    /// The cluster cannot be judged, so nothing is done.
+    /// The cluster's state is unknown, so the operator changes nothing.
     Unknown,
-    /// A person is needed.
+    /// The operator cannot continue until a person acts.
     Blocked
   }
 

@@ -10,10 +10,10 @@ public record Plan(Action action, Operation operation, Duration lookAgain) {
   static final Duration SOON = Duration.ofSeconds(1);
   static final Duration LATER = Duration.ofSeconds(15);
 
-  /// The end of a job wakes nobody, and clients wait for it.
+  /// The requeue delay during a restore. The job's end triggers no round, and clients wait for it.
   static final Duration WHILE_RESTORING = Duration.ofSeconds(3);
 
-  /// Something is to be done.
+  /// Returns a plan that executes an action.
   static Plan act(Action action, Operation.Type type, String target, String step, String message) {
     return new Plan(
         action,
@@ -21,12 +21,12 @@ public record Plan(Action action, Operation operation, Duration lookAgain) {
         action instanceof Action.Apply ? AT_ONCE : SOON);
   }
 
-  /// Something is under way and nothing is to be done for it now.
+  /// Returns a plan that only waits for something that is under way.
   static Plan await(Operation.Type type, String target, String step, String message) {
     return act(new Action.Nothing(), type, target, step, message);
   }
 
-  /// Nothing changes until a person acts, so the next look can wait.
+  /// Returns a plan with a long requeue delay, because nothing changes until a person acts.
   static Plan idle(Operation.Type type, String target, String step, String message) {
     return new Plan(new Action.Nothing(), new Operation(type, target, step, message), LATER);
   }

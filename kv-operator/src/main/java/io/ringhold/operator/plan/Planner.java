@@ -70,7 +70,7 @@ public final class Planner {
         .orElse(new Plan(new Action.Nothing(), Operation.NONE, idle));
   }
 
-  /// What is proven; steps behind [Preconditions#stateKnown] have it.
+  /// Returns the confirmed cluster state. Only steps after [Preconditions#stateKnown] may call it.
   static KvView.Known known(ObservedState seen) {
     return switch (seen.kv()) {
       case KvView.Known known -> known;

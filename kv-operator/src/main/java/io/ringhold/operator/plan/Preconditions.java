@@ -27,7 +27,7 @@ final class Preconditions {
         : Optional.empty();
   }
 
-  /// The steps behind this one may delete something, so they need the state of the cluster.
+  /// Stops the planning while the cluster's state is unknown, as later steps may delete something.
   static Optional<Plan> stateKnown(ObservedState seen) {
     return switch (seen.kv()) {
       case KvView.Known known when isForeign(seen, known) ->

@@ -36,7 +36,7 @@ public final class Recovery {
           "REPLAY_FAILED",
           "UNIMPLEMENTED");
 
-  /// After these, asking to cancel again would change nothing.
+  /// The error reasons after which another request to cancel would change nothing.
   private static final Set<String> NOTHING_TO_CANCEL =
       Set.of("UNKNOWN_PLAN", "BUILD_TOO_OLD", "UNIMPLEMENTED");
 
@@ -73,7 +73,7 @@ public final class Recovery {
     };
   }
 
-  /// A request is cancelled too, because its confirmation may not have reached the status.
+  /// Cancels a recovery, even a merely requested one: its confirmation may have missed the status.
   private static Optional<Plan> cancel(ObservedState seen, RecoveryStatus now) {
     Plan cancel =
         Plan.act(
@@ -153,13 +153,13 @@ public final class Recovery {
             "asks a surviving member to carry out the plan " + wanted.planId);
   }
 
-  /// The condition exists only while the field is set.
+  /// Whether a refused plan was removed and set again. The condition exists only while it is set.
   private static boolean isSetAgain(ObservedState seen, RecoveryStatus before) {
     return before.state == RecoveryState.Refused
         && seen.status().conditions.stream().noneMatch(one -> one.getType().equals(CONDITION));
   }
 
-  /// The time in `status.operation` would begin again after a pause or a hibernation.
+  /// Whether the request has expired, by its condition's time, which a pause does not reset.
   private static boolean isExpired(ObservedState seen) {
     return seen.status().conditions.stream()
         .filter(condition -> condition.getType().equals(CONDITION))

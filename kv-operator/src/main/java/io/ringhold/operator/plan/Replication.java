@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /// Plans a change of `replicationFactor`. It acts only after a dry run was accepted, so a refusal
 /// holds up no other step. The servers plan and carry out the moves.
 public final class Replication {
-  /// With fewer voters the meta group is not whole, unless shards have fewer replicas too.
+  /// The voters that the meta group needs to be whole, unless shards have fewer replicas too.
   private static final int META_VOTERS = 3;
 
   private Replication() {}
@@ -69,7 +69,7 @@ public final class Replication {
         || (kv.moves() > 0 && voters(kv).anyMatch(count -> count > wanted));
   }
 
-  /// Why the number cannot change. A refusal that passes by itself does not count.
+  /// Returns why the replication factor cannot change. A temporary refusal does not count.
   public static Optional<Operation> obstacle(ObservedState seen) {
     if (!(seen.kv() instanceof KvView.Known kv)
         || kv.replicationCheck() instanceof ReplicationCheck.NotNeeded) {
@@ -108,8 +108,8 @@ public final class Replication {
     };
   }
 
-  /// A KvCluster that is made anew over old volumes may have a lower number by mistake. So only one
-  /// that has asked for replicas may give them up.
+  /// Returns the highest factor that this KvCluster has asked for. Only those replicas may be given
+  /// up, because a KvCluster that is recreated over old volumes may have a lower number by mistake.
   public static int highestAsked(ObservedState seen) {
     return Math.max(
         seen.spec().replicationFactor,

@@ -22,7 +22,7 @@ final class Rollout {
     List<KubeView.Pod> old =
         seen.kube().pods().stream()
             .filter(pod -> ObjectSync.isOld(seen, pod))
-            // With its pod a deleted volume goes too: that is decided in DiskReplacement alone.
+            // Deleting such a pod would destroy its volume, which only DiskReplacement may decide.
             .filter(pod -> !seen.kube().isDeleted(pod.ordinal()))
             .toList();
     return old.isEmpty() ? Optional.empty() : Optional.of(next(seen, old));
@@ -70,13 +70,13 @@ final class Rollout {
         "%s; restarts %s".formatted(progress, pod.name()));
   }
 
-  /// Such a member is not ready, but not broken either, and a restart would only delay its copy.
+  /// Whether the pod copies shards. It is unready but not broken, and a restart would delay it.
   private static boolean copies(KvView.Known kv, KubeView.Pod pod) {
     return kv.copies(pod.name());
   }
 
-  /// One that has only just begun is given time. One that answers may have the vote that a shard
-  /// needs, ready or not; the restart of one that is silent costs nothing that is not lost already.
+  /// Restarts an unready pod, unless it has only just started, or answers and may have a vote that
+  /// a shard needs. Restarting a silent pod loses nothing that is not lost already.
   private static Plan unready(ObservedState seen, KubeView.Pod pod, String progress) {
     if (pod.terminating() || pod.createdAt().plus(START).isAfter(seen.now())) {
       return awaitReady(pod, "%s; waits for %s".formatted(progress, pod.name()));
@@ -100,8 +100,8 @@ final class Rollout {
                 "%s; restarts %s, which is not ready".formatted(progress, pod.name())));
   }
 
-  /// Then every restart stops shards, and no better moment will come. Waiting would keep a pod with
-  /// a broken sidecar from ever getting the corrected one.
+  /// Whether the cluster is whole with one replica, so that no better moment for a restart will
+  /// come. Waiting would keep a pod with a broken sidecar from ever getting the corrected one.
   private static boolean isWholeWithOneReplica(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     return kv.replication() == 1
@@ -118,7 +118,7 @@ final class Rollout {
     for (int i = 0; i < seen.kube().size(); i++) {
       String name = seen.member(i);
       Optional<KubeView.Pod> pod = seen.kube().pod(i);
-      // The health of the shard says more than this: how far the copy is.
+      // For a pod that copies, the shard's health gives a better message: how far the copy is.
       boolean isExplained = kv.level() != Level.WHOLE && pod.filter(p -> copies(kv, p)).isPresent();
       if (!isExplained && pod.filter(p -> p.ready() && !p.terminating()).isEmpty()) {
         return Optional.of(

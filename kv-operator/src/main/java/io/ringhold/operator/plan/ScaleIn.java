@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class ScaleIn {
   private ScaleIn() {}
 
-  /// What has begun is finished, unless the wish has changed while it can still be taken back.
+  /// Continues a removal that has begun, or undoes it if the spec has changed and that is possible.
   static Optional<Plan> underWay(ObservedState seen) {
     return strayMember(seen)
         .or(() -> takeBack(seen))
@@ -29,14 +29,14 @@ final class ScaleIn {
         .map(ordinal -> take(seen, ordinal));
   }
 
-  /// A drain would copy replicas that are about to be given up, or find no member for them.
+  /// Whether the drain waits for a lower replication factor, to avoid copying surplus replicas.
   private static boolean awaitsFewerReplicas(ObservedState seen, int ordinal) {
     return Replication.isLowering(seen)
         && Planner.known(seen).member(seen.member(ordinal)).isPresent()
         && !MemberLoss.isLost(seen, ordinal);
   }
 
-  /// Whose turn it is to go.
+  /// Returns the ordinal of the member to remove next, or empty if there are not too many.
   private static Optional<Integer> next(ObservedState seen) {
     int size = seen.kube().size();
     return size <= seen.spec().replicas
@@ -48,13 +48,13 @@ final class ScaleIn {
             .or(() -> Optional.of(size - 1));
   }
 
-  /// A member that has no pod, because the resource was made anew with fewer replicas or somebody
-  /// has scaled the set by hand, gets one: it must be drained first.
+  /// Gives a pod to a member that has none, so that it can be drained. That happens if the resource
+  /// was recreated with fewer replicas, or somebody has scaled the set by hand.
   private static Optional<Plan> strayMember(ObservedState seen) {
     int highest =
         Planner.known(seen).belonging().stream()
             .filter(member -> ResourceNames.isMember(seen.cluster(), member.name()))
-            // One that answers without a pod of ours is somebody's own.
+            // A member that answers without a pod of ours is run by somebody else.
             .filter(member -> !member.answers())
             .mapToInt(member -> ResourceNames.ordinal(member.name()))
             .max()
@@ -91,7 +91,7 @@ final class ScaleIn {
         || (seen.kube().size() > seen.spec().replicas && MemberLoss.isLost(seen, ordinal));
   }
 
-  /// A person may drain a member for reasons of their own.
+  /// Whether the operator began this member's drain. A person may also drain a member.
   private static boolean isDrainedByUs(ObservedState seen, KvView.Member member) {
     return member.state() == State.DRAINING && seen.status().draining.contains(member.storeId());
   }
@@ -179,7 +179,7 @@ final class ScaleIn {
         lost
             ? "%s is lost, so it goes first: the others take its replicas over".formatted(name)
             : "drains %s: its replicas move to the others".formatted(name);
-    // Written down before it is done, so that it can be taken back whatever happens in between.
+    // The status records the drain first, so that it can be undone whatever happens in between.
     return seen.status().draining.contains(member.storeId())
         ? Plan.act(
             new Action.DrainMember(name, kv.epoch()),
@@ -190,7 +190,7 @@ final class ScaleIn {
         : await(name, "Drain", message);
   }
 
-  /// Members that serve and stay.
+  /// Returns the names of the other active members.
   private static List<String> others(KvView.Known kv, String name) {
     return kv.members().stream()
         .filter(member -> member.state() == State.ACTIVE && !member.name().equals(name))
@@ -202,7 +202,7 @@ final class ScaleIn {
     return Plan.await(Operation.Type.ScaleIn, name, step, message);
   }
 
-  /// Its pod never became a member, such as one that cannot be scheduled.
+  /// Whether the pod never became a member, for example because it cannot be scheduled.
   private static boolean neverJoined(ObservedState seen, int ordinal) {
     return seen.kube().pod(ordinal).filter(KubeView.Pod::ready).isEmpty();
   }

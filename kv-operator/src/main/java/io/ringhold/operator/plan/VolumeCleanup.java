@@ -12,7 +12,7 @@ import java.util.Optional;
 final class VolumeCleanup {
   private VolumeCleanup() {}
 
-  /// Which disk is on which volume can be seen only while its member runs.
+  /// Records on each volume claim which disk is on it. That can be seen only while its member runs.
   static Optional<Plan> note(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     return seen.kube().volumes().stream()
@@ -47,7 +47,7 @@ final class VolumeCleanup {
     String name = seen.member(volume.ordinal());
     boolean surplus = volume.ordinal() >= seen.kube().size();
     if (!surplus && volume.ordinal() >= seen.spec().replicas) {
-      // Its pod goes first; else it would come back with a new disk.
+      // Its pod must go first, or it would come back with a new disk.
       return false;
     }
     return kv.member(name).isEmpty()

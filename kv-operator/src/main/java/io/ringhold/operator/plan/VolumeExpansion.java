@@ -19,12 +19,12 @@ final class VolumeExpansion {
         : Optional.empty();
   }
 
-  /// Before a disk is replaced, so that its successor has the new size.
+  /// Recreates the set with the new volume size before a disk is replaced, so the new disk has it.
   static Optional<Plan> template(ObservedState seen) {
     return seen.kube()
         .set()
         .filter(set -> templateBytes(set) != bytes(seen))
-        // With another set the pods' template would be new, too.
+        // A recreated set would also get the new pod template.
         .filter(_ -> !ObjectSync.isDeferred(seen))
         .map(set ->
             Plan.act(
@@ -35,7 +35,7 @@ final class VolumeExpansion {
                 "makes the stateful set anew around its pods, for its volume template cannot be changed"));
   }
 
-  /// What is left to be told when all else is done.
+  /// Reports volumes that are still growing or cannot grow, once no other step has work.
   static Optional<Plan> unfinished(ObservedState seen) {
     List<KubeView.Volume> small = small(seen);
     return small.isEmpty()
@@ -63,7 +63,7 @@ final class VolumeExpansion {
         .collect(Collectors.joining(", "));
   }
 
-  /// Volumes that are there and ask for less than is wished for.
+  /// Returns the existing volumes that request less than `spec.storage.size`.
   private static List<KubeView.Volume> small(ObservedState seen) {
     return seen.kube().volumes().stream()
         .filter(volume -> volume.capacityBytes() > 0 && volume.requestedBytes() < bytes(seen))

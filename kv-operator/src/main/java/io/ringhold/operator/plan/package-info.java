@@ -1,6 +1,5 @@
-/// What to do next: pure functions of what was observed. No clock, no calls, no memory.
-///
-/// [Planner#STEPS] is the operator on one screen: the first step that has something to do wins.
+/// Chooses the next action by pure functions of the observed state, without clock, calls or memory.
+/// [Planner#STEPS] lists all steps: the first one that has something to do wins.
 @NullMarked
 package io.ringhold.operator.plan;
 

@@ -50,7 +50,7 @@ record Conditions(ObservedState seen) {
                   now.message);
           var before = seen.status().recovery;
           if (before == null || !before.planId.equals(now.planId)) {
-            // A request expires by this time, so it begins again with each plan.
+            // A request's expiry counts from this time, so it is reset for each plan.
             recovered.setLastTransitionTime(seen.now().truncatedTo(ChronoUnit.SECONDS).toString());
           }
           return recovered;

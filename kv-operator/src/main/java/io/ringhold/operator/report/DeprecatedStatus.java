@@ -43,7 +43,7 @@ final class DeprecatedStatus {
     };
   }
 
-  /// Remembered, so that nobody is told to throw away the new disk of a member that is still named.
+  /// Returns the disk that a member had when it was named, so that its new one is never suggested.
   private static Optional<Replacing> disk(String name, KvClusterStatus status, ObservedState seen) {
     var remembered = seen.status().replacing.stream().filter(disk -> disk.name.equals(name));
     var present =

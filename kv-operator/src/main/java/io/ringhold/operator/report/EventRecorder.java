@@ -29,20 +29,20 @@ public final class EventRecorder {
   private static final Logger LOG = System.getLogger(EventRecorder.class.getName());
   private static final int NOTE_BYTES_MAX = 1024;
 
-  /// The API server refuses a time with more or fewer decimals.
+  /// The format of event times. The API server refuses a time with more or fewer decimals.
   private static final DateTimeFormatter MICROSECONDS =
       new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
   private final KubernetesClient client;
   private final String reporter;
 
-  /// @param reporter this operator's own pod
+  /// @param reporter the name of this operator's pod
   public EventRecorder(KubernetesClient client, String reporter) {
     this.client = client;
     this.reporter = reporter;
   }
 
-  /// Says what is different now. An event that cannot be written is not worth a failure.
+  /// Writes events for the changes between two statuses. It does not fail if one cannot be written.
   public void tell(KvCluster cluster, KvClusterStatus before, KvClusterStatus after, Instant now) {
     if (tlsProblem(before).isEmpty()) {
       tlsProblem(after)
@@ -119,7 +119,7 @@ public final class EventRecorder {
     return operation == null ? "" : operation.type + operation.target + operation.step;
   }
 
-  /// As many whole characters as fit.
+  /// Shortens a message to the size limit of an event, without cutting a character in two.
   private static String note(String message) {
     CharBuffer rest = CharBuffer.wrap(message);
     UTF_8.newEncoder().encode(rest, ByteBuffer.allocate(NOTE_BYTES_MAX), true);

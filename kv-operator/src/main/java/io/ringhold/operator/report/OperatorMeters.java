@@ -43,7 +43,7 @@ public final class OperatorMeters {
     registry.counter("ringhold_operator_reconcile_errors").increment();
   }
 
-  /// The state of one cluster, in place of what was said of it before.
+  /// Publishes the gauges of one cluster, replacing their earlier values.
   public void cluster(ObservedState seen, KvClusterStatus status) {
     KvCluster cluster = seen.cluster();
     forget(key(cluster));

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Computes a KvCluster's status from the observed state and the current operation. The result
 /// stays the same while nothing changes, so an idle cluster causes no writes.
 public final class StatusReport {
-  /// Each 1,024 times the one before.
+  /// The binary suffixes of quantities. Each is 1,024 times the one before.
   private static final List<String> UNITS = List.of("", "Ki", "Mi", "Gi", "Ti", "Pi");
 
   private final ObservedState seen;
@@ -96,7 +96,7 @@ public final class StatusReport {
         .orElse(null);
   }
 
-  /// As Kubernetes writes it: in the largest unit that leaves a whole number.
+  /// Formats a size as Kubernetes does, in the largest unit that leaves a whole number.
   private static Quantity quantity(long bytes) {
     int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, UNITS.size() - 1);
     return new Quantity(Long.toString(bytes >> (10 * unit)), UNITS.get(unit));
@@ -194,7 +194,7 @@ public final class StatusReport {
     return now;
   }
 
-  /// A rollout that waits too long for a member is still at that member.
+  /// Treats the step `Stuck` as `AwaitWhole`, because the rollout still waits for the same member.
   private static String steps(String step) {
     return step.equals("Stuck") ? "AwaitWhole" : step;
   }
@@ -224,7 +224,7 @@ public final class StatusReport {
         });
   }
 
-  /// Those that we drain or are about to.
+  /// Returns the store ids of the disks that the operator drains or is about to drain.
   private List<String> draining() {
     if (!(seen.kv() instanceof KvView.Known kv)) {
       return before.draining;
@@ -252,7 +252,7 @@ public final class StatusReport {
     return "%d members, all shards whole".formatted(status.replicas);
   }
 
-  /// Nothing is being done that a person should hear of before a lost member.
+  /// Whether the current operation is less important to report than a lost member.
   private boolean isQuiet() {
     return switch (operation.type()) {
       case None, Repair, ScaleIn, ScaleOut, Rollout, GrowStorage, Rebalance, Maintenance -> true;

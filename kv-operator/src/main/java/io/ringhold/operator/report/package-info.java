@@ -1,4 +1,4 @@
-/// Tells people and tools what is going on: status, conditions, events, metrics.
+/// Reports what the operator does to people and tools: status, conditions, events and metrics.
 @NullMarked
 package io.ringhold.operator.report;
 

@@ -35,7 +35,7 @@ public record ClusterCa(TlsKeyPair own) {
   private static final Duration RENEWED_BEFORE = Duration.ofDays(30);
   private static final Duration AUTHORITY_RENEWED_BEFORE = Duration.ofDays(365);
 
-  /// Clocks differ: a certificate is valid a little before it is made.
+  /// How far certificates are backdated, because the clocks of machines differ.
   private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
 
   private interface Details {
@@ -43,7 +43,7 @@ public record ClusterCa(TlsKeyPair own) {
         throws IOException, GeneralSecurityException;
   }
 
-  /// @param name for people
+  /// @param name the readable part of the CA's common name
   public static ClusterCa make(String name, Instant now) {
     KeyPair keys = keys();
     // Of several trusted authorities with the same name, grpc-java keeps only the last.
@@ -70,9 +70,7 @@ public record ClusterCa(TlsKeyPair own) {
             keys.getPrivate()));
   }
 
-  /// A certificate for 90 days.
-  ///
-  /// @param uris and hosts are the names that it is for
+  /// Issues a certificate for these URIs and hosts, which is valid for 90 days.
   public TlsKeyPair issue(String name, List<String> uris, List<String> hosts, Instant now) {
     KeyPair keys = keys();
     GeneralName[] names =
@@ -96,7 +94,7 @@ public record ClusterCa(TlsKeyPair own) {
             (certificate, extensions) -> {
               certificate.addExtension(
                   Extension.subjectAlternativeName, false, new GeneralNames(names));
-              // Tells it from another authority of the same name.
+              // The key identifier tells this CA from another one of the same name.
               certificate.addExtension(
                   Extension.authorityKeyIdentifier,
                   false,
@@ -105,18 +103,17 @@ public record ClusterCa(TlsKeyPair own) {
         keys.getPrivate());
   }
 
-  /// Whether it can go on to issue certificates. Its successor is trusted long before it ends.
+  /// Whether this CA can go on issuing certificates. Its successor is trusted long before it ends.
   ///
-  /// @param rotated what was made before this time has to be replaced
+  /// @param rotated a CA that was made before this time has to be replaced
   public boolean isGood(Instant rotated, Instant now) {
     return !madeAt(own.certificate()).isBefore(rotated)
         && own.isValidFor(AUTHORITY_RENEWED_BEFORE, now);
   }
 
-  /// Whether a certificate needs no successor yet. One of this authority has to wait until
-  /// everybody trusts it.
+  /// Whether a certificate needs no renewal yet. A renewal waits until everybody trusts this CA.
   ///
-  /// @param authorities one of them has issued the certificate, or it is no good
+  /// @param authorities the trusted CAs; a certificate that none of them has issued is not good
   /// @param isCopied whether the applications in other namespaces trust this authority
   /// @param spread how long a new certificate needs to reach all pods
   public boolean isGood(

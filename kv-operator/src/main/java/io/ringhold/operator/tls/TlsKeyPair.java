@@ -67,7 +67,7 @@ public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
     }
   }
 
-  /// All certificates of a text in PEM form; none when it cannot be read.
+  /// Returns all certificates in a PEM text, or none if it cannot be parsed.
   public static List<X509Certificate> certificates(String pem) {
     try (var in = new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII))) {
       return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
@@ -78,7 +78,6 @@ public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
     }
   }
 
-  /// In PEM form, as all below.
   public static String text(X509Certificate certificate) {
     try {
       return pem("CERTIFICATE", certificate.getEncoded());
