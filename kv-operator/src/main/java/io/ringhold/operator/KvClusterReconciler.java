@@ -152,7 +152,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
       return Optional.empty();
     }
     meters.cluster(cached, expected);
-    return Optional.of(UpdateControl.<KvCluster>noUpdate().rescheduleAfter(next.lookAgain()));
+    return Optional.of(UpdateControl.<KvCluster>noUpdate().rescheduleAfter(next.requeueDelay()));
   }
 
   private UpdateControl<KvCluster> freshRound(ResourceID id) {
@@ -182,13 +182,13 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     }
     restoreJobs.advance(seen, status);
     meters.cluster(seen, status);
-    Duration lookAgain = error == null ? plan.lookAgain() : AFTER_FAILURE;
+    Duration requeueDelay = error == null ? plan.requeueDelay() : AFTER_FAILURE;
     if (same(seen.status(), status) || seen.cluster().isMarkedForDeletion()) {
       intended.remove(id, new Action.Nothing());
-      return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(lookAgain);
+      return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(requeueDelay);
     }
     events.tell(seen.cluster(), seen.status(), status, seen.now());
-    return UpdateControl.patchStatus(withStatus(id, status)).rescheduleAfter(lookAgain);
+    return UpdateControl.patchStatus(withStatus(id, status)).rescheduleAfter(requeueDelay);
   }
 
   /// @param error why the step could not be done

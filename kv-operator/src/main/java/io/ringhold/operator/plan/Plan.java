@@ -5,7 +5,7 @@ import java.time.Duration;
 /// The planner's result: the next action, the operation that it is part of, and the requeue delay.
 ///
 /// @param operation what goes on, for people
-public record Plan(Action action, Operation operation, Duration lookAgain) {
+public record Plan(Action action, Operation operation, Duration requeueDelay) {
   private static final Duration AT_ONCE = Duration.ofMillis(100);
   static final Duration SOON = Duration.ofSeconds(1);
   static final Duration LATER = Duration.ofSeconds(15);

@@ -407,7 +407,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     }
     return ofMember(
         from,
-        giver -> ofMember(to, taker -> new ManualMove(state, shard, giver, taker).decide(nowMs)));
+        source -> ofMember(to, target -> new ManualMove(state, shard, source, target).decide(nowMs)));
   }
 
   public ClusterDecision split(int shard) {

@@ -68,19 +68,19 @@ public final class AvailablePlacement {
   /// STRONG shards, unless it is needed to reach N. With N = 1, a node in maintenance gets none.
   private static List<List<String>> plan(ClusterState state, AvailableLayout available) {
     int n = available.quorums().n();
-    List<Member> takers =
+    List<Member> eligible =
         state.active().stream()
             .filter(member -> n > 1 || member.state() != Member.State.MAINTENANCE)
             .toList();
     List<Member> inUse =
-        takers.stream()
+        eligible.stream()
             .filter(member ->
                 available.isOn(member.storeId())
                     || !RebalancePlanner.projectedShardsOf(state, member.storeId()).isEmpty())
             .toList();
     return place(
         available.shards().stream().map(AvailablePlacement::stores).toList(),
-        inUse.size() >= n ? inUse : takers,
+        inUse.size() >= n ? inUse : eligible,
         n);
   }
 

@@ -12,7 +12,7 @@ public final class Drains {
   public static Optional<ClusterState> resumed(ClusterState state, long nowMs) {
     return Optional.of(state)
         .filter(now -> now.moves().open().isEmpty())
-        .map(now -> RebalancePlanner.onward(now, nowMs))
+        .map(now -> RebalancePlanner.resumeDrain(now, nowMs))
         .filter(next -> !next.moves().open().isEmpty());
   }
 

@@ -149,9 +149,9 @@ public final class HotShardSplitPolicy {
     List<String> stores = new ArrayList<>(state.storesOf(shard));
     List<Move> moves = new ArrayList<>();
     for (String from : state.storesOf(shard)) {
-      Optional<Node> giver = state.store(from).map(Member::asDisk);
+      Optional<Node> source = state.store(from).map(Member::asDisk);
       idle.stream()
-          .filter(to -> giver.isPresent() && Zones.staySpread(stores, giver.get(), to, nodes))
+          .filter(to -> source.isPresent() && Zones.staySpread(stores, source.get(), to, nodes))
           .map(Node::name)
           // The copy may begin while the half still has the tables of the whole shard.
           .filter(to -> !stores.contains(to) && room(to) >= weights.get(shard).bytes() * 3 / 2)

@@ -309,7 +309,7 @@ public sealed interface NextMoveStep {
 
   /// Returns the step that makes the voters of a shard without a running move match the placement.
   /// They can differ because a request of a cancelled move may still have been applied.
-  static NextMoveStep mend(
+  static NextMoveStep repair(
       ClusterState state, int shard, Group group, Function<String, Replica> replicaOf) {
     if (state.moves().of(shard).anyMatch(Move::isRunning)) {
       return new Wait("a move of the shard runs");
@@ -318,11 +318,11 @@ public sealed interface NextMoveStep {
       case Group.Unknown(var why) -> new Wait(why);
       case Group.Led led when led.changing() -> new Wait("the voters are being changed");
       case Group.Led led ->
-          mend(state, shard, led, goal(state, state.storesOf(shard), led), replicaOf);
+          repair(state, shard, led, goal(state, state.storesOf(shard), led), replicaOf);
     };
   }
 
-  private static NextMoveStep mend(
+  private static NextMoveStep repair(
       ClusterState state,
       int shard,
       Group.Led led,
@@ -385,7 +385,7 @@ public sealed interface NextMoveStep {
 
   private static ClusterState over(ClusterState state, Move ended, long nowMs) {
     ClusterState next = state.withMoves(state.moves().with(ended));
-    return LeaderPlacement.spread(RebalancePlanner.onward(next, nowMs)).asOneChangeOf(state);
+    return LeaderPlacement.spread(RebalancePlanner.resumeDrain(next, nowMs)).asOneChangeOf(state);
   }
 
   private static NextMoveStep record(ClusterState state, Move changed) {

@@ -76,7 +76,7 @@ final class RebalancePlanner {
 
   /// Plans new moves if none is open and a draining or removed member still holds replicas, which
   /// happens when a move was cancelled.
-  static ClusterState onward(ClusterState state, long nowMs) {
+  static ClusterState resumeDrain(ClusterState state, long nowMs) {
     if (!state.moves().open().isEmpty()) {
       return state;
     }

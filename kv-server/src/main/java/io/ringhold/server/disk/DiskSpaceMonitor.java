@@ -14,10 +14,10 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /// How many polls pass between two transfers, so that a leadership that returns stays a while.
-  private static final int CRITICAL_POLLS_PER_RELIEF = 30;
+  private static final int CRITICAL_POLLS_PER_TRANSFER = 30;
 
   private final DiskGuard guard;
-  private final Runnable relief;
+  private final Runnable transferLeaderships;
   private final PeriodicRunner timer = new PeriodicRunner(Thread.ofVirtual().name("disk-watch"));
 
   /// Polls free space on its own thread: the timer may spend seconds on transfers or the ballast.
@@ -29,9 +29,9 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   private boolean isMeasured = true;
 
   /// @param transferLeaderships is called again and again while the disk stays full
-  public DiskSpaceMonitor(DiskGuard guard, Runnable relief) {
+  public DiskSpaceMonitor(DiskGuard guard, Runnable transferLeaderships) {
     this.guard = guard;
-    this.relief = relief;
+    this.transferLeaderships = transferLeaderships;
   }
 
   public void start() {
@@ -74,8 +74,8 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     switch (now) {
       case CRITICAL -> {
         guard.ballast().release();
-        if (criticalPolls++ % CRITICAL_POLLS_PER_RELIEF == 0) {
-          relief.run();
+        if (criticalPolls++ % CRITICAL_POLLS_PER_TRANSFER == 0) {
+          transferLeaderships.run();
         }
       }
       case LOW, ENOUGH -> {

@@ -84,7 +84,7 @@ public final class ClusterController implements AutoCloseable {
         List.of(
             thread("quotas", quotas::check, timing.quotaPeriod(), KeyspaceQuotas::areSet),
             thread("mover", this::move, timing.clusterPeriod(), ClusterController::isDue),
-            thread("mender", this::mend, timing.mendPeriod(), _ -> true));
+            thread("mender", this::repair, timing.mendPeriod(), _ -> true));
   }
 
   public void start() {
@@ -162,7 +162,7 @@ public final class ClusterController implements AutoCloseable {
     return state.belonging().filter(member -> member.state() == Member.State.DRAINING);
   }
 
-  void mend(ClusterState state) throws InterruptedException {
+  void repair(ClusterState state) throws InterruptedException {
     forgetEndedWaits(state);
     draining(state)
         .forEach(member -> waits.note("node=" + member.name(), Drains.waitsFor(state, member)));

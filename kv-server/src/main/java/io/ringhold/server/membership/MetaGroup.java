@@ -97,7 +97,7 @@ public final class MetaGroup {
 
   /// Reads the document linearizably. It succeeds only on the leader of the meta group.
   public Result confirmed(Deadline deadline) throws InterruptedException {
-    return result(look(replica(), deadline));
+    return result(readAsLeader(replica(), deadline));
   }
 
   private static Result result(Read read) {
@@ -109,7 +109,7 @@ public final class MetaGroup {
   }
 
   /// Reads the document, but refuses on a follower, so that only one node at a time acts on it.
-  private Read look(@Nullable Replica replica, Deadline deadline) throws InterruptedException {
+  private Read readAsLeader(@Nullable Replica replica, Deadline deadline) throws InterruptedException {
     return replica == null || !replica.leads()
         ? new Read.Refused("this node does not lead the meta group")
         : read(replica, new ReadLevel.Linearizable(), deadline);
@@ -118,7 +118,7 @@ public final class MetaGroup {
   /// Writes the first document, if a linearizable read shows that there is none.
   void found(ClusterState first, Deadline deadline) throws InterruptedException {
     Replica replica = replica();
-    if (replica != null && look(replica, deadline) instanceof Read.Nothing) {
+    if (replica != null && readAsLeader(replica, deadline) instanceof Read.Nothing) {
       var _ = write(replica, first, new Condition.IfAbsent(), deadline);
     }
   }
@@ -132,7 +132,7 @@ public final class MetaGroup {
       throws InterruptedException {
     for (int attempt = 0; attempt < TRIES; attempt++) {
       Replica replica = replica();
-      Read read = look(replica, deadline);
+      Read read = readAsLeader(replica, deadline);
       if (replica == null || !(read instanceof Read.Found(var state, var version))) {
         return result(read);
       }

@@ -31,7 +31,7 @@ record MoveExecutor(
   private static final Logger LOG = System.getLogger(ClusterController.class.getName());
 
   void advance(ClusterState state) throws InterruptedException {
-    Set<String> silent = silentTakers(state);
+    Set<String> silent = silentTargets(state);
     List<Move> due = NextMoveStep.dueMoves(state, silent);
     for (Move move : state.moves().open()) {
       if (!due.contains(move)
@@ -62,18 +62,18 @@ record MoveExecutor(
 
   /// Returns the disks that do not answer, among the targets of running moves and the disks that
   /// may have to take a damaged replica back.
-  private Set<String> silentTakers(ClusterState state) {
-    Set<String> takers = new HashSet<>();
+  private Set<String> silentTargets(ClusterState state) {
+    Set<String> targets = new HashSet<>();
     for (Move move : state.moves().open()) {
       Stream.concat(
               Stream.ofNullable(move.brings() ? move.to() : null),
               Stream.ofNullable(RebuildPlanner.goesElsewhere(move) ? move.from() : null))
           .forEach(store -> {
-            takers.add(store);
+            targets.add(store);
             state.member(store).ifPresent(at -> prober.probeAsync(at, move.shard(), state.epoch()));
           });
     }
-    Set<String> silent = new HashSet<>(prober.among(takers));
+    Set<String> silent = new HashSet<>(prober.among(targets));
     // A rebuild gives up a silent disk for good, so one missed answer or a restart must not count.
     for (Move move : state.moves().open()) {
       if (move.to() instanceof String to

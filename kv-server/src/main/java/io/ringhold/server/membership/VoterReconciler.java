@@ -39,12 +39,12 @@ final class VoterReconciler {
       groups.add(
           orders.stream().anyMatch(order -> order.shard() == at)
               ? new Group.Unknown("its voters are being changed")
-              : survey.withoutRepair(state, at).orElseGet(() -> mend(state, at)));
+              : survey.withoutRepair(state, at).orElseGet(() -> repairShard(state, at)));
     }
     return groups;
   }
 
-  private Group mend(ClusterState state, int at) {
+  private Group repairShard(ClusterState state, int at) {
     Group group = ShardLeaderLookup.of(state, at, peerCalls);
     if (group instanceof Group.Unknown) {
       // The leader may be a replica that the placement does not list.
@@ -52,7 +52,7 @@ final class VoterReconciler {
           state.belonging().map(Member::storeId).filter(id -> !state.isPlaced(at, id)).toList();
       group = ShardLeaderLookup.among(others, state, at, peerCalls);
     }
-    switch (NextMoveStep.mend(state, at, group, store -> prober.replica(state, store, at))) {
+    switch (NextMoveStep.repair(state, at, group, store -> prober.replica(state, store, at))) {
       case NextMoveStep.Wait _, NextMoveStep.Write _ -> {}
       case NextMoveStep.PassLeadership pass -> passLeadership(state, pass);
       case NextMoveStep.Swap swap -> {

@@ -39,15 +39,15 @@ public final class TokenIssuers {
   private static final int REMEMBERED_MAX = 10_000;
 
   private final Optional<Path> file;
-  private final long lookAgainMs;
+  private final long reloadPeriodMs;
   private final LongSupplier clockMs;
   private volatile Trusted trusted = new Trusted(List.of());
   private String text = "";
-  private volatile long lookedAtMs;
+  private volatile long checkedAtMs;
 
   /// @param file the file that lists the issuers; if empty, no token is accepted
   public TokenIssuers(Optional<Path> file, Timing timing, LongSupplier clockMs) {
-    this.lookAgainMs = timing.reloadPeriod().toMillis();
+    this.reloadPeriodMs = timing.reloadPeriod().toMillis();
     this.file = file;
     this.clockMs = clockMs;
     reread();
@@ -73,8 +73,8 @@ public final class TokenIssuers {
   public Identity identity(String token) throws Refused {
     long now = clockMs.getAsLong();
     // The clock may have been set back.
-    if (Math.abs(now - lookedAtMs) >= lookAgainMs) {
-      lookedAtMs = now;
+    if (Math.abs(now - checkedAtMs) >= reloadPeriodMs) {
+      checkedAtMs = now;
       reread();
     }
     Trusted trusted = this.trusted;

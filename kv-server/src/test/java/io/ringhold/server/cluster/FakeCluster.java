@@ -129,9 +129,9 @@ final class FakeCluster {
   }
 
   /// Looks whether those vote in a shard that should.
-  void mend(ClusterState read, int shard) {
+  void repair(ClusterState read, int shard) {
     take(
-        read, NextMoveStep.mend(read, shard, observe(shard), store -> observe(read, store, shard)));
+        read, NextMoveStep.repair(read, shard, observe(shard), store -> observe(read, store, shard)));
   }
 
   private void take(ClusterState read, NextMoveStep step) {

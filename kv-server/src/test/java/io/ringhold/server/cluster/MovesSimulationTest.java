@@ -147,12 +147,12 @@ class MovesSimulationTest {
       if (dice < 28) {
         someMove(cluster.document());
       } else if (dice < 30) {
-        cluster.mend(cluster.document(), someShard());
+        cluster.repair(cluster.document(), someShard());
       } else if (dice < 38) {
         // Deposed without knowing it.
         ClusterState old = someOldDocument();
         if (random.nextInt(10) == 0) {
-          cluster.mend(old, someShard());
+          cluster.repair(old, someShard());
         } else {
           someMove(old);
         }
@@ -396,7 +396,7 @@ class MovesSimulationTest {
         if (dice < 35) {
           someMove(cluster.document());
         } else if (dice < 40) {
-          cluster.mend(cluster.document(), someShard());
+          cluster.repair(cluster.document(), someShard());
         } else if (dice < 60) {
           cluster.deliver();
         } else if (dice < 75) {

@@ -86,8 +86,8 @@ class NextMoveStepTest {
         case "step" ->
             open(rest)
                 .ifPresentOrElse(move -> step(move, rest), () -> lines.add("  no move is open"));
-        case "mend" ->
-            answer(NextMoveStep.mend(state, 0, group(rest), _ -> replica("missing", rest)));
+        case "repair" ->
+            answer(NextMoveStep.repair(state, 0, group(rest), _ -> replica("missing", rest)));
         default -> assertThat(line).matches("|#.*");
       }
     }

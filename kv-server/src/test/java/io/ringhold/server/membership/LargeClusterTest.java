@@ -84,7 +84,7 @@ class LargeClusterTest {
   @Test
   void theRepairLoopMakesOneCallToEachNodeEvenIfSomeShardsHaveNoLeader() throws Exception {
     nodes.exceptions = Map.of("n7", new LeaderReport.Silent());
-    mend();
+    repair();
     assertThat(nodes.calls).hasValue(50);
     assertThat(nodes.askedShards).isEmpty();
   }
@@ -93,7 +93,7 @@ class LargeClusterTest {
   void theRepairLoopAsksOnlyForShardsWithWrongVotersOrAnOlderLeader() throws Exception {
     nodes.exceptions = Map.of("n7", new LeaderReport.Unsupported());
     nodes.lacksAVoter = Set.of(123);
-    mend();
+    repair();
     assertThat(nodes.askedShards)
         .isEqualTo(Sets.union(ledBy(States.member("n7", "")), Set.of(123)));
   }
@@ -150,9 +150,9 @@ class LargeClusterTest {
     }
   }
 
-  private void mend() throws Exception {
+  private void repair() throws Exception {
     try (var fixture = new NodeWithoutShards(root)) {
-      mover(fixture).mend(STATE);
+      mover(fixture).repair(STATE);
     }
   }
 
