@@ -5,7 +5,7 @@ import java.util.List;
 /// The users and roles of a cluster. They are enforced only where nodes have certificates: other
 /// nodes let everybody do everything.
 ///
-/// @param epoch of the cluster when it was read
+/// @param epoch the epoch of the cluster when the users and roles were read
 public record Access(List<Role> roles, List<User> users, long epoch) {
   public Access {
     roles = List.copyOf(roles);
@@ -13,17 +13,17 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
   }
 
   public enum Permission {
-    /// Read keys. Conditions and deletes need it as well, since their answers tell what is there.
+    /// Permits reads. Conditions and deletes need it too, as their responses reveal stored data.
     READ,
-    /// Put and delete keys.
+    /// Permits puts and deletes.
     WRITE,
     /// Permits nothing: the user's reads and writes of these keys go to the audit log.
     AUDIT,
-    /// See how the cluster is.
+    /// Permits reading the state of the cluster.
     OBSERVE,
-    /// Everything.
+    /// Permits every request.
     ADMIN,
-    /// Of a newer server.
+    /// A permission of a newer server, which this client does not know.
     UNKNOWN
   }
 
@@ -33,16 +33,16 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
     }
   }
 
-  /// @param keyspace `*` for every one; empty for [Permission#OBSERVE] and [Permission#ADMIN]
-  /// @param keys only `from` and `to` matter
+  /// @param keyspace `*` for all keyspaces; empty for [Permission#OBSERVE] and [Permission#ADMIN]
+  /// @param keys the range that the grant covers; only its `from` and `to` matter
   public record Grant(Permission permission, String keyspace, ScanRange keys) {
-    /// For the cluster as a whole.
+    /// Returns a grant for the cluster as a whole, not for a keyspace.
     public static Grant of(Permission permission) {
       return new Grant(permission, "", ScanRange.all());
     }
   }
 
-  /// @param passwords how many work; a user without one comes with a certificate or a token
+  /// @param passwords the number of valid passwords; a user with none needs a certificate or token
   public record User(String name, List<String> roles, int passwords, Quota quota) {
     public User {
       roles = List.copyOf(roles);
@@ -51,13 +51,13 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
 
   /// How much a user may ask of each node. 0 means no limit.
   ///
-  /// @param bytesPerSecond of the keys and values that are written and read
+  /// @param bytesPerSecond the limit on the bytes of keys and values that are written and read
   public record Quota(long operationsPerSecond, long bytesPerSecond) {}
 
-  /// What came of a change.
+  /// The result of a change to the users or roles.
   ///
-  /// @param notTold nodes that did not answer. They may go by the old users and roles until the
-  ///   others can reach them
+  /// @param notTold the nodes that did not respond. They may enforce the old users and roles until
+  ///     the other nodes can reach them
   public record Change(long epoch, List<String> notTold) {
     public Change {
       notTold = List.copyOf(notTold);

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 final class AdaptiveTimeout {
   private static final int TIMES_AS_LONG = 3;
 
-  /// A timeout says nothing about the cluster after so many usual attempts.
+  /// A timeout is forgotten after this many times the usual attempt timeout.
   private static final int ATTEMPTS_REMEMBERED = 10;
 
   private final Duration usual;
@@ -39,9 +39,9 @@ final class AdaptiveTimeout {
     }
   }
 
-  /// The node may be dead instead of slow, so a longer attempt leaves time for a usual one.
+  /// Returns the next attempt's timeout. As the node may be dead, it leaves time for a retry.
   ///
-  /// @param left of the call's deadline
+  /// @param left the time until the call's deadline
   /// @param hasTimedOut whether this call has timed out. It then keeps waiting longer, because
   ///   quick answers to other calls may be from another shard
   Duration next(Duration left, boolean hasTimedOut) {

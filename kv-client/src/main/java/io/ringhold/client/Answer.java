@@ -6,16 +6,16 @@ import java.util.Map;
 /// The result of an admin query: a value, or the reason why the cluster could not tell it. The two
 /// are never mixed: an empty list inside a [Known] is really empty.
 public sealed interface Answer<T> {
-  /// A majority has confirmed it, or whoever was asked speaks of itself alone.
+  /// A value that a majority has confirmed, or that a node reports about itself.
   record Known<T>(T value) implements Answer<T> {}
 
-  /// Nothing follows from it, neither that something is so nor that it is not.
+  /// The cluster could not tell the value, so the caller can conclude nothing about it.
   ///
-  /// @param reason in capitals, for programs, as in [KvException#reason()]
+  /// @param reason a code in capitals, as in [KvException#reason()]
   /// @param why one sentence for a person
   record Unknown<T>(String reason, String why) implements Answer<T> {}
 
-  /// What is so.
+  /// Returns the value.
   ///
   /// @throws KvException of [Kind#UNAVAILABLE] if it is unknown
   default T known() {

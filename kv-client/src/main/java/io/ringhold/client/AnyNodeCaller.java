@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// tries node after node until one succeeds, or the deadline passes.
 ///
 /// @param attemptTimeout how long one node may take
-/// @param staysWithOneNode until that fails. Then requests share calls, and a silent node delays
-///   only those that were under way
+/// @param staysWithOneNode whether all calls use one node until it fails. Requests then share RPCs,
+///     and a silent node delays only the requests in flight
 record AnyNodeCaller(
     ClusterBinding binding, Duration deadline, Duration attemptTimeout, boolean staysWithOneNode) {
   private static final Set<String> MADE_BY_ITSELF =
@@ -25,13 +25,13 @@ record AnyNodeCaller(
     return run(method, request, Effect.NONE);
   }
 
-  /// A change that may be asked for twice: it names the epoch that it was decided on, so that it is
-  /// made once at most, or making it twice is the same as once.
+  /// Sends a change that is safe to retry, because it is idempotent or names the epoch that it was
+  /// decided on, and so is applied at most once.
   <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
     return run(method, request, Effect.REPEATABLE);
   }
 
-  /// A change that must not be sent again once a node may have begun it.
+  /// Sends a change, and does not retry it once a node may have begun it.
   <Q, R> R changeOnce(MethodDescriptor<Q, R> method, Q request) {
     return run(method, request, Effect.ONCE);
   }
@@ -98,8 +98,8 @@ record AnyNodeCaller(
             }
           }
         }
-        // The rest of the time must do for a whole attempt: one that is cut off leaves its caller
-        // in doubt.
+        // A retry needs time for a whole attempt, because an attempt that the deadline cuts off has
+        // an unknown outcome.
         boolean tooLate =
             changes
                 && failure.verdict() != AttemptFailure.Verdict.UNREACHABLE

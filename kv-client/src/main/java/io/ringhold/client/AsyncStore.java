@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The calls of a [Store], with futures.
+/// The calls of a [Store] in a form that returns futures.
 ///
 /// Calls that are under way together have no order, and their arguments must not change meanwhile.
 /// The wait for a thread counts towards the deadline. Cancelling a future does not stop a call that
 /// has begun.
 public final class AsyncStore<V> {
-  /// As many writes as one entry of a shard's log can carry.
+  /// The thread limit, which equals the number of writes that one Raft log entry can carry.
   private static final int THREADS_MAX = 256;
 
   static final Executor THREADS = threads();
@@ -93,7 +93,7 @@ public final class AsyncStore<V> {
     return call(store -> store.deletePrefix(prefix));
   }
 
-  /// Any other call, such as `store -> store.keys().stream().toList()`.
+  /// Runs any other call asynchronously, such as `store -> store.keys().stream().toList()`.
   public <R> CompletableFuture<R> call(Function<Store<V>, R> call) {
     var end = Deadline.in(deadline);
     return CompletableFuture.supplyAsync(traces.wrap(() -> call.apply(until(end))), executor);

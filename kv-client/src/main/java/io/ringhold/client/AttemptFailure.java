@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes why one RPC attempt failed, and whether its request may have been applied.
 ///
-/// @param reason in capitals: that of the server, or one of ours
+/// @param reason a code in capitals, from the server or from this client
 /// @param message one sentence for a person
-/// @param retryAfter how long the server asks to be left alone; zero when it does not say
+/// @param retryAfter the retry delay that the server asks for; zero if it names none
 record AttemptFailure(
     Verdict verdict,
     String reason,
@@ -20,19 +20,19 @@ record AttemptFailure(
     Duration retryAfter,
     @Nullable Throwable cause) {
 
-  /// The shard has judged the request and did not apply it.
+  /// The reason given when the shard has evaluated the condition, and did not apply the request.
   static final String CONDITION_FAILED = "CONDITION_FAILED";
 
-  /// The node has no replica of the shard any more; the sender's map is too old.
+  /// The reason given when the node no longer has the shard, because the client's map is stale.
   static final String SHARD_MOVED = "SHARD_MOVED";
 
-  /// An unfinished transaction holds a key. Nothing is wrong with the node.
+  /// The reason given when an unfinished transaction holds a key. The node itself is healthy.
   static final String LOCKED = "LOCKED";
 
-  /// The request is for one cluster, and its address leads to another.
+  /// The reason given when the request's address leads to a different cluster.
   static final String WRONG_CLUSTER = "WRONG_CLUSTER";
 
-  /// The caller has given up. That says nothing about the node.
+  /// The reason given when the caller has given up. It says nothing about the node.
   private static final String INTERRUPTED = "INTERRUPTED";
 
   static final AttemptFailure CLOSED = own(Verdict.UNABLE, "CLOSED", "the client is closed", null);
@@ -44,22 +44,22 @@ record AttemptFailure(
           "the endpoints lead to another cluster than the one that this operation, or its version or fence, belongs to; nothing was changed there. If that cluster is meant, read again and begin anew",
           null);
 
-  /// What may be concluded, and done.
+  /// Whether the request may have been applied, and whether a retry can succeed.
   enum Verdict {
-    /// The server said no, and will say so again.
+    /// The server rejected the request, and would reject a retry too.
     REFUSED,
-    /// The server has surely done nothing; it may when it is asked again.
+    /// The server has certainly not applied the request, but a retry may succeed.
     NOT_NOW,
-    /// Surely nothing was done, and another attempt is in vain: the server needs somebody's help,
-    /// or the caller has given up.
+    /// The request was certainly not applied, and a retry is useless: the server needs an
+    /// administrator's help, or the caller has given up.
     UNABLE,
-    /// The request never left for the node.
+    /// The request was never sent to the node.
     UNREACHABLE,
-    /// Sent, and then nothing more was heard: it may have been applied.
+    /// The request was sent and no response came, so it may have been applied.
     LOST,
-    /// The server answers that it failed on the way: it may have been applied.
+    /// The server reports that the request failed midway, so it may have been applied.
     IN_DOUBT,
-    /// Somebody answers there who does not speak Ringhold, or belongs to another cluster.
+    /// The program at the address is not a Ringhold node, or belongs to another cluster.
     STRANGER
   }
 
@@ -84,8 +84,7 @@ record AttemptFailure(
             && Status.fromThrowable(cause).getCode() == Status.Code.DEADLINE_EXCEEDED);
   }
 
-  /// Whether it is certain that no node is at the address now, so that waiting for an answer is in
-  /// vain.
+  /// Whether it is certain that no node is at the address, so that waiting is useless.
   boolean isNobodyThere() {
     return (verdict == Verdict.STRANGER && !reason.equals(WRONG_CLUSTER))
         || (verdict == Verdict.UNREACHABLE
@@ -94,7 +93,7 @@ record AttemptFailure(
                     c -> c instanceof ConnectException || c instanceof UnresolvedAddressException));
   }
 
-  /// Whether the node that was at the address may have made way for another.
+  /// Whether the next connection to the address may reach a different node.
   boolean mayBeAnotherNodeNext() {
     return verdict == Verdict.UNREACHABLE
         || verdict == Verdict.STRANGER

@@ -58,7 +58,7 @@ final class AuthHeaderInterceptor implements ClientInterceptor {
       try {
         value = read(login);
       } catch (IOException e) {
-        // It is being replaced at this moment: the one from before may still hold.
+        // The file is being replaced at this moment, and the previous token may still be valid.
       }
     }
     return value;

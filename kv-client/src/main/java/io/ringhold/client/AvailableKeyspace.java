@@ -28,7 +28,7 @@ public final class AvailableKeyspace {
     this.w = w;
   }
 
-  /// The same keyspace with other quorums, each from 1 to N. 0 means that of the keyspace.
+  /// Returns this keyspace with other quorums, each from 1 to N, or 0 for the keyspace's own.
   public AvailableKeyspace withQuorums(int r, int w) {
     return new AvailableKeyspace(calls, name, r, w);
   }
@@ -39,8 +39,8 @@ public final class AvailableKeyspace {
     return siblings(calls.read(KvGrpc.getGetSiblingsMethod(), request.build()));
   }
 
-  /// @param context from the last answer for this key; with an empty one the value becomes a
-  ///   sibling of those that are there
+  /// @param context from the last answer for this key; if it is empty, the value becomes a sibling
+  ///     of the existing values
   public Siblings put(byte[] key, byte[] value, String context) {
     return send(update(key).setPut(ProtoMapper.bytes(value)).setContext(context));
   }
@@ -50,22 +50,22 @@ public final class AvailableKeyspace {
     return send(update(key).setPut(ProtoMapper.bytes(value)).setReplace(true));
   }
 
-  /// @param context with an empty one it reads the key first, and deletes what it finds
+  /// @param context the context of the values to delete; if it is empty, they are read first
   public Siblings delete(byte[] key, String context) {
     return send(update(key).setDelete(true).setContext(context));
   }
 
-  /// For the policy `COUNTER`.
+  /// Adds to a counter. The keyspace must have the policy `COUNTER`.
   public Siblings increment(byte[] key, long by) {
     return send(update(key).setIncrement(by));
   }
 
-  /// For the policy `ADD_WINS_SET`.
+  /// Adds an element to a set. The keyspace must have the policy `ADD_WINS_SET`.
   public Siblings add(byte[] key, byte[] element) {
     return send(update(key).setAdd(ProtoMapper.bytes(element)));
   }
 
-  /// For the policy `ADD_WINS_SET`.
+  /// Removes an element from a set. The keyspace must have the policy `ADD_WINS_SET`.
   ///
   /// @param context as for [#delete]
   public Siblings remove(byte[] key, byte[] element, String context) {

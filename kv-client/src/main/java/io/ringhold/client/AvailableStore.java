@@ -30,7 +30,7 @@ public final class AvailableStore<V> {
     this.replicas = replicas;
   }
 
-  /// This store with other quorums for single keys, each from 1 to N. 0 means that of the keyspace.
+  /// Returns this store with other single-key quorums, from 1 to N, or 0 for the keyspace's own.
   public AvailableStore<V> withQuorums(int r, int w) {
     return new AvailableStore<>(calls, keyspace, encoding, replicas.withQuorums(r, w));
   }
@@ -40,17 +40,17 @@ public final class AvailableStore<V> {
     return new Values<>(decode(key, found.values()), found.context());
   }
 
-  /// Writes without a context: the value becomes a sibling of those that are there.
+  /// Writes without a context, so the value becomes a sibling of the key's existing values.
   public void put(String key, V value) {
     put(key, value, "");
   }
 
-  /// Supersedes the values that came with the context.
+  /// Writes a value that supersedes the values that were read with the context.
   public void put(String key, V value, String context) {
     call("put", () -> replicas.put(encoding.key(key), encoding.encode(key, value), context));
   }
 
-  /// Supersedes all values that the node finds.
+  /// Writes a value that supersedes all values that the node finds for the key.
   public void replace(String key, V value) {
     call("replace", () -> replicas.replace(encoding.key(key), encoding.encode(key, value)));
   }
@@ -65,17 +65,17 @@ public final class AvailableStore<V> {
     call("delete", () -> replicas.delete(encoding.key(key), context));
   }
 
-  /// For the policy `COUNTER`. Read the count with [Codec#LONGS].
+  /// Adds to a counter, under the keyspace policy `COUNTER`. Read the count with [Codec#LONGS].
   public void increment(String key, long by) {
     call("increment", () -> replicas.increment(encoding.key(key), by));
   }
 
-  /// For the policy `ADD_WINS_SET`.
+  /// Adds an element to a set. The keyspace must have the policy `ADD_WINS_SET`.
   public void add(String key, V element) {
     call("add", () -> replicas.add(encoding.key(key), encoding.encode(key, element)));
   }
 
-  /// For the policy `ADD_WINS_SET`: removes the element as far as the node finds it.
+  /// Removes the additions of an element that the node finds, under the policy `ADD_WINS_SET`.
   public void remove(String key, V element) {
     remove(key, element, "");
   }

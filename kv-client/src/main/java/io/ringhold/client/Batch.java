@@ -14,7 +14,7 @@ public final class Batch<V> {
     this.encoding = encoding;
   }
 
-  /// @param options any but [WriteOption#keepTtl]
+  /// @param options any options except [WriteOption#keepTtl]
   public Batch<V> put(String key, V value, WriteOption... options) {
     var all = WriteOption.all(options);
     if (all.keepsTtl) {
@@ -34,12 +34,12 @@ public final class Batch<V> {
     return add(new Edit.Increment(encoding.key(key), by, all.condition, all.ttl));
   }
 
-  /// If the key does not exist, the batch fails with `NO_SUCH_KEY`.
+  /// Sets a key's time to live. If the key does not exist, the batch fails with `NO_SUCH_KEY`.
   public Batch<V> expire(String key, Duration ttl, WriteOption... condition) {
     return setTtl(key, WriteOption.ttl(ttl).ttl, condition);
   }
 
-  /// If the key does not exist, the batch fails with `NO_SUCH_KEY`.
+  /// Removes a key's expiry. If the key does not exist, the batch fails with `NO_SUCH_KEY`.
   public Batch<V> persist(String key, WriteOption... condition) {
     return setTtl(key, Duration.ZERO, condition);
   }

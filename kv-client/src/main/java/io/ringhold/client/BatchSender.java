@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends a write batch, either as one atomic request or as parallel requests, one for each shard.
 record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
-  /// Starting a thread costs more than a small batch.
+  /// Threads are reused, because starting one costs more than sending a small batch.
   private static final ExecutorService THREADS =
       Executors.newCachedThreadPool(DaemonThreads.named("ringhold-batch"));
 
-  /// All operations to the shard of their [AnchorRouting], whose leader coordinates any others.
+  /// Sends the whole batch to the shard that [AnchorRouting] picks, whose leader coordinates it.
   BatchResult atomic(String keyspace, List<Mutation> operations) {
     return batch(keyspace, operations, BatchRequest.Scope.ATOMIC);
   }
@@ -46,7 +46,7 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
         answer.getVersionsList());
   }
 
-  /// The operations of each shard as a batch of their own, side by side.
+  /// Sends each shard's operations as a separate batch, all in parallel.
   BatchResult perShard(String keyspace, List<Mutation> operations, ClusterMap map) {
     Map<Integer, List<Integer>> positions = new TreeMap<>();
     for (int i = 0; i < operations.size(); i++) {
@@ -65,12 +65,12 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
     return merge(operations.size(), List.copyOf(positions.values()), sideBySide(parts));
   }
 
-  /// The shard may have been split since the map was made, and then the server has to do the same.
+  /// Sends one shard's operations. If the shard has been split since, the server divides them.
   private BatchResult ofShard(String keyspace, List<Mutation> operations) {
     return batch(keyspace, operations, BatchRequest.Scope.PER_SHARD);
   }
 
-  /// What became of one shard's operations: one of the two.
+  /// The outcome of one shard's operations, which is either a result or a failure.
   private record Part(@Nullable BatchResult result, @Nullable KvException failure) {}
 
   private Part part(String keyspace, List<Mutation> operations, List<Integer> positions) {
@@ -166,7 +166,7 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
         worst);
   }
 
-  /// A node names the reason itself if it had to divide a part after a split.
+  /// Returns why a part failed. A node that divided the part after a split sends `part_reason`.
   private static String partReason(KvException failure) {
     return failure.metadata().getOrDefault("part_reason", failure.reason());
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class BatchingBarrier {
   private final Set<Object> awaited = new HashSet<>();
 
-  /// It closes when the first of several nodes answers, and opens when the last one does.
+  /// The latch closes when the first of several nodes responds, and opens when the last one does.
   private volatile CountDownLatch latch = new CountDownLatch(0);
 
   synchronized void enter(Object node) {
@@ -40,7 +40,7 @@ final class BatchingBarrier {
     }
   }
 
-  /// All go on together. A node that is overdue delays nobody again until it has answered.
+  /// Releases all waiting batches. An overdue node delays no batch again until it has responded.
   private synchronized void giveUp() {
     awaited.clear();
     latch.countDown();

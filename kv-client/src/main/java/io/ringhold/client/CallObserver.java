@@ -12,7 +12,7 @@ public interface CallObserver {
   /// @param keyspace empty for SQL and for `transact`
   Ending begin(String verb, String keyspace);
 
-  /// Hears of the end of one call.
+  /// A callback for the end of one call.
   @FunctionalInterface
   interface Ending {
     /// @param failure what the call throws; null if it has succeeded

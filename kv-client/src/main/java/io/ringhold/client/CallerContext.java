@@ -9,8 +9,8 @@ import java.util.concurrent.TimeoutException;
 final class CallerContext {
   private CallerContext() {}
 
-  /// Keeps an attempt from beginning after the context has ended. It would fail at once, and the
-  /// failure would count against a healthy node.
+  /// Throws if the caller's gRPC context has ended. An attempt would fail at once, and the failure
+  /// would count against a healthy node.
   static void requireActive() throws AttemptException {
     Context context = Context.current();
     io.grpc.Deadline deadline = context.getDeadline();

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param value null for a delete
 /// @param expiresAt null for never. No further change is reported when the value expires
 /// @param oldValue null if the key did not exist, or the watch did not ask for old values
-/// @param oldValueUnknown the watch has asked for old values, but the shard has not recorded this
-///   one
+/// @param oldValueUnknown whether the old value was asked for, but the shard has not recorded it
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public record Change(
     byte[] key,

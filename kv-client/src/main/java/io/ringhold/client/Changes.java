@@ -45,8 +45,8 @@ public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseab
     return transaction;
   }
 
-  /// Where [Store#watch(String, String)] can continue. That misses no change, but can repeat the
-  /// last ones.
+  /// Returns the position from which [Store#watch(String, String)] can resume. The resumed watch
+  /// misses no change, but can repeat the last ones.
   public String position() {
     return watch.position();
   }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Sends single RPC attempts, and only to nodes of the client's cluster. Each node has one channel.
 /// Streams that have no place on that channel get further ones.
 final class ChannelPool implements AutoCloseable {
-  /// The first TLS handshake of a JVM can take longer than one attempt. A new connection for each
-  /// attempt would then never get through.
+  /// The connect timeout. A JVM's first TLS handshake can outlast one attempt, so a new connection
+  /// for each attempt might never succeed.
   static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(5);
 
   private final TracePropagator traces;
@@ -32,7 +32,6 @@ final class ChannelPool implements AutoCloseable {
   private final OpenLinks links;
   private final LinkFailurePolicy failures;
 
-  /// Connections to addresses, made by the given function.
   ChannelPool(
       Function<String, ManagedChannelBuilder<?>> connecting,
       List<String> endpoints,
@@ -55,7 +54,7 @@ final class ChannelPool implements AutoCloseable {
     return verifier;
   }
 
-  /// Whether the endpoints have been found to lead to another cluster. That is final.
+  /// Whether the endpoints lead to another cluster. Once true, this stays true.
   boolean isReplaced() {
     return links.isReplaced();
   }
@@ -64,12 +63,12 @@ final class ChannelPool implements AutoCloseable {
     failures.setMembers(addresses);
   }
 
-  /// Ends the connections to all other addresses, after the calls that are under way there.
+  /// Closes the connections to all addresses but these, once their running calls have ended.
   void retain(Set<String> addresses) {
     links.retain(addresses);
   }
 
-  /// One attempt of a call with one answer.
+  /// Makes one attempt of a unary RPC.
   <Q, R> R call(RpcTarget target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws AttemptException {
     // The status changes nothing, and a node tells it even when it has no map to show.
@@ -82,7 +81,7 @@ final class ChannelPool implements AutoCloseable {
     return send(target, method, request, deadline.remaining(), traces.sampled());
   }
 
-  /// Returns the map at an address, if it is of this cluster.
+  /// Fetches the cluster map from an address, and fails if the node belongs to another cluster.
   ClusterMapResponse mapAt(String address, Deadline deadline) throws AttemptException {
     try {
       return verifier.mapAt(address, deadline);
@@ -99,8 +98,8 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /// The request that was to follow has not been sent, so it is not in doubt. And a refusal at a
-  /// learned address says nothing about it, because that may come from another cluster.
+  /// Converts a failed cluster id check into a failure of the request that was never sent. A
+  /// refusal at a learned address may come from another cluster, so it does not refuse the request.
   private AttemptException unconfirmed(String address, AttemptFailure failure)
       throws AttemptException {
     links.requireOpen();
@@ -154,7 +153,7 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /// One attempt of a call with a stream of answers.
+  /// Makes one attempt of a server-streaming RPC.
   <Q, R> Answers<R> stream(
       RpcTarget target, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
       throws AttemptException {
@@ -199,7 +198,7 @@ final class ChannelPool implements AutoCloseable {
       this.call = call;
     }
 
-    /// The next answer; null behind the last one.
+    /// Returns the next response, or null at the end of the stream.
     @Nullable R next(Duration timeout) throws AttemptException, InterruptedException {
       links.requireOpen();
       try {

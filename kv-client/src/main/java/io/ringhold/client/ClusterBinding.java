@@ -16,10 +16,10 @@ final class ClusterBinding {
 
   private final SharedClientState shared;
 
-  /// This is null if each call stands alone, and holds null until the operation has had an answer.
+  /// The operation's cluster, unset until its first response. The field is null for single calls.
   private final @Nullable AtomicReference<@Nullable ClusterConnection> bound;
 
-  /// The clusters that have given out what the calls rely on. With two, every call is refused.
+  /// The ids of the clusters that issued what the calls rely on. With two ids, every call fails.
   private final Set<String> requiredIds;
 
   ClusterBinding(SharedClientState shared) {
@@ -43,7 +43,7 @@ final class ClusterBinding {
     return requiredIds;
   }
 
-  /// An operation within another stays in the cluster of that one.
+  /// Returns a binding for an operation of several calls. A nested operation shares the outer one.
   ClusterBinding forOperation() {
     return bound != null ? this : new ClusterBinding(shared, new AtomicReference<>(), requiredIds);
   }
@@ -52,7 +52,7 @@ final class ClusterBinding {
     return new ClusterBinding(shared, new AtomicReference<>(connection), requiredIds);
   }
 
-  /// An empty id stands for a cluster that has not told its id, and requires nothing.
+  /// Returns a binding that also requires these cluster ids. An empty (unknown) id is ignored.
   ClusterBinding requiring(Set<String> ids) {
     var all = new HashSet<>(requiredIds);
     all.addAll(ids);
@@ -70,9 +70,8 @@ final class ClusterBinding {
     try {
       return runIn(connection, deadline, call);
     } catch (KvException e) {
-      // Only a single call switches the client to the new cluster. So a program that
-      // has read a version is refused when it uses it, even if a lease has noticed the change
-      // first.
+      // Only a single call switches the client to the new cluster. So a program that has read a
+      // version is refused when it uses it, even if a lease has noticed the change first.
       if (!isWrongCluster(e)
           || !connection.channels().isReplaced()
           || connection.equals(boundConnection())) {

@@ -22,7 +22,7 @@ record ClusterConnection(ChannelPool channels, ClusterMapCache mapCache, ScanRou
     return new ClusterConnection(channels, mapCache, new ScanRouter(mapCache));
   }
 
-  /// The id is empty if the nodes are older, and do not tell it to this user.
+  /// Returns the cluster id, or an empty text if older nodes withhold it from this user.
   String clusterId(Deadline deadline) throws InterruptedException {
     mapCache.clusterMap(deadline);
     return channels.verifier().id();

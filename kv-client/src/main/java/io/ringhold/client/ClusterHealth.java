@@ -5,9 +5,9 @@ import java.util.List;
 
 /// The health report of a cluster, made by asking all its nodes.
 ///
-/// @param mapConfirmed false when the meta group could not be asked, so that the last map of the
-///   answering node counts
-/// @param shards the meta group first
+/// @param mapConfirmed false if the meta group could not be asked, so that the report rests on the
+///     responding node's last map
+/// @param shards the health of each shard, with the meta group first
 /// @param advice what to do, most urgent first
 public record ClusterHealth(
     Level level,
@@ -24,17 +24,17 @@ public record ClusterHealth(
 
   public enum Level {
     WHOLE,
-    /// Serves, but one more failure would stop it, or it has fewer replicas than it should.
+    /// The shard serves, but one more failure would stop it, or it has too few replicas.
     AT_RISK,
-    /// Takes no writes: its majority is gone.
+    /// The shard takes no writes, because it has lost its majority.
     UNAVAILABLE,
-    /// Nobody could be asked who would know.
+    /// No node that would know the shard's state could be asked.
     UNKNOWN
   }
 
-  /// One node.
+  /// The health of one node.
   ///
-  /// @param why what is the matter; empty if nothing is
+  /// @param why the node's problem; empty if it has none
   public record Node(
       String node,
       String storeId,
@@ -46,18 +46,18 @@ public record ClusterHealth(
       int leaders,
       String version) {}
 
-  /// One shard.
+  /// The health of one shard.
   ///
   /// @param shard [ClusterState#META] for the meta group
   /// @param leader empty when none is known
-  /// @param why what is the matter; empty if nothing is
+  /// @param why the shard's problem; empty if it has none
   public record Shard(int shard, Level level, String leader, List<Replica> replicas, String why) {
     public Shard {
       replicas = List.copyOf(replicas);
     }
   }
 
-  /// One replica.
+  /// The health of one replica.
   ///
   /// @param voter whether it votes in the group, as the leader says
   /// @param lag entries behind the leader; -1 when unknown

@@ -38,7 +38,7 @@ final class ClusterIdVerifier implements ClientInterceptor {
         throws AttemptException;
   }
 
-  /// The endpoint that has answered first, and what it has said.
+  /// The endpoint that responded first, with the cluster name and id that it reported.
   ///
   /// @param id null while an older node has not told it, and empty if that node never will
   private record Origin(String address, String name, @Nullable String id) {}
@@ -54,7 +54,7 @@ final class ClusterIdVerifier implements ClientInterceptor {
     this.transport = transport;
   }
 
-  /// The id is empty while it is not known.
+  /// Returns the cluster id, or an empty text while it is unknown.
   String id() {
     Origin known = origin.get();
     return known == null || known.id() == null ? "" : known.id();
@@ -64,15 +64,15 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return endpoints.contains(address);
   }
 
-  /// An older node ignores the header, so a learned address must show its map before it gets a
-  /// request. The first endpoint must too, or a retry would not know where the first attempt went.
+  /// Whether an address must show its map before it gets a request. Older nodes ignore the cluster
+  /// id header, and a retry must know which cluster the first endpoint's attempt went to.
   boolean needsConfirmation(String address) {
     return origin.get() == null
         ? isEndpoint(address)
         : !isEndpoint(address) && !confirmed.contains(address);
   }
 
-  /// The next connection to the address may reach another node.
+  /// Notes a lost connection, after which the address may lead to another node.
   void disconnected(String address) {
     confirmed.remove(address);
   }
@@ -157,7 +157,7 @@ final class ClusterIdVerifier implements ClientInterceptor {
         : told.equals(id());
   }
 
-  /// The id is empty if the user may not ask for it.
+  /// Asks an older node for the cluster id. Returns an empty text if the user may not read it.
   private String idOfOlderNode(String address, Duration timeout) throws AttemptException {
     try {
       return transport
@@ -179,8 +179,8 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return new AttemptException(GrpcErrorClassifier.otherCluster(address, Map.of()));
   }
 
-  /// Asks the endpoints whether they lead to a new cluster. One that has never led to ours does not
-  /// decide that alone, or a stray endpoint would take the client away during an outage.
+  /// Asks the endpoints whether they lead to a new cluster. An endpoint that has never led to ours
+  /// does not decide that alone, or a stray endpoint would take the client away during an outage.
   boolean haveEndpointsLeft() {
     Set<String> refusing = new HashSet<>();
     boolean isStillThere = false;

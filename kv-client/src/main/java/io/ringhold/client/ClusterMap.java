@@ -19,12 +19,12 @@ public record ClusterMap(
     shards = List.copyOf(shards);
   }
 
-  /// One node.
+  /// A node's name and address.
   ///
   /// @param address host:port of its gRPC service
   public record Node(String name, String address) {}
 
-  /// One shard.
+  /// A shard's replicas and leader.
   ///
   /// @param replicas names of the nodes that hold a replica
   /// @param leader name of the leading node; null when the answering node knew of none
@@ -53,7 +53,7 @@ public record ClusterMap(
     return Optional.ofNullable(shards.get(shard).leader()).flatMap(this::node);
   }
 
-  /// The guess of a node, or else the preferred leader, until a replica says who leads the shard.
+  /// Guesses a leader until a replica names one: the given node, or else the preferred leader.
   Optional<Node> guessedLeaderOf(int shard, String guess) {
     Shard known = shards.get(shard);
     if (known.term() != 0 || known.replicas().isEmpty()) {
@@ -69,7 +69,7 @@ public record ClusterMap(
     return new ClusterMap(cluster, epoch, nodes, changed, sharding);
   }
 
-  // A node that lags behind does not take back what another has told us already.
+  // A lagging node's map must not undo what a newer map has already told the client.
   ClusterMap updatedBy(ClusterMap news) {
     var newer = news.epoch >= epoch ? news : this;
     if (!news.cluster.equals(cluster)) {

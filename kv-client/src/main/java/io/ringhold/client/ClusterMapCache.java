@@ -50,7 +50,7 @@ final class ClusterMapCache {
     epochs.whenOutdated(this::refresh);
   }
 
-  /// The map, as it is known; asks for it if it is not.
+  /// Returns the cached map, and fetches it first if there is none.
   ClusterMap clusterMap(Deadline deadline) throws InterruptedException {
     ClusterMap map = known;
     return map != null ? map : first(deadline);
@@ -97,8 +97,8 @@ final class ClusterMapCache {
     }
   }
 
-  /// Whether a failure shows that there is no use in going on: the client is closed, or nobody is
-  /// at any endpoint and no node has ever answered. Nodes that have are waited for.
+  /// Whether to stop retrying after this failure: its verdict is `UNABLE`, or no node has ever
+  /// responded and none is at any endpoint. A cluster that has responded before is waited for.
   boolean isInVain(String address, AttemptFailure failure) {
     if (failure.isNobodyThere()) {
       deserted.add(address);
@@ -136,7 +136,8 @@ final class ClusterMapCache {
     return adopted;
   }
 
-  /// An endpoint that is no node's own address is kept, because it may be the only way in.
+  /// Drops the nodes that have left the map. An endpoint that is no node's own address is kept,
+  /// because it may be the only way in.
   private void forgetNodesThatLeft(ClusterMap old, ClusterMap map) {
     old.nodes().forEach(node -> formerMembers.add(node.address()));
     map.nodes().forEach(node -> formerMembers.remove(node.address()));
@@ -148,7 +149,7 @@ final class ClusterMapCache {
     histories.keySet().retainAll(kept);
   }
 
-  // Null: it has become doubtful who leads.
+  // A null node means that the leader is no longer known.
   private synchronized void leaderIs(int shard, @Nullable String node) {
     ClusterMap map = known;
     if (map != null) {
@@ -159,7 +160,7 @@ final class ClusterMapCache {
     }
   }
 
-  /// Learns the map anew in the background, unless that was begun a moment ago.
+  /// Fetches the map again in the background, unless a refresh has just begun.
   void refresh() {
     refresh(null);
   }
@@ -192,7 +193,7 @@ final class ClusterMapCache {
     }
   }
 
-  /// Whether a request can go to an address now. If not, it is tried in the background.
+  /// Whether an address is usable at once. If it is not, this probes it in the background.
   private boolean useOrProbe(String address) {
     if (reachability.isUsable(address)) {
       return true;
@@ -247,7 +248,7 @@ final class ClusterMapCache {
     return new RpcTarget(pick(there.toList(), avoid), false);
   }
 
-  /// Addresses of a shard's replicas that answer, its leader's first; none when that is not known.
+  /// Returns the addresses of a shard's reachable replicas, leader first; none without a leader.
   List<String> replicas(int shard) {
     ClusterMap map = known;
     if (map == null) {
@@ -267,12 +268,12 @@ final class ClusterMapCache {
     return addresses;
   }
 
-  /// Some node that answers.
+  /// Picks any node that responds.
   RpcTarget anyone(@Nullable String avoid) {
     return new RpcTarget(pick(List.of(), avoid), false);
   }
 
-  /// The same node as last time, unless that has failed.
+  /// Picks the same node as the last time, unless that node has failed.
   RpcTarget favourite(@Nullable String avoid) {
     String chosen = favourite;
     if (chosen == null || chosen.equals(avoid) || reachability.hasFailed(chosen)) {
@@ -287,8 +288,8 @@ final class ClusterMapCache {
     return chosen != null && useOrProbe(chosen) ? new RpcTarget(chosen, false) : anyone(avoid);
   }
 
-  /// While some address works, only the first choice is probed, so that a short program does not
-  /// connect to every node.
+  /// Picks the best address. While any address works, it probes only the first choice, so that a
+  /// short program does not connect to every node.
   private String pick(List<String> preferred, @Nullable String avoid) {
     List<String> candidates = candidates(preferred, shuffled(endpoints));
     String best = reachability.bestFirst(candidates, avoid).get(0);
@@ -318,16 +319,16 @@ final class ClusterMapCache {
     return List.copyOf(addresses);
   }
 
-  /// A node did not answer; others are asked first until it does, and may know more.
+  /// Notes that a node did not respond, prefers other nodes until it does, and refreshes the map.
   void silent(String address) {
     reachability.failed(address);
     refresh();
   }
 
-  /// An attempt got no answer. A node that has answered others during it, and lately, is only slow:
-  /// the way round it, through a follower, would cost it more.
+  /// Notes that an attempt got no response. A node that has recently responded to other calls is
+  /// only slow, and stays in use: going through a follower would cost it more.
   ///
-  /// @param usual timeout of an attempt
+  /// @param usual the usual timeout of an attempt
   void unanswered(String address, long beganAtNanos, Duration usual) {
     if (!reachability.hasAnsweredSince(address, beganAtNanos, usual.dividedBy(2))) {
       reachability.failed(address);
@@ -335,7 +336,7 @@ final class ClusterMapCache {
     refresh();
   }
 
-  /// A node cannot answer for a shard now.
+  /// Updates the cached leader or reachability after a node said that it cannot serve a shard.
   void notNow(RpcTarget target, int shard, AttemptFailure failure) {
     switch (failure.reason()) {
       case "NOT_LEADER" -> leaderIs(shard, elsewhere(target, failure.metadata().get("leader")));
@@ -345,9 +346,8 @@ final class ClusterMapCache {
     }
   }
 
-  /// A node refuses, since the shard has moved after the map was made: learns the map anew before
-  /// the call goes on, from that node, which knows more. Of many calls that meet this together, one
-  /// asks.
+  /// Refreshes the map from a node that reports that the shard has moved, before the call is
+  /// retried. If many calls get that error together, only one of them fetches the map.
   void moved(RpcTarget target, int shard, AttemptFailure failure, Deadline deadline)
       throws InterruptedException {
     long wanted = EpochInterceptor.parse(failure.metadata().getOrDefault("epoch", ""));
@@ -377,7 +377,7 @@ final class ClusterMapCache {
             .orElse(null);
   }
 
-  /// A node answered for a shard.
+  /// Notes that a node has served a request for a shard.
   void answered(RpcTarget target) {
     heardFrom(target.address());
     if (!target.direct()) {
@@ -386,7 +386,7 @@ final class ClusterMapCache {
     }
   }
 
-  /// A node answered what any node can.
+  /// Notes that a node has responded, which shows that it is reachable but not that it leads.
   void heardFrom(String address) {
     if (!reached) { // this runs for every answer
       reached = true;

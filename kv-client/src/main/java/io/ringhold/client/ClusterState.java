@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /// @param replication how many replicas each shard should have
 /// @param metaVoters names of the nodes that vote in the meta group
 /// @param metaLeader empty when the answering node knows none
-/// @param moves unfinished ones in the order in which they begin, then those that ended last
-/// @param bytesPerSecond of each node that sends for a move; 0 = no limit
+/// @param moves the unfinished moves in the order in which they begin, then recently ended ones
+/// @param bytesPerSecond the rate limit of each node that sends data for a move; 0 = no limit
 public record ClusterState(
     String cluster,
     String clusterId,
@@ -44,17 +44,17 @@ public record ClusterState(
     UNKNOWN,
     ACTIVE,
     DRAINING,
-    /// Keeps its replicas and votes, leads nothing, gets no requests.
+    /// The node keeps its replicas and votes, but leads no shard and gets no requests.
     MAINTENANCE,
-    /// Its disk was replaced or removed, and can never join again.
+    /// The node's disk was replaced or removed, and can never join again.
     REMOVED,
-    /// A disk that asks to be let in.
+    /// The node's disk waits to be admitted to the cluster.
     WAITING
   }
 
   /// One disk of one node.
   ///
-  /// @param replicas how many it shall hold
+  /// @param replicas the number of replicas that are assigned to it
   public record Member(
       String node,
       String storeId,
@@ -65,7 +65,7 @@ public record ClusterState(
       int featureLevel,
       MemberState state,
       int replicas) {
-    /// Whether it is part of the cluster now.
+    /// Whether this disk is a current member of the cluster.
     public boolean isIn() {
       return switch (state) {
         case ACTIVE, DRAINING, MAINTENANCE -> true;
@@ -74,9 +74,9 @@ public record ClusterState(
     }
   }
 
-  /// Where a shard shall be.
+  /// The nodes that a shard is assigned to.
   ///
-  /// @param nodes the first one is preferred as leader
+  /// @param nodes their names, with the preferred leader first
   public record Placed(int shard, List<String> nodes) {
     public Placed {
       nodes = List.copyOf(nodes);

@@ -11,15 +11,15 @@ import java.nio.ByteBuffer;
 /// Codec<Cart> carts = new Codec<>(json::writeValueAsBytes, b -> json.readValue(b, Cart.class));
 /// ```
 public record Codec<V>(Conversion<V, byte[]> encoder, Conversion<byte[], V> decoder) {
-  /// UTF-8. It fails instead of replacing a character, so that an update cannot damage a value.
+  /// The codec for UTF-8. It fails on invalid text, so that an update cannot damage a value.
   public static final Codec<String> STRINGS =
       new Codec<>(
           Codec::utf8, bytes -> UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
 
-  /// The bytes as they are.
+  /// The codec that leaves bytes unchanged.
   public static final Codec<byte[]> BYTES = new Codec<>(bytes -> bytes, bytes -> bytes);
 
-  /// Decimal text, as [Store#increment] writes it.
+  /// The codec for numbers in decimal text, as [Store#increment] writes them.
   public static final Codec<Long> LONGS =
       new Codec<>(
           number -> utf8(number.toString()), bytes -> Long.valueOf(new String(bytes, UTF_8)));

@@ -10,7 +10,7 @@ public sealed interface Condition {
     return new IfVersion(version);
   }
 
-  /// Nothing: the write always takes place.
+  /// The absence of a condition: the write always takes place.
   record None() implements Condition {}
 
   /// The key must not exist.

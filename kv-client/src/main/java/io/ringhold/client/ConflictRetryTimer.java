@@ -11,7 +11,7 @@ final class ConflictRetryTimer {
   private final Deadline lastRound;
   private final Backoff backoff = new Backoff();
 
-  /// @param what says that the call ran out of time, and why
+  /// @param what supplies the error message for a call that runs out of time
   ConflictRetryTimer(KvClient client, Supplier<String> what) {
     this.client = client.inOneCluster();
     this.what = what;
@@ -21,7 +21,7 @@ final class ConflictRetryTimer {
     lastRound = Deadline.in(time.multipliedBy(3).dividedBy(4));
   }
 
-  /// The client, with the time that is left.
+  /// Returns the client with its deadline set to the remaining time.
   KvClient client() {
     Duration left = deadline.remaining();
     if (left.isZero()) {

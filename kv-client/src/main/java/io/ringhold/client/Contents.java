@@ -5,10 +5,10 @@ import java.util.Map;
 
 /// The number and size of the keys and values in a cluster, in total and for each keyspace.
 ///
-/// @param keyspaces by name
+/// @param keyspaces the amount in each keyspace, by its name
 public record Contents(Amount total, Map<String, Amount> keyspaces) {
-  /// @param bytes of keys and values: one copy, not compressed
-  /// @param age of the oldest count in it that is not exact
+  /// @param bytes the size of the keys and values, for one uncompressed copy
+  /// @param age the age of the oldest inexact count that the amount includes
   public record Amount(long keys, long bytes, Accuracy accuracy, Duration age) {}
 
   public enum Accuracy {

@@ -9,7 +9,7 @@ public sealed interface Edit extends Mutation {
     return new Increment(key, by, Condition.NONE, Duration.ZERO);
   }
 
-  /// @param ttl above zero
+  /// @param ttl the new time to live, which must be above zero
   static Edit expire(byte[] key, Duration ttl) {
     return new SetTtl(key, WriteOption.ttl(ttl).ttl, Condition.NONE);
   }
@@ -20,11 +20,11 @@ public sealed interface Edit extends Mutation {
 
   /// Adds to a number in decimal text. A missing key counts as 0.
   ///
-  /// @param ttlIfNew counts only if this creates the key; zero = for ever
+  /// @param ttlIfNew the time to live if this creates the key; zero = no expiry
   record Increment(byte[] key, long by, Condition condition, Duration ttlIfNew) implements Edit {}
 
-  /// Keeps the value. If the key does not exist, the batch fails with `NO_SUCH_KEY`.
+  /// Changes only a key's time to live. For a missing key, the batch fails with `NO_SUCH_KEY`.
   ///
-  /// @param ttl zero = for ever
+  /// @param ttl the new time to live; zero = no expiry
   record SetTtl(byte[] key, Duration ttl, Condition condition) implements Edit {}
 }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /// The node addresses parsed from a user's list of `host:port` pairs or URLs.
 ///
 /// @param addresses each is `host:port`
-/// @param needTls whether the scheme of one promises encryption
+/// @param needTls whether the URL scheme of any address requires TLS
 record Endpoints(List<String> addresses, boolean needTls) {
   private static final Pattern ADDRESS =
       Pattern.compile("(\\[[0-9a-fA-F:]+]|[^:/\\s]+):(\\d{1,5})");

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// A key that exists, with its value.
 ///
 /// @param version the sequence number, within the key's shard, of the write that made the value
-/// @param expiresAt when the value is not to be seen any more; null = never
+/// @param expiresAt when the value expires; null = never
 /// @param siblings in an AVAILABLE keyspace, the further values of the key. The version is 0 there
 @SuppressWarnings("ArrayRecordComponent") // compared by content below
 public record Entry(
@@ -23,7 +23,7 @@ public record Entry(
     this(key, value, version, null);
   }
 
-  /// The value, and then its siblings.
+  /// Returns the value, followed by its siblings.
   public List<byte[]> values() {
     return Stream.concat(Stream.of(value), siblings.stream()).toList();
   }

@@ -25,9 +25,9 @@ public final class Environment {
     this(variables, Map.of(), name -> name);
   }
 
-  /// @param overrides win over the variables of their names, and count as they are, even if empty
-  /// @param naming what messages call the variable of a file, in a program that also has an option
-  ///   for it
+  /// @param overrides values that replace the variables of the same names, even if they are empty
+  /// @param naming maps a file's variable to the name that error messages use for it, for a program
+  ///     that also has an option for that file
   public Environment(
       Map<String, String> variables, Map<String, String> overrides, UnaryOperator<String> naming) {
     this.variables = Map.copyOf(variables);
@@ -58,7 +58,7 @@ public final class Environment {
     return options;
   }
 
-  /// Adds TLS and the login. A user wins over a token.
+  /// Adds TLS and the login from the environment. A user name takes precedence over a token.
   public KvClientOptions secure(KvClientOptions options) {
     TlsFiles tls = tls();
     Login login = login();
@@ -69,7 +69,7 @@ public final class Environment {
     return login == null ? secured : secured.withLogin(login);
   }
 
-  /// Set by tools that have made port-forwards to the nodes.
+  /// Returns the address replacements that tools set after making port-forwards to the nodes.
   private Map<String, String> connectTo() {
     var connectTo = new HashMap<String, String>();
     String deprecated = variables.getOrDefault("RINGHOLD_DETOURS", "");

@@ -21,7 +21,7 @@ final class EpochInterceptor implements ClientInterceptor {
   private volatile long used;
   private volatile Runnable outdated = () -> {};
 
-  /// @param outdated is run for each answer from a node that knows a newer map; must not block
+  /// @param outdated runs for each response from a node that has a newer map; it must not block
   void whenOutdated(Runnable outdated) {
     this.outdated = outdated;
   }
@@ -37,7 +37,7 @@ final class EpochInterceptor implements ClientInterceptor {
     }
   }
 
-  /// 0 when it is no number.
+  /// Parses an epoch header, and returns 0 if it is not a number.
   static long parse(String epoch) {
     return epoch.matches("\\d{1,18}") ? Long.parseLong(epoch) : 0;
   }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class FailureHistory {
   private volatile @Nullable String lastCause;
 
-  /// Returns the failure to report if the call ends now. Only its message can differ.
+  /// Records a failure, and returns the one to report. A timeout also names the earlier cause.
   AttemptFailure add(AttemptFailure failure) {
     if (!failure.isTimeout()) {
       lastCause = failure.message();

@@ -23,7 +23,7 @@ final class FenceOrigins {
     CLUSTER_IDS.put(new Key(fence), clusterId);
   }
 
-  /// The id is empty for a fence that the program has made or parsed itself.
+  /// Returns the id of the cluster that issued a fence; empty if the program made or parsed it.
   static String clusterIdOf(Fence fence) {
     return CLUSTER_IDS.getOrDefault(new Key(fence), "");
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Classifies a gRPC exception as an [AttemptFailure]. Unless it is certain that the request was
 /// not applied, the verdict is `LOST` or `IN_DOUBT`.
 final class GrpcErrorClassifier {
-  /// With these reasons a server has not begun the request.
+  /// The error reasons that guarantee that the server has not begun the request.
   private static final Set<String> NOT_BEGUN =
       Set.of(
           "NOT_LEADER",
@@ -37,13 +37,13 @@ final class GrpcErrorClassifier {
 
   private GrpcErrorClassifier() {}
 
-  /// The failure behind a gRPC exception.
+  /// Classifies a gRPC exception.
   ///
   /// @param sent whether any of the request may have left for the node
   static AttemptFailure of(Exception thrown, boolean sent, String address) {
     var status = Status.fromThrowable(thrown);
     var error = ServerError.of(thrown);
-    // So an older node says UNIMPLEMENTED of one request in a pipeline.
+    // This is how an older node reports UNIMPLEMENTED for one request in a pipeline.
     if (error != null && error.info().getReason().equals("UNKNOWN_REQUEST")) {
       return byTransport(Status.UNIMPLEMENTED, thrown, sent, address);
     }
@@ -158,8 +158,8 @@ final class GrpcErrorClassifier {
     };
   }
 
-  /// gRPC also says RESOURCE_EXHAUSTED when a proxy resets a call that it may have passed on
-  /// (ENHANCE_YOUR_CALM), and when the answer is beyond this client's own limit.
+  /// Whether the transport rejected the request unprocessed. RESOURCE_EXHAUSTED does not prove
+  /// that: it also reports a proxy's reset (ENHANCE_YOUR_CALM) and an oversized response.
   private static boolean isRefusalByTransport(Status status) {
     if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
       return isRefusal(status.getCode());
@@ -192,7 +192,6 @@ final class GrpcErrorClassifier {
         .anyMatch(message -> FOREIGN_WORDS.stream().anyMatch(message::contains));
   }
 
-  /// An exception, its cause, the cause of that, and so on.
   static Stream<Throwable> causes(@Nullable Throwable thrown) {
     return Stream.iterate(thrown, cause -> cause != null, Throwable::getCause);
   }
@@ -210,7 +209,7 @@ final class GrpcErrorClassifier {
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return "no connection in time";
     }
-    // "finishConnect(..) failed: Connection refused" is for those who know Netty.
+    // Netty's "finishConnect(..) failed: Connection refused" is too obscure for users.
     String message = rootMessage(thrown);
     if (message.contains("Network closed for unknown reason")) {
       return "it closed the connection at once; if the nodes speak TLS, give their authority: --cacert, or KvClientOptions.withTls";

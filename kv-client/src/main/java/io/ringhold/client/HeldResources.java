@@ -41,8 +41,8 @@ final class HeldResources {
               true);
     }
 
-    /// Gives it back once. That also works in a task that was interrupted, or whose own gRPC call
-    /// was cancelled, because that is how tasks are ended.
+    /// Releases the resource, at most once. This also works in a task that was interrupted, or
+    /// whose own gRPC call was cancelled, because that is how tasks are ended.
     void release() {
       boolean wasInterrupted = Thread.interrupted();
       Context.ROOT.run(release);
@@ -51,7 +51,7 @@ final class HeldResources {
       }
     }
 
-    /// Makes sure that it is never given back.
+    /// Stops tracking the resource, so that it is never released.
     void forget() {
       release.cancel(false);
       held.remove(this);
@@ -66,7 +66,7 @@ final class HeldResources {
     }
   }
 
-  /// What is acquired while the client closes is given back at once.
+  /// Tracks a resource. If the client is closing, the resource is released at once.
   Resource add(Runnable release) {
     var resource = new Resource(release);
     held.add(resource);
@@ -76,7 +76,7 @@ final class HeldResources {
     return resource;
   }
 
-  /// Also waits for the releases that other threads have begun.
+  /// Releases all resources, and also waits for the releases that other threads have begun.
   void releaseAll() {
     closed = true;
     List<Resource> all = List.copyOf(held);

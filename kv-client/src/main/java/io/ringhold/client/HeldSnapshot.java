@@ -15,7 +15,7 @@ final class HeldSnapshot implements AutoCloseable {
   private volatile String text = Scan.NEW_SNAPSHOT;
   private volatile HeldResources.@Nullable Resource resource;
 
-  /// @param binding that of the reader's operation
+  /// @param binding the cluster binding of the scan or count that reads the snapshot
   HeldSnapshot(ClusterBinding binding) {
     this.binding = binding;
   }
@@ -26,7 +26,7 @@ final class HeldSnapshot implements AutoCloseable {
 
   /// Notes that a page of the snapshot has come.
   ///
-  /// @param start of the reader's range, where it has the permission to read
+  /// @param start the first key of the reader's range, which the reader is permitted to read
   void received(String snapshot, String keyspace, ByteString start, boolean isLastPage) {
     text = snapshot;
     var held = resource;
@@ -37,7 +37,7 @@ final class HeldSnapshot implements AutoCloseable {
     }
   }
 
-  /// The last step of any count ends its snapshot, and a count of one key has only one step.
+  /// Releases the snapshot by counting one key in it: the last step of a count ends its snapshot.
   private void end(String keyspace, ByteString key) {
     var count =
         CountRequest.newBuilder()

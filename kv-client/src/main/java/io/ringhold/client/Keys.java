@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 public final class Keys {
   private Keys() {}
 
-  /// Eight bytes, the highest first, with the sign turned around: -1 comes before 0.
+  /// Encodes a number as eight big-endian bytes with the sign bit flipped, so -1 sorts before 0.
   public static byte[] ofLong(long number) {
     return ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array();
   }
 
-  /// What [#ofLong] was given.
+  /// Decodes a key that [#ofLong] has made.
   ///
-  /// @throws IllegalArgumentException when the key has not eight bytes
+  /// @throws IllegalArgumentException if the key is not eight bytes long
   public static long toLong(byte[] key) {
     if (key.length != Long.BYTES) {
       throw new IllegalArgumentException(

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings and usage of a keyspace, which is a namespace of keys with its own limits.
 ///
-/// @param keyBytesMax the largest key that is taken
-/// @param valueBytesMax the largest value that is taken
-/// @param used at the last count; null without a quota, and before the first count
-/// @param full it has reached its quota: puts fail with `KEYSPACE_FULL`
-/// @param available null for a STRONG keyspace
+/// @param keyBytesMax the size limit for a key
+/// @param valueBytesMax the size limit for a value
+/// @param used its size at the last count; null without a quota, and before the first count
+/// @param full whether it has reached its quota, so that puts fail with `KEYSPACE_FULL`
+/// @param available the settings of an AVAILABLE keyspace; null for a STRONG keyspace
 public record Keyspace(
     String name,
     int id,
@@ -34,11 +34,11 @@ public record Keyspace(
     LAST_WRITE_WINS_MAY_LOSE_DATA,
     COUNTER,
     ADD_WINS_SET,
-    /// One that this client does not know.
+    /// A policy of a newer server, which this client does not know.
     UNRECOGNIZED
   }
 
-  /// Of N replicas, a read waits for R and a write for W. In a request, 0 means "as it is"; for a
+  /// Of N replicas, a read waits for R and a write for W. In a request, 0 means "unchanged"; for a
   /// new keyspace it means the replication of the cluster, and a majority of that.
   public record Quorums(int n, int r, int w) {}
 
@@ -52,14 +52,15 @@ public record Keyspace(
     }
   }
 
-  /// In a quota, 0 means no limit.
+  /// The size of a keyspace, or its quota. In a quota, 0 means no limit.
   ///
-  /// @param bytes of keys and values: one copy, not compressed
+  /// @param bytes the size of the keys and values, for one uncompressed copy
   public record Size(long bytes, long keys) {
     public static final Size NONE = new Size(0, 0);
   }
 
-  /// What a keyspace takes; 0 leaves a limit as it is, or at the server's own for a new keyspace.
+  /// The size limits for keys and values. 0 leaves a limit unchanged, or at the server's default
+  /// for a new keyspace.
   public record Limits(int keyBytesMax, int valueBytesMax) {
     public static final Limits UNCHANGED = new Limits(0, 0);
 

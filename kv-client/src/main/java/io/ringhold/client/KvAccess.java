@@ -91,7 +91,7 @@ public final class KvAccess {
     };
   }
 
-  /// Refused while a user has the role.
+  /// Deletes a role. This is refused while a user has the role.
   public Access.Change dropRole(String name, long epoch) {
     var request = DropRoleRequest.newBuilder().setName(name).setEpoch(epoch).build();
     return change(caller.change(AdminGrpc.getDropRoleMethod(), request));
@@ -114,8 +114,8 @@ public final class KvAccess {
   /// Gives a user one more password. The newest two work, so that applications can change over one
   /// after the other. The cluster gets only its hash.
   ///
-  /// @param password of [#newPassword]: one that a person chose can be guessed from its hash
-  /// @param only whether all others stop working at once
+  /// @param password a result of [#newPassword]; a self-chosen one can be guessed from its hash
+  /// @param only whether the user's other passwords stop working at once
   public Access.Change addPassword(String user, String password, boolean only, long epoch) {
     var request =
         AddPasswordRequest.newBuilder()
@@ -149,7 +149,7 @@ public final class KvAccess {
     return change(caller.change(AdminGrpc.getLimitUserMethod(), request));
   }
 
-  /// The user's calls are refused from now on, on connections that exist, too.
+  /// Deletes a user. The user's calls are then refused, also on open connections.
   public Access.Change dropUser(String name, long epoch) {
     var request = DropUserRequest.newBuilder().setName(name).setEpoch(epoch).build();
     return change(caller.change(AdminGrpc.getDropUserMethod(), request));

@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
 /// [Kind#UNAVAILABLE] (nothing was changed), or [Kind#INDETERMINATE] (read [#cluster()] before
 /// deciding).
 public final class KvAdmin {
-  /// A node waits for an election of the meta group, up to 6 s, before it gives up.
+  /// The attempt timeout, which covers the 6 s that a node may wait for a meta group election.
   private static final Duration META_ATTEMPT = Duration.ofSeconds(7);
 
   private final ClusterBinding binding;
@@ -63,7 +63,7 @@ public final class KvAdmin {
     caller = new AnyNodeCaller(binding, options.deadline(), META_ATTEMPT);
   }
 
-  /// Users and roles.
+  /// Returns the API for managing users and roles.
   public KvAccess access() {
     return new KvAccess(caller);
   }
@@ -84,14 +84,14 @@ public final class KvAdmin {
     });
   }
 
-  /// How the cluster is. Needs no meta group; nodes that do not answer are named.
+  /// Returns the cluster's health, naming the nodes that do not respond. It needs no meta group.
   public Answer<ClusterHealth> health() {
     return answer(() ->
         AdminProtoMapper.health(
             caller.read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())));
   }
 
-  /// How busy the shards are. Those whose load has not been measured yet are left out.
+  /// Returns the load of each shard, except for shards whose load has not been measured yet.
   public Answer<List<ShardLoad>> loads() {
     return answer(() ->
         caller
@@ -119,12 +119,12 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getDrainNodeMethod(), node(node, epoch)).getEpoch();
   }
 
-  /// The node takes replicas again.
+  /// Ends the drain of a node, so that it takes replicas again.
   public long undrainNode(String node, long epoch) {
     return caller.change(AdminGrpc.getUndrainNodeMethod(), node(node, epoch)).getEpoch();
   }
 
-  /// The node keeps its replicas and votes, but leads nothing and is not ready.
+  /// Begins maintenance: the node keeps its replicas and votes, but leads nothing and is unready.
   public long beginMaintenance(String node, long epoch) {
     return caller.change(AdminGrpc.getBeginMaintenanceMethod(), node(node, epoch)).getEpoch();
   }
@@ -142,7 +142,7 @@ public final class KvAdmin {
     return NodeRequest.newBuilder().setNode(node).setEpoch(epoch).build();
   }
 
-  /// Gives all that a lost disk held to another.
+  /// Moves all replicas of a node's lost disk to another disk.
   ///
   /// @param with the node that takes its place; empty for the new disk that waits under the same
   ///   name
@@ -150,8 +150,8 @@ public final class KvAdmin {
     return replace(ReplaceNodeRequest.newBuilder(), node, with, epoch);
   }
 
-  /// As [#replaceNode], even if the disk held the last complete replica of an AVAILABLE shard. The
-  /// data of that shard is lost.
+  /// Like [#replaceNode], but proceeds even if the disk held the last complete replica of an
+  /// AVAILABLE shard. The data of that shard is lost.
   public long replaceNodeByForce(String node, String with, long epoch) {
     return replace(ReplaceNodeRequest.newBuilder().setForce(true), node, with, epoch);
   }
@@ -161,12 +161,12 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getReplaceNodeMethod(), request.build()).getEpoch();
   }
 
-  /// The fewest moves that would even out the load. Changes nothing.
+  /// Returns the fewest moves that would even out the load, without changing anything.
   public Move.Plan planRebalance(long epoch) {
     return rebalanceWithReport(epoch, true).plan();
   }
 
-  /// Plans and begins them.
+  /// Plans the moves that even out the load, and begins them.
   public Move.Plan rebalance(long epoch) {
     return rebalanceWithReport(epoch, false).plan();
   }
@@ -196,7 +196,7 @@ public final class KvAdmin {
     return AdminProtoMapper.plan(caller.read(AdminGrpc.getSetReplicationMethod(), request.build()));
   }
 
-  /// No move begins, and none goes further than copying.
+  /// Pauses replica moves: no move begins, and no running move goes beyond its copy phase.
   public long pauseMoves(long epoch) {
     var request = MovesRequest.newBuilder().setEpoch(epoch).build();
     return caller.change(AdminGrpc.getPauseMovesMethod(), request).getEpoch();
@@ -207,7 +207,7 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getResumeMovesMethod(), request).getEpoch();
   }
 
-  /// Possible until the move's swap has begun.
+  /// Cancels a replica move. This is possible until the move has begun to swap the voters.
   public long cancelMove(long id, long epoch) {
     var request = CancelMoveRequest.newBuilder().setId(id).setEpoch(epoch).build();
     return caller.change(AdminGrpc.getCancelMoveMethod(), request).getEpoch();
@@ -251,7 +251,7 @@ public final class KvAdmin {
     return create(CreateKeyspaceRequest.newBuilder(), name, limits, epoch);
   }
 
-  /// Its mode and its policy can never be changed. Use it with [KvClient#available].
+  /// Creates an AVAILABLE keyspace for [KvClient#available]. Its mode and policy are permanent.
   public Keyspace createAvailableKeyspace(
       String name,
       Keyspace.Limits limits,
@@ -276,7 +276,7 @@ public final class KvAdmin {
     return created;
   }
 
-  /// Replicas are added or removed in the background.
+  /// Sets N, R and W of an AVAILABLE keyspace. Replicas are added or removed in the background.
   public Keyspace setQuorums(String name, Keyspace.Quorums quorums, long epoch) {
     var request =
         SetQuorumsRequest.newBuilder()
@@ -299,7 +299,7 @@ public final class KvAdmin {
         caller.change(AdminGrpc.getCreateKeyspaceMethod(), request).getKeyspace());
   }
 
-  /// The name is free at once; the keys are deleted in the background, out of everybody's reach.
+  /// Drops a keyspace. Its name is free at once, and its keys are deleted in the background.
   public long dropKeyspace(String name, long epoch) {
     var request = DropKeyspaceRequest.newBuilder().setName(name).setEpoch(epoch).build();
     return caller.change(AdminGrpc.getDropKeyspaceMethod(), request).getEpoch();
@@ -358,20 +358,20 @@ public final class KvAdmin {
             .getNodesInDoubtList());
   }
 
-  /// One attempt gets most of the time, because the nodes replay their logs for it.
+  /// Returns a caller that gives one attempt most of the deadline, as nodes replay logs for it.
   private AnyNodeCaller recoveryCaller() {
     return new AnyNodeCaller(
         binding, options.deadline(), options.deadline().multipliedBy(3).dividedBy(4));
   }
 
-  /// The node as it sees itself.
+  /// Returns the status that a node reports of itself.
   public NodeStatus status(String node) {
     var request = StatusRequest.getDefaultInstance();
     return ProtoMapper.status(
         once(node, AdminGrpc.getStatusMethod(), request, options.attemptTimeout()));
   }
 
-  /// How much the whole cluster holds. The node asks all others.
+  /// Returns the number and size of the cluster's keys, which the given node collects from all.
   public Contents contents(String node) {
     var request = ContentsRequest.getDefaultInstance();
     return AdminProtoMapper.contents(

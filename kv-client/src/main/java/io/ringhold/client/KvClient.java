@@ -54,7 +54,7 @@ public final class KvClient implements AutoCloseable {
   private final ClusterBinding binding;
   private final ShardCaller calls;
 
-  /// With limits of their own, so that writes and leases never wait for each other.
+  /// The caller for lease requests. Its limits are separate, so leases and writes never compete.
   private final ShardCaller leaseCalls;
 
   private final boolean ownsChannels;
@@ -98,7 +98,7 @@ public final class KvClient implements AutoCloseable {
     this.calls = new ShardCaller(binding, options);
   }
 
-  /// Connects on first use, so this never fails for want of a server.
+  /// Creates a client. It connects on first use, so this succeeds even if no server is running.
   ///
   /// @throws IllegalArgumentException when a file for TLS or for the login cannot be used
   public static KvClient connect(KvClientOptions options) {
@@ -127,7 +127,7 @@ public final class KvClient implements AutoCloseable {
   }
 
   /// @param address where to connect
-  /// @param node the same, or the node's own address, for which its certificate is made out
+  /// @param node the address that the node's certificate names, which may differ from `address`
   private static ManagedChannelBuilder<?> connecting(
       String address, String node, ChannelCredentials credentials) {
     // gRPC's own retries know nothing of leaders and identities. Even its transparent ones are
@@ -144,7 +144,7 @@ public final class KvClient implements AutoCloseable {
     return put(keyspace, key, value, condition, Duration.ZERO);
   }
 
-  /// @param ttl the value is seen for so long, in whole milliseconds, rounded up; zero = for ever
+  /// @param ttl the time to live, rounded up to whole milliseconds; zero = no expiry
   public Written put(String keyspace, byte[] key, byte[] value, Condition condition, Duration ttl) {
     var request =
         PutRequest.newBuilder()
@@ -174,7 +174,7 @@ public final class KvClient implements AutoCloseable {
     return increment(keyspace, key, by, Condition.NONE, Duration.ZERO);
   }
 
-  /// @param ttlIfNew the time to live if this creates the key; zero = for ever
+  /// @param ttlIfNew the time to live if this creates the key; zero = no expiry
   public Incremented increment(
       String keyspace, byte[] key, long by, Condition condition, Duration ttlIfNew) {
     var request = EditRequest.newBuilder();
@@ -186,7 +186,7 @@ public final class KvClient implements AutoCloseable {
 
   /// Gives a key a new time to live and a new version. Empty if the key does not exist.
   ///
-  /// @param ttl from now on; zero = for ever
+  /// @param ttl the new time to live, counted from this call; zero = no expiry
   public Optional<Written> setTtl(String keyspace, byte[] key, Duration ttl, Condition condition) {
     var request = EditRequest.newBuilder().setTtlMs(ProtoMapper.ttlMs(ttl));
     try {
@@ -239,15 +239,15 @@ public final class KvClient implements AutoCloseable {
         : calls.read(KvGrpc.getGetMethod(), routing, request);
   }
 
-  /// A receipt may be of the earlier cluster, and name a state that this one will never reach. A
-  /// linearizable read is at least as fresh as any receipt of this one asks for.
+  /// Returns the read level to send. A receipt from a replaced cluster may name a state that this
+  /// cluster never reaches, so it is replaced by a linearizable read, which is at least as fresh.
   private ReadLevel usable(ReadLevel level) {
     return level instanceof ReadLevel.Session && binding.shared().hasChangedCluster()
         ? ReadLevel.LINEARIZABLE
         : level;
   }
 
-  /// Gets any number of keys, and answers in their order. The answers are no snapshot.
+  /// Gets any number of keys, and returns the results in the same order. They are not a snapshot.
   public List<Read> getMany(String keyspace, List<byte[]> keys, ReadLevel level) {
     return many(keyspace).get(keys, usable(level));
   }
@@ -279,7 +279,7 @@ public final class KvClient implements AutoCloseable {
     return deleteRange(keyspace, range, deleted -> {});
   }
 
-  /// @param progress gets the total after each step
+  /// @param progress receives the number of keys deleted so far, after each step
   public long deleteRange(String keyspace, ScanRange range, LongConsumer progress) {
     KvClient operation = inOneCluster();
     return operation.many(keyspace).deleteAll(operation.scanKeys(keyspace, range), progress);
@@ -290,7 +290,7 @@ public final class KvClient implements AutoCloseable {
     return count(keyspace, range, counted -> {});
   }
 
-  /// @param progress gets the total after each step
+  /// @param progress receives the number of keys counted so far, after each step
   public long count(String keyspace, ScanRange range, LongConsumer progress) {
     return count(keyspace, CountRequest.newBuilder(), range, progress);
   }
@@ -332,7 +332,7 @@ public final class KvClient implements AutoCloseable {
     };
   }
 
-  /// The parts are sent side by side, so they go to a new cluster together or not at all.
+  /// Sends a batch as parallel parts, one for each shard, which all go to the same cluster.
   private BatchResult batchPerShard(String keyspace, List<Mutation> operations) {
     var deadline = Deadline.in(options.deadline());
     return binding.run(
@@ -346,7 +346,7 @@ public final class KvClient implements AutoCloseable {
                 .perShard(keyspace, operations, connection.mapCache().clusterMap(deadline)));
   }
 
-  /// Checks, reads and writes keys of any shards in one step. One without writes is never
+  /// Checks, reads and writes keys of any shards in one step. A transaction without writes is never
   /// [KvException.Kind#INDETERMINATE]. A fenced client adds its lease as the last check, in the
   /// keyspace of the writes.
   ///
@@ -363,20 +363,20 @@ public final class KvClient implements AutoCloseable {
     return openScan(scanOf(keyspace, range).setLevel(ProtoMapper.level(usable(level))).build());
   }
 
-  /// The same for a keyspace of either mode: linearizable in a STRONG one, from R replicas in an
-  /// AVAILABLE one.
+  /// Scans a keyspace of either mode: linearizably if it is STRONG, and from R replicas if it is
+  /// AVAILABLE.
   public Scan scan(String keyspace, ScanRange range) {
     return openScan(scanOf(keyspace, range).build());
   }
 
-  /// A scan whose entries have empty values.
+  /// Scans only the keys of a range, so the entries have empty values.
   public Scan scanKeys(String keyspace, ScanRange range, ReadLevel level) {
     var request =
         scanOf(keyspace, range).setKeysOnly(true).setLevel(ProtoMapper.level(usable(level)));
     return openScan(request.build());
   }
 
-  /// The same for a keyspace of either mode.
+  /// Scans only the keys of a range, in a keyspace of either mode.
   public Scan scanKeys(String keyspace, ScanRange range) {
     return openScan(scanOf(keyspace, range).setKeysOnly(true).build());
   }
@@ -391,7 +391,7 @@ public final class KvClient implements AutoCloseable {
         scanOf(keyspace, range).setKeysOnly(keysOnly).setSnapshot(Scan.NEW_SNAPSHOT).build());
   }
 
-  /// One of several scans that share a snapshot.
+  /// Opens a scan in a snapshot that several scans share.
   Scan scanIn(HeldSnapshot snapshot, String keyspace, ScanRange range) {
     return new Scan(
         binding, options, scanOf(keyspace, range).setSnapshot(snapshot.text()).build(), snapshot);
@@ -411,7 +411,7 @@ public final class KvClient implements AutoCloseable {
         .setLimit(range.limit());
   }
 
-  /// The reads and writes of an AVAILABLE keyspace. This asks no node.
+  /// Returns the API for reading and writing an AVAILABLE keyspace, without contacting a node.
   public AvailableKeyspace available(String keyspace) {
     if (!guard.equals(ProtoMapper.Guard.NONE)) {
       throw new IllegalStateException("a fence cannot protect an AVAILABLE keyspace");
@@ -512,7 +512,7 @@ public final class KvClient implements AutoCloseable {
     return tryAcquire(keyspace, name, holder, ttl, Duration.ofDays(36_500)).orElseThrow();
   }
 
-  /// Like [#acquire], but empty if the key still exists after `wait`.
+  /// Like [#acquire], but returns an empty result if the key still exists after `wait`.
   public Optional<Lease> tryAcquire(
       String keyspace, String name, byte[] holder, Duration ttl, Duration wait) {
     var request =
@@ -526,8 +526,8 @@ public final class KvClient implements AutoCloseable {
     return Lease.acquire(unfenced, leaseCalls.with(operation), request, Deadline.in(wait));
   }
 
-  /// [Lease#fenced] or [Lease#attached], for a lease that another process renews. Closing the
-  /// result does nothing.
+  /// Returns a client like that of [Lease#fenced] or [Lease#attached], for a lease that another
+  /// process renews. Closing the result does nothing.
   public KvClient fenced(Fence fence, boolean attach) {
     return new KvClient(this, ProtoMapper.Guard.of(fence, attach), options)
         .inCluster(FenceOrigins.clusterIdOf(fence));
@@ -540,8 +540,8 @@ public final class KvClient implements AutoCloseable {
     return binding.run(deadline, connection -> connection.clusterId(deadline));
   }
 
-  /// This client, with calls that are refused with `WRONG_CLUSTER` in any other cluster. Use it for
-  /// a version or a fence that was stored or passed on. Closing the result is closing this client.
+  /// Returns a view of this client whose calls fail with `WRONG_CLUSTER` in any other cluster. Use
+  /// it with a version or a fence that was stored or passed on. Closing it closes this client.
   ///
   /// @param clusterId from [#clusterId]
   public KvClient inCluster(String clusterId) {
@@ -561,7 +561,7 @@ public final class KvClient implements AutoCloseable {
     return binding;
   }
 
-  /// Leases are still renewed and released with the deadline of the connection.
+  /// Returns a view with another call deadline. Lease renewals and releases keep the original.
   KvClient withDeadline(Duration deadline) {
     return new KvClient(this, guard, options.withDeadline(deadline));
   }
@@ -582,7 +582,7 @@ public final class KvClient implements AutoCloseable {
     return options;
   }
 
-  /// This client, for code that closes what it is given: closing the result does nothing.
+  /// Returns a view of this client whose `close` does nothing, for code that closes its argument.
   public KvClient unclosable() {
     return new KvClient(this, guard, options);
   }

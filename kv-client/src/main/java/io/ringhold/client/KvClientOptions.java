@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///   inside their deadline
 /// @param connectTo replaces addresses of nodes, host:port by host:port, as for port-forwards; like
 ///   `--connect-to` of curl
-/// @param tls null: plain text
-/// @param login null: only the certificate in `tls`, if there is one, says who the client is
+/// @param tls the TLS files; null for plain text
+/// @param login the password or token; if null, only a certificate in `tls` identifies the client
 public record KvClientOptions(
     List<String> endpoints,
     Duration deadline,
@@ -56,7 +56,7 @@ public record KvClientOptions(
     }
   }
 
-  /// Without TLS and login.
+  /// Creates options without TLS and without a login.
   ///
   /// @deprecated use [#to] and the methods whose names begin with `with`
   @Deprecated
@@ -76,8 +76,8 @@ public record KvClientOptions(
     }
   }
 
-  /// 10 s for a call: an election takes up to 4 s, and one more is then still covered. 3 s for an
-  /// attempt.
+  /// Returns the default options: 3 s for an attempt, and 10 s for a call, which covers two
+  /// elections of up to 4 s.
   public static KvClientOptions to(String... endpoints) {
     return new KvClientOptions(
         List.of(endpoints),
@@ -126,7 +126,7 @@ public record KvClientOptions(
         endpoints, deadline, attemptTimeout, maxOutstanding, connectTo, tls, login);
   }
 
-  /// Needs [#withTls] first.
+  /// Returns these options with a login. Call [#withTls] first.
   public KvClientOptions withLogin(Login login) {
     return new KvClientOptions(
         endpoints, deadline, attemptTimeout, maxOutstanding, connectTo, tls, login);

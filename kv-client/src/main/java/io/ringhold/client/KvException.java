@@ -12,8 +12,7 @@ public class KvException extends RuntimeException {
 
   /// What the caller may conclude.
   public enum Kind {
-    /// The cluster said no, and will say so again: nothing was changed, do not repeat the call as
-    /// it is.
+    /// The cluster rejected the call, and changed nothing. The same call would be rejected again.
     REFUSED,
     /// The cluster could not be reached or could not answer in time: nothing was changed, repeat
     /// the call later.

@@ -37,7 +37,7 @@ public final class Lease implements AutoCloseable {
   private final HeldResources.Resource resource;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /// Counted from when the request was sent, so it comes before the end on the server.
+  /// When the lease ends locally. It counts from the request, so it precedes the server's expiry.
   private volatile Deadline validUntil;
 
   private Lease(
@@ -79,8 +79,8 @@ public final class Lease implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// The node may grant the lease just when the caller is interrupted. So another thread waits for
-  /// the answer, and releases a lease that nobody wants any more.
+  /// Requests a lease on another thread. The node may grant it just as the caller is interrupted,
+  /// and that thread then releases it.
   private static Lease request(Supplier<Lease> asking) {
     if (Thread.interrupted()) {
       throw ShardCaller.interrupted(new InterruptedException());
@@ -101,7 +101,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// The wait has used up some of its time, and so may a renewal that had to be retried.
+  /// Renews a new lease until enough of its time is left, because waiting for it used some up.
   private void makeUpForTheWait() {
     try {
       for (int i = 0; i < FIRST_RENEWALS_MAX && untilRenewal().isNegative(); i++) {
@@ -121,7 +121,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// A deadline shorter than that of the connection would cut off the wait on the server.
+  /// Returns the caller for acquiring. Its deadline is long enough for the wait on the server.
   private ShardCaller acquiring() {
     KvClientOptions view = client.options();
     return view.deadline().compareTo(calls.deadline()) > 0
@@ -148,7 +148,7 @@ public final class Lease implements AutoCloseable {
     return client.fenced(fence, true);
   }
 
-  /// Whether this process still holds it, as far as it knows. Once false, it stays false.
+  /// Whether this process still holds the lease, as far as it knows. Once false, it stays false.
   public boolean isHeld() {
     if (validUntil.remaining().isZero() || client.binding().connection().channels().isReplaced()) {
       ended.countDown();
@@ -156,7 +156,7 @@ public final class Lease implements AutoCloseable {
     return ended.getCount() > 0;
   }
 
-  /// How long it is held at least, if no renewal succeeds any more; zero once it has ended.
+  /// Returns how long the lease lasts at least without another renewal; zero once it has ended.
   public Duration remaining() {
     return isHeld() ? validUntil.remaining() : Duration.ZERO;
   }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to a node, who uses it, and what the client has seen on it.
+/// One connection to a node, with its reference count and what the client has observed on it.
 final class Link {
   /// @param number 0 for the connection that takes all calls but the surplus streams
   record Slot(String address, int number) {}
@@ -18,13 +18,13 @@ final class Link {
   private final NodePipeline forwarding;
   private final NodePipeline direct;
 
-  /// When the connection must have sent a request. It is null while it is known to send.
+  /// The deadline by which the connection must send a request; null while it is known to work.
   private final AtomicReference<@Nullable Deadline> toSend;
 
   private final AtomicLong heardAtNanos = new AtomicLong(System.nanoTime());
   private final AtomicInteger openStreams = new AtomicInteger();
 
-  /// [OpenLinks] has one reference while it hands the link out, and each attempt has one.
+  /// The reference count: one for [OpenLinks] while it offers the link, and one for each attempt.
   private final AtomicInteger references = new AtomicInteger(1);
 
   /// @param direct sends with the header that forbids the node to forward
@@ -54,21 +54,21 @@ final class Link {
     return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
   }
 
-  /// The last release shuts the connection down. An earlier shutdown could leave a new attempt in
-  /// doubt.
+  /// Drops a reference. Only the last one shuts the connection down, because an earlier shutdown
+  /// could leave a new attempt in doubt.
   void release() {
     if (references.decrementAndGet() == 0) {
       connection.shutdown();
     }
   }
 
-  /// Returns null if the connection has no room for another stream.
+  /// Reserves room for a stream on this connection, or returns null if it is full.
   @Nullable StreamPlace takeStreamPlace() {
     return StreamPlace.take(openStreams);
   }
 
-  /// A request can be left unsent on a good connection, if its time was up before it began. But a
-  /// channel can also call itself ready for ever without a connection (grpc-java 12958).
+  /// Whether to keep a connection on which a request stayed unsent. The request may merely have run
+  /// out of time, but a channel can also claim for ever to be ready (grpc-java 12958).
   boolean isWorthKeeping(Duration timeout) {
     toSend.compareAndSet(null, Deadline.in(timeout));
     Deadline end = toSend.get();

@@ -26,7 +26,7 @@ final class LinkFailurePolicy {
     members = addresses;
   }
 
-  /// Returns the given exception, for the caller to throw.
+  /// Updates the link after a failed attempt, and returns the exception for the caller to throw.
   AttemptException failed(AttemptException e, Link link) {
     String address = link.slot().address();
     if (e.failure().isInterruption()) {
@@ -61,7 +61,7 @@ final class LinkFailurePolicy {
     return e;
   }
 
-  /// An endpoint that is no node's own address can be a load balancer.
+  /// Whether an address may be a load balancer, because it is not a node's own address.
   private boolean mayLeadToSeveralNodes(String address) {
     Set<String> known = members;
     return !known.isEmpty() && !known.contains(address);

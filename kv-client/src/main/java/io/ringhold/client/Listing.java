@@ -41,7 +41,7 @@ public final class Listing<T> implements Iterable<T> {
     this.convert = convert;
   }
 
-  /// Only this key and higher ones.
+  /// Returns this listing restricted to the given key and higher keys.
   public Listing<T> from(String key) {
     byte[] from = encoding.key(key);
     return Arrays.compareUnsigned(from, range.from()) > 0
@@ -49,19 +49,19 @@ public final class Listing<T> implements Iterable<T> {
         : this;
   }
 
-  /// Only keys below this one.
+  /// Returns this listing restricted to the keys below the given key.
   public Listing<T> before(String key) {
     // An empty end would mean "no end". No key is below a single zero.
     byte[] to = encoding.fullKey(key).isEmpty() ? new byte[1] : encoding.key(key);
     return endsAfter(range, to) ? of(new ScanRange(range.from(), to, range.reverse(), 0)) : this;
   }
 
-  /// The same in the opposite order.
+  /// Returns this listing in the opposite order.
   public Listing<T> reversed() {
     return of(range.reversed());
   }
 
-  /// The same as a lazy stream.
+  /// Returns this listing as a lazy stream.
   public Stream<T> stream() {
     return StreamSupport.stream(spliterator(), false);
   }
@@ -111,7 +111,7 @@ public final class Listing<T> implements Iterable<T> {
     return range.to().length == 0 || Arrays.compareUnsigned(key, range.to()) < 0;
   }
 
-  /// @param rest null after the last step
+  /// @param rest the range that is still to be fetched; null after the last step
   record Step(Queue<Entry> entries, @Nullable ScanRange rest) {
     static Step of(Scan scan, ScanRange range) {
       var entries = new ArrayDeque<Entry>();
@@ -129,7 +129,7 @@ public final class Listing<T> implements Iterable<T> {
       return new Step(entries, null);
     }
 
-    /// A step that another follows, of as many entries as will probably fit.
+    /// Returns a step that is not the last, and limits the next one to the entries likely to fit.
     static Step before(Deque<Entry> entries, long bytes, ScanRange range) {
       long fitting = Math.max(1, entries.size() * (long) BYTES_PER_STEP / bytes);
       return new Step(

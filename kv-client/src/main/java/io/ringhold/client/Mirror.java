@@ -55,7 +55,7 @@ public final class Mirror<V> implements AutoCloseable {
     return mirror;
   }
 
-  /// The value; empty if the key does not exist. Each read decodes it anew.
+  /// Returns a key's value, decoded anew on each read; empty if the key does not exist.
   public Optional<V> get(String key) {
     return entries().get(encoding.key(key), Instant.now()).map(entry -> value(key, entry));
   }
@@ -91,7 +91,7 @@ public final class Mirror<V> implements AutoCloseable {
     return copy.entries();
   }
 
-  /// The watch begins first, so that no write falls between the two.
+  /// Starts a watch and then scans the store. In that order, no write falls between the two.
   private Copy load() {
     KvClient source = client.inOneCluster();
     Watch watch = source.watch(keyspace, encoding.range(""), Watch.FROM_NOW, false);

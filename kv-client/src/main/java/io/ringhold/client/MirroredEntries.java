@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class MirroredEntries {
   private final Map<ByteString, Entry> entries = new ConcurrentHashMap<>();
 
-  /// The scan may lack a key because it was deleted, and the watch may not have told that yet. So
-  /// new keys stay hidden until the watch has passed the end of the scan. Then this is null.
+  /// The new keys that stay hidden until the watch has passed the end of the scan; then null. The
+  /// scan may lack a key because of a delete that the watch has not reported yet.
   private @Nullable Map<ByteString, Entry> hidden = new HashMap<>();
 
   void put(Entry entry) {
@@ -55,7 +55,7 @@ final class MirroredEntries {
     return entries.values().stream().filter(entry -> lives(entry, now)).toList();
   }
 
-  /// A watch tells of no expiry, so nothing else would free the memory.
+  /// Removes expired entries to free their memory, because a watch does not report expiries.
   void dropExpired(Instant now) {
     entries.values().removeIf(entry -> !lives(entry, now));
   }

@@ -5,15 +5,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A planned, running or finished move of a shard's replica from one node to another.
 ///
-/// @param id 0 while it is only considered
+/// @param id the number of the move; 0 in a dry run
 /// @param shard [ClusterState#META] for the meta group
 /// @param from null when a replica is only added
 /// @param to null when a replica is only taken away
-/// @param note what it waits for, or why it does not get on; may be empty
+/// @param note what it waits for, or why it makes no progress; may be empty
 /// @param reason why it was planned
 /// @param bytesTotal 0 while it is not known
-/// @param plannedAtMillis since 1970
-/// @param endedAtMillis since 1970; 0 while it has not
+/// @param plannedAtMillis when it was planned, in milliseconds since 1970
+/// @param endedAtMillis when it ended, in milliseconds since 1970; 0 until then
 public record Move(
     long id,
     int shard,
@@ -28,7 +28,7 @@ public record Move(
     long endedAtMillis) {
 
   public enum Phase {
-    /// The server speaks of a phase that this client does not know.
+    /// A phase of a newer server, which this client does not know.
     UNKNOWN,
     PLANNED,
     COPYING,
@@ -46,9 +46,9 @@ public record Move(
     return node.equals(from) || node.equals(to);
   }
 
-  /// What was planned, or would be.
+  /// The moves that were planned, or that a dry run would plan.
   ///
-  /// @param epoch that the plan has made; of a dry run, that it was made on
+  /// @param epoch the epoch that the plan created; for a dry run, the epoch that it is based on
   /// @param splits how many new shards are made first, by splitting; the moves that follow are not
   ///   known yet
   public record Plan(long epoch, List<Move> moves, int splits) {
@@ -65,12 +65,12 @@ public record Move(
     }
   }
 
-  /// How fast moves go; null leaves it as it is.
+  /// The limits on the speed of moves. A null component leaves that limit unchanged.
   ///
   /// @param atOnce how many run at the same time
-  /// @param bytesPerSecond of each node that sends; 0 = no limit
+  /// @param bytesPerSecond the rate limit of each sending node; 0 = no limit
   public record Limits(@Nullable Integer atOnce, @Nullable Long bytesPerSecond) {
-    /// As `atOnce`, this lets the number of moves grow with the number of nodes.
+    /// The value of `atOnce` that lets the number of parallel moves grow with the number of nodes.
     public static final int AUTOMATIC = Integer.MAX_VALUE;
   }
 }

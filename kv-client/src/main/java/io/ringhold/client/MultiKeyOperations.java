@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String keyspace) {
   private static final int KEYS_PER_CALL = 1_000;
 
-  /// With one more key and the framing, a call stays below the 1 MiB that nginx takes by default.
+  /// The size of a call. With one more key and framing, it stays below nginx's default of 1 MiB.
   private static final int BYTES_PER_CALL = 1_000_000;
 
   List<Read> get(List<byte[]> keys, ReadLevel level) {
@@ -61,8 +61,8 @@ record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String key
         .getExistedList();
   }
 
-  /// Not with the call `DeleteRange`: a late attempt of that could delete keys that were written
-  /// after this has returned (ADR 29).
+  /// Deletes the keys that a scan finds. It avoids the RPC `DeleteRange`, because a late attempt of
+  /// that could delete keys that were written after this has returned (ADR 29).
   long deleteAll(Scan scan, LongConsumer progress) {
     long deleted = 0;
     try (scan) {
@@ -81,7 +81,7 @@ record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String key
     }
   }
 
-  /// What one call says of itself ("nothing was changed") would be wrong for the whole.
+  /// Restates a call's failure for the whole deletion, for which "nothing was changed" is wrong.
   private static KvException after(long deleted, KvException failure) {
     return deleted == 0
         ? failure

@@ -45,13 +45,13 @@ final class NodePipeline {
   private static final int REQUESTS_MAX = 256;
   private static final int REQUEST_BYTES_MAX = 16 * 1024;
 
-  /// Proxies often refuse a call above 1 MiB, as nginx does by default.
+  /// The size limit of a batched RPC. Proxies such as nginx often refuse calls above 1 MiB.
   private static final int CALL_BYTES_MAX = 512 * 1024;
 
   /// The longest time that a request waits for earlier calls to be answered.
   private static final long TURN_NANOS_MAX = 5_000_000;
 
-  /// A busy node would not answer sooner if it got more calls.
+  /// The longest wait for earlier calls to a busy node, which more calls would not speed up.
   private static final long BUSY_TURN_NANOS_MAX = 50_000_000;
 
   /// With more open calls than this the node is behind, and each further call waits longer for
@@ -71,10 +71,10 @@ final class NodePipeline {
   private final RequestBatcher<Waiting> writes;
   private final TxnPacer<Waiting> pacer;
 
-  /// Those that wait longer than usual share calls of their own, which would hold up the others.
+  /// The batcher for requests with long timeouts, which would hold up the other requests' calls.
   private final RequestBatcher<Waiting> longTimeouts = new RequestBatcher<>(new BatchingBarrier());
 
-  /// Older nodes do not know shared calls.
+  /// Whether the node is too old to support batched calls.
   private volatile boolean isUnsupported;
 
   /// Whether the node has said in its last answer that it is busy.
@@ -92,8 +92,8 @@ final class NodePipeline {
     }
   }
 
-  /// @param timeout that most requests have
-  /// @param writeBarrier is common to all nodes. Reads have not gained from one
+  /// @param timeout the usual timeout of a request
+  /// @param writeBarrier the barrier that all nodes' writes share; reads gain nothing from one
   NodePipeline(
       String address,
       Channel channel,
@@ -160,7 +160,7 @@ final class NodePipeline {
     }
   }
 
-  /// Null when the request is large, or none for a shared call.
+  /// Converts a request for a batched call, or returns null if it is too large or not batchable.
   private static PipelineRequest.@Nullable One small(Object request) {
     var one = PipelineRequest.One.newBuilder();
     if (request instanceof PutRequest put) {
@@ -184,7 +184,7 @@ final class NodePipeline {
     return small.getSerializedSize() <= REQUEST_BYTES_MAX ? small : null;
   }
 
-  /// Null when the node does not know shared calls, and has done nothing.
+  /// Sends a request in a batched call. Returns null if the node supports none, and did nothing.
   @SuppressWarnings(
       "ThreadPriorityCheck") // whatever yield does, only the groups are of other sizes
   private @Nullable Object together(PipelineRequest.One request, Duration timeout, boolean isPaced)
@@ -199,7 +199,7 @@ final class NodePipeline {
       if (isBusy) {
         batcher.barrier().await(Math.min(BUSY_TURN_NANOS_MAX, timeout.toNanos() / 8));
       }
-      // Lets those come that are about to make a request, too.
+      // Yield, so that threads that are about to make a request can join the batch.
       Thread.yield();
       LockSupport.parkNanos(
           Math.min(
@@ -210,7 +210,7 @@ final class NodePipeline {
     return await(waiting);
   }
 
-  /// The end of the caller's context ends only this wait, because the call also serves others.
+  /// Waits for a response. If the caller's context ends, the call goes on for the other requests.
   private @Nullable Object await(Waiting waiting) throws AttemptException {
     Duration timeout = waiting.timeout();
     Context caller = Context.current();
@@ -251,7 +251,7 @@ final class NodePipeline {
     byNode.forEach((node, its) -> node.sendInCalls(its, () -> {}));
   }
 
-  /// A shared call must not end with the gRPC context of the caller whose thread begins it.
+  /// Sends batched calls outside the current caller's gRPC context, whose end would cancel them.
   private void sendInCalls(List<Waiting> all, Runnable onAnswer) {
     for (List<Waiting> rest = all; !rest.isEmpty(); ) {
       List<Waiting> group = forOneCall(rest);
@@ -296,7 +296,7 @@ final class NodePipeline {
     return new AttemptException(GrpcErrorClassifier.of(error, sent, address));
   }
 
-  /// Comes on the event loop, where nothing may wait.
+  /// Receives the responses of a batched call. It runs on the event loop, so it must not block.
   private final class Answers implements StreamObserver<PipelineResponse> {
     private final List<Waiting> group;
     private final SendTracker tracker;
@@ -355,7 +355,7 @@ final class NodePipeline {
       group.forEach(waiting -> waiting.answer().completeExceptionally(failed));
     }
 
-    /// Whatever was not answered by now never will be.
+    /// Fails the call if the node has ended it without answering every request.
     @Override
     public void onCompleted() {
       if (group.stream().allMatch(waiting -> waiting.answer().isDone())) {

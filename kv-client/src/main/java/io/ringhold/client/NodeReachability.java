@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks which node addresses respond, and ranks them. One that has failed is avoided until it
-/// responds again, so that requests do not spend their time on finding that out.
+/// Tracks which node addresses respond, and ranks them. An address that has failed is avoided until
+/// it responds again, so that requests do not spend their time on finding that out.
 final class NodeReachability {
   private static final Duration BETWEEN_PROBES = Duration.ofMillis(500);
 
@@ -59,13 +59,13 @@ final class NodeReachability {
     return at == null ? !isUsable(address) : nanos.getAsLong() - at >= BETWEEN_PROBES.toNanos();
   }
 
-  /// Whether the last answer came after a moment, and is younger than `ageMax`.
+  /// Whether the address's last response came after `sinceNanos`, and is younger than `ageMax`.
   boolean hasAnsweredSince(String address, long sinceNanos, Duration ageMax) {
     Long at = heardAt.get(address);
     return at != null && at - sinceNanos > 0 && nanos.getAsLong() - at < ageMax.toNanos();
   }
 
-  /// Addresses that are equally promising keep their order.
+  /// Sorts addresses by rank, best first. Addresses of equal rank keep their order.
   List<String> bestFirst(List<String> addresses, @Nullable String avoid) {
     // Other threads change the ranks, and a sort needs them to stand still.
     Map<String, Rank> ranks = new HashMap<>();

@@ -8,11 +8,11 @@ import java.util.Map;
 ///
 /// @param storeId the identity of the node's disk
 /// @param notReadyReason why the node is not ready; empty when it is
-/// @param epoch the newest one that the node has heard of
-/// @param copies replicas on their way to this node
+/// @param epoch the newest cluster epoch that the node knows
+/// @param copies the replicas that are being copied to this node
 /// @param gossip `ALIVE`, `SUSPECT` or `DOWN` for each node; empty while the cluster has no
 ///   AVAILABLE keyspace
-/// @param hintBytes of writes that it keeps for replicas that have missed them
+/// @param hintBytes the size of the writes that it keeps for replicas that have missed them
 public record NodeStatus(
     String cluster,
     String node,
@@ -30,7 +30,7 @@ public record NodeStatus(
     Map<String, String> gossip,
     List<AvailableReplica> available,
     long hintBytes) {
-  /// Of a node without AVAILABLE keyspaces.
+  /// Creates the status of a node without AVAILABLE keyspaces.
   ///
   /// @deprecated use the constructor with all components
   @Deprecated
@@ -78,19 +78,19 @@ public record NodeStatus(
     LEADER,
     FOLLOWER,
     CANDIDATE,
-    /// The replica is closed, on its own, while the node serves the rest.
+    /// This replica is closed, while the node goes on serving its other replicas.
     QUARANTINED
   }
 
-  /// One shard on this node.
+  /// The status of this node's replica of one shard.
   ///
   /// @param shard [ClusterState#META] for the meta group
   /// @param leader the node that leads the shard, as far as this replica knows; empty if it knows
   ///   none
-  /// @param flushedIndex up to here the tables on disk hold the state; the log is needed only
-  ///   behind it
+  /// @param flushedIndex the log index up to which the state is in tables on disk; only later log
+  ///     entries are still needed
   /// @param problem what is wrong with the replica; empty if nothing is
-  /// @param peers leader only: how far each follower is
+  /// @param peers the progress of each follower, if this replica leads
   /// @param voters who votes in the shard's group, as far as this replica knows: node@storeId
   public record Replica(
       int shard,
@@ -108,7 +108,7 @@ public record NodeStatus(
       String problem,
       List<Peer> peers,
       List<String> voters) {
-    /// Whether it is one of the meta group, which holds no keys.
+    /// Whether this is a replica of the meta group, which holds no keys.
     public boolean isMeta() {
       return shard == ClusterState.META;
     }
@@ -116,7 +116,7 @@ public record NodeStatus(
 
   /// A replica that is being copied to this node.
   ///
-  /// @param bytesReused of tables that were here already and did not travel
+  /// @param bytesReused the size of the tables that the node already had, and did not fetch
   /// @param failure why the last attempt failed; empty if none did
   public record Copy(
       int shard, String source, long bytesDone, long bytesTotal, long bytesReused, String failure) {
@@ -126,7 +126,7 @@ public record NodeStatus(
     }
   }
 
-  /// How far a follower is.
+  /// The replication progress of a follower.
   ///
   /// @param matchIndex the last log index that the follower is known to hold
   public record Peer(String node, long matchIndex, long lastResponseMillis) {}

@@ -33,7 +33,7 @@ record ObservedClient(KvClient client, List<CallObserver> observers) {
     return answer;
   }
 
-  /// Fetches the steps of one loop over a listing, all from the same cluster.
+  /// Returns the function that fetches the steps of one loop over a listing from one cluster.
   Function<ScanRange, Listing.Step> steps(
       String verb, String keyspace, BiFunction<KvClient, ScanRange, Scan> scanning) {
     ObservedClient loop = with(KvClient::inOneCluster);
@@ -41,7 +41,7 @@ record ObservedClient(KvClient client, List<CallObserver> observers) {
         loop.call(verb, keyspace, kv -> Listing.Step.of(scanning.apply(kv, range), range));
   }
 
-  /// An applied write that seemed to have failed would be made again.
+  /// Runs an observer and only logs its failure, or the caller would repeat an applied write.
   private static void tell(Runnable observer) {
     try {
       observer.run();

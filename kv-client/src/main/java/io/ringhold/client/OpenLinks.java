@@ -26,7 +26,7 @@ final class OpenLinks {
   private final Duration connectTimeout;
   private final Map<Slot, Link> links = new ConcurrentHashMap<>();
 
-  /// Includes the connections of removed links that an attempt or a stream may still use.
+  /// All open channels, including those of removed links that an attempt or stream may still use.
   private final Set<ManagedChannel> connections = ConcurrentHashMap.newKeySet();
 
   private final BatchingBarrier writeBarrier = new BatchingBarrier();
@@ -55,7 +55,7 @@ final class OpenLinks {
     }
   }
 
-  /// The caller must release the link.
+  /// Returns the link of a slot, and opens it if necessary. The caller must release it.
   Link acquire(Slot slot) throws AttemptException {
     while (true) {
       requireOpen();
@@ -69,14 +69,14 @@ final class OpenLinks {
     }
   }
 
-  /// The next attempt gets a new connection. This one ends after the calls that are under way.
+  /// Retires a link, which closes after its running calls. The next attempt opens a new one.
   void remove(Link link) {
     if (links.remove(link.slot(), link)) {
       link.release();
     }
   }
 
-  /// Ends the connections to all other addresses, after the calls that are under way there.
+  /// Closes the connections to all addresses but these, once their running calls have ended.
   void retain(Set<String> addresses) {
     links.forEach((slot, link) -> {
       if (!addresses.contains(slot.address()) && links.remove(slot, link)) {
@@ -124,8 +124,8 @@ final class OpenLinks {
     endConnections();
   }
 
-  /// If the cluster was replaced, running calls may finish, so that none is left in doubt. Closing
-  /// the client cancels them.
+  /// Shuts all connections down. Closing the client cancels running calls, but after a change of
+  /// cluster they may finish, so that none is left in doubt.
   private void endConnections() {
     if (isReplaced()) {
       retain(Set.of());

@@ -19,7 +19,7 @@ public sealed interface Operation extends Mutation {
   @Override
   Condition condition();
 
-  /// @param ttl the value is seen for so long, in whole milliseconds, rounded up; zero = for ever
+  /// @param ttl the time to live, rounded up to whole milliseconds; zero = no expiry
   record Put(byte[] key, byte[] value, Condition condition, Duration ttl) implements Operation {
     public Put(byte[] key, byte[] value, Condition condition) {
       this(key, value, condition, Duration.ZERO);

@@ -12,27 +12,27 @@ public final class Prefix {
     this.text = text;
   }
 
-  /// Those of these keys that go on with `more`. No separator is added.
+  /// Returns the keys whose prefix continues with `more`. No separator is added.
   public Prefix prefix(String more) {
     return new Prefix(calls, keyspace, text.concat(more));
   }
 
-  /// Values are text in UTF-8.
+  /// Returns a store of these keys whose values are UTF-8 text.
   public Store<String> strings() {
     return as(Codec.STRINGS);
   }
 
-  /// Values are bytes. An array must not change while a call has it.
+  /// Returns a store of these keys with byte values. An array must not change during a call.
   public Store<byte[]> bytes() {
     return as(Codec.BYTES);
   }
 
-  /// Values have a type of the application.
+  /// Returns a store of these keys whose values the codec converts.
   public <V> Store<V> as(Codec<V> codec) {
     return new Store<>(calls, keyspace, new StoreEncoding<>(text, codec), ReadLevel.LINEARIZABLE);
   }
 
-  /// For a keyspace of the mode AVAILABLE, which has other verbs.
+  /// Returns a store of these keys for a keyspace of the mode AVAILABLE.
   public <V> AvailableStore<V> available(Codec<V> codec) {
     return new AvailableStore<>(
         calls, keyspace, new StoreEncoding<>(text, codec), calls.client().available(keyspace));

@@ -39,7 +39,7 @@ final class ProtoMapper {
       return new Guard(wire.build());
     }
 
-    /// The fence, for a check.
+    /// Returns the fence in the form that a transaction's check takes.
     io.ringhold.api.v1.Fence inTransaction() {
       if (wire.getFence().getAttach()) {
         throw new IllegalArgumentException(
@@ -84,7 +84,7 @@ final class ProtoMapper {
     return wire.build();
   }
 
-  /// Whole milliseconds, away from 0, which is "for ever".
+  /// Converts a time to live to milliseconds. It rounds away from 0, which means no expiry.
   static long ttlMs(Duration ttl) {
     long whole = ttl.toMillis();
     return whole + Integer.signum(ttl.compareTo(Duration.ofMillis(whole)));
@@ -131,7 +131,7 @@ final class ProtoMapper {
             : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList());
   }
 
-  /// An older node sends values that nobody has asked for.
+  /// Converts an entry and drops its value, which an older node sends even in a scan of keys.
   static Entry keyOnly(io.ringhold.api.v1.Entry wire) {
     return entry(wire.toBuilder().clearValue().clearSiblings().build());
   }
@@ -142,7 +142,7 @@ final class ProtoMapper {
         wire.hasEntry() ? Optional.of(entry(wire.getEntry())) : Optional.empty());
   }
 
-  /// An older node tells only the expiry, so the clock of this machine has to do.
+  /// Returns the remaining time to live. For an older node, it is computed with the local clock.
   static Duration timeLeft(GetResponse wire, long nowMs) {
     long expiresAtMs = wire.getEntry().getExpiresAtMs();
     boolean isTold = wire.getTtlMs() != 0 || expiresAtMs == 0;

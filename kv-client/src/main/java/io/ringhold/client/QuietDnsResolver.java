@@ -21,7 +21,7 @@ final class QuietDnsResolver extends NameResolverProvider {
 
   private QuietDnsResolver() {}
 
-  /// What gRPC calls the node at an address, host:port.
+  /// Returns the gRPC target string for a `host:port` address.
   static String target(String address) {
     return SCHEME + ":///" + address.replace("[", "%5B").replace("]", "%5D");
   }

@@ -30,7 +30,7 @@ final class ReadSet {
     }
   }
 
-  /// @param queue the key at which the transaction waits if this has changed
+  /// @param queue the key in whose queue the transaction waits if the entry has changed
   private record Seen(Optional<Entry> entry, QualifiedKey queue) {}
 
   private record Counted(Span span, int count, QualifiedKey queue) {}
@@ -47,7 +47,7 @@ final class ReadSet {
     return keys.keySet();
   }
 
-  /// Only the first read of a key asks the cluster.
+  /// Returns a key's entry. Only the first read of a key asks the cluster.
   Optional<Entry> get(QualifiedKey qualified) {
     return keys.computeIfAbsent(
             qualified,
@@ -92,7 +92,7 @@ final class ReadSet {
     return span;
   }
 
-  /// The queues in which a commit of these keys counts as a write. For a range, any key does.
+  /// Returns the queues that a commit of these keys writes. Any key in a range writes its queue.
   Set<QualifiedKey> queuesWrittenBy(Set<QualifiedKey> written) {
     Set<QualifiedKey> queues = new HashSet<>(written);
     if (!written.isEmpty()) {
@@ -101,7 +101,7 @@ final class ReadSet {
     return queues;
   }
 
-  /// Returns, for each check, the key at which its losers queue.
+  /// Adds the checks of all reads to `txn`, and returns the key to queue at if each check fails.
   List<QualifiedKey> addChecksTo(Txn txn) {
     List<QualifiedKey> queues = new ArrayList<>();
     keys.forEach((qualified, seen) -> {

@@ -8,7 +8,7 @@ import java.util.List;
 ///
 /// @param waitingFor what a confirmed recovery waits for; otherwise empty
 /// @param lost the nodes whose disks are given up
-/// @param transactions those that may be applied in some of their shards only
+/// @param transactions the transactions that may be applied in only some of their shards
 public record Recovery(
     State state,
     String planId,
@@ -33,7 +33,7 @@ public record Recovery(
   }
 
   /// @param shard -1 for the meta group
-  /// @param node whose copy is used, or which creates the empty shard
+  /// @param node the node whose copy is used, or which creates the empty shard
   public record Shard(int shard, Loss loss, String node, long lastIndex, long lastEntryAtMs) {}
 
   /// @param anchorKey the beginning of one of its keys, read as UTF-8

@@ -20,7 +20,7 @@ final class ReloadingCredentials {
   private final @Nullable TlsFiles files;
   private volatile ChannelCredentials last;
 
-  /// @param files null: plain text
+  /// @param files the TLS files; null for plain text
   /// @throws IllegalArgumentException when a file cannot be used
   ReloadingCredentials(@Nullable TlsFiles files) {
     this.files = files;
@@ -36,7 +36,7 @@ final class ReloadingCredentials {
       try {
         last = read(files);
       } catch (IOException e) {
-        // Half replaced at this moment: those from before still hold.
+        // The files are half replaced at this moment, so the previous credentials stay in use.
       }
     }
     return last;
@@ -51,7 +51,7 @@ final class ReloadingCredentials {
     var credentials =
         builder.keyManager(certificates(files.certificate()), content(files.key())).build();
     try {
-      // Only this looks at the key.
+      // Only building a channel validates the private key.
       Grpc.newChannelBuilder("localhost", credentials);
     } catch (RuntimeException e) {
       throw new IOException(
@@ -70,7 +70,7 @@ final class ReloadingCredentials {
         return content;
       }
     } catch (CertificateException e) {
-      // said below
+      // The failure is reported below.
     }
     throw new IOException(
         "%s holds no certificate in PEM form, which begins with -----BEGIN CERTIFICATE-----"

@@ -13,19 +13,19 @@ import java.util.random.RandomGenerator;
 /// has not too much to do. Then the reads are spread: the quicker a replica, the more it gets. If
 /// all went to the quickest, they would only overload one replica after the other.
 final class ReplicaSelector {
-  /// One read of so many tries some replica, as it may have become quicker. Tries take no larger
-  /// part of the time, either, so that a node that is gone delays few reads.
+  /// One read in this many probes a replica that may have become quicker. Probes take no larger
+  /// share of the time either, so that a dead node delays few reads.
   private static final int READS_PER_TRY = 64;
 
-  /// A replica that takes a tenth longer gets a fifth as many reads; one that takes twice as long
-  /// gets none.
+  /// The exponent that turns latency into a share of reads. A replica that takes a tenth longer
+  /// gets a fifth as many reads, and one that takes twice as long gets almost none.
   private static final int SHARPNESS = 16;
 
-  /// A follower counts as taking 1.5 times as long. A few reads at a follower share neither a call
-  /// nor a question to the leader, so they cost even the leader more than they spare it.
+  /// A follower counts as taking 1.5 times as long. Sparse reads at a follower share neither a call
+  /// nor a read index request, so they cost the leader more than they spare it.
   private static final double FOLLOWER_HANDICAP = Math.log(1.5);
 
-  /// How long an answer counts.
+  /// The time scale on which a measured latency loses its weight.
   private static final double MEMORY_NANOS = 1e9;
 
   private record Key(int shard, String address) {}
@@ -38,11 +38,11 @@ final class ReplicaSelector {
     this.random = random;
   }
 
-  /// A replica as this client knows it.
+  /// The latency statistics of one replica.
   final class Replica {
     private final String address;
 
-    /// The mean logarithm of the nanoseconds: few slow answers do not hide that most are quick.
+    /// The mean logarithm of the latency in nanoseconds, which a few slow reads barely raise.
     private volatile double slowness;
 
     private volatile long answers;
@@ -63,7 +63,7 @@ final class ReplicaSelector {
       return answers > 0;
     }
 
-    /// One at a time: the node may be gone.
+    /// Claims a probe of this replica if one is due. Only one runs at a time: the node may be dead.
     private synchronized boolean isTriedAt(long now) {
       boolean due = now - tryAgainAt >= 0;
       if (due) {
@@ -72,7 +72,7 @@ final class ReplicaSelector {
       return due;
     }
 
-    /// A read that went here is over.
+    /// Records the latency of a read that went to this replica.
     synchronized void took(long nanos, long now) {
       double pause = Math.max(0, now - heardAt);
       // The first read of a client that was idle is slow at any replica. So time makes the earlier
@@ -92,7 +92,7 @@ final class ReplicaSelector {
 
   /// The replica that the next read goes to.
   ///
-  /// @param addresses of the replicas that answer, the leader's first
+  /// @param addresses the addresses of the reachable replicas, with the leader first
   Replica choose(int shard, List<String> addresses, long now) {
     var known =
         addresses.stream()

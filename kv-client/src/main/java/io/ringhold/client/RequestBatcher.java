@@ -29,7 +29,7 @@ final class RequestBatcher<T> {
   /// @param number identifies the batch in [#answered]
   record Numbered<T>(long number, List<T> requests) {}
 
-  /// Returns whether the request is the first of its batch. Its caller must then [#take] the batch.
+  /// Adds a request. Returns whether it begins a batch, which the caller must then [#take].
   boolean add(T request) {
     lock.lock();
     try {

@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Each shard has a client id and a count of its own, so that a shard that stands still holds back
 /// the answers kept by that shard alone.
 final class RequestIds {
-  /// The servers keep this many answers of a client for each shard. If the newest request were
-  /// further ahead of the oldest unanswered one, they would forget what the older one needs when it
-  /// is retried.
+  /// The number of responses that a shard keeps for each client. If the newest request were further
+  /// ahead of the oldest unanswered one, a retry of the oldest could not be deduplicated.
   static final int WINDOW = 4096;
 
   private static final int CLIENT_ID_BYTES = 16;
@@ -34,9 +33,9 @@ final class RequestIds {
     clientId = ByteString.copyFrom(random);
   }
 
-  /// A new identity. Waits while the window is full.
+  /// Issues a new request id, and waits for that while the window is full.
   ///
-  /// @return null if it still was at the deadline
+  /// @return null if the window was still full at the deadline
   @Nullable RequestIdentity open(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {

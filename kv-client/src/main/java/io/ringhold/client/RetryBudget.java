@@ -5,12 +5,12 @@ import java.util.function.LongSupplier;
 /// Limits how often all calls of a client together try again after a node was too busy or too slow.
 /// Otherwise every call that an overloaded cluster cannot answer would add to its load.
 final class RetryBudget {
-  /// Enough for the calls that a dead leader takes with it.
+  /// The largest burst of retries. It covers the calls that fail together when a leader dies.
   static final int BURST = 256;
 
   static final int ANSWERS_PER_RETRY = 5;
 
-  /// So that a client finds out when the cluster is well again.
+  /// The steady rate of retries, by which a client finds out that the cluster has recovered.
   static final int PER_SECOND = 100;
 
   private final LongSupplier nanos;

@@ -101,18 +101,18 @@ public final class Ringhold implements AutoCloseable {
     return new SqlAnswer(summary.columns(), rows, summary.changed(), summary.notices());
   }
 
-  /// The same connection with another [deadline][Store#withDeadline]. Closing either closes both.
+  /// Returns this connection with another [deadline][Store#withDeadline]. Closing one closes both.
   public Ringhold withDeadline(Duration deadline) {
     return new Ringhold(owner, calls.with(kv -> kv.withDeadline(deadline)));
   }
 
-  /// The same connection with one more observer. Closing either closes both.
+  /// Returns this connection with one more observer. Closing either closes both.
   public Ringhold observedBy(CallObserver observer) {
     return new Ringhold(owner, calls.observedBy(observer));
   }
 
-  /// The same connection, for binary keys, receipts and administration. Observers do not see its
-  /// calls, and closing it does nothing.
+  /// Returns the underlying client, for binary keys, receipts and administration. Observers do not
+  /// see its calls, and closing it does nothing.
   public KvClient client() {
     return calls.client().unclosable();
   }

@@ -2,5 +2,5 @@ package io.ringhold.client;
 
 /// The node to which one RPC attempt is sent.
 ///
-/// @param direct the node is asked because it leads, and shall not pass the request on
+/// @param direct whether the node is asked as the leader, and must not forward the request
 record RpcTarget(String address, boolean direct) {}

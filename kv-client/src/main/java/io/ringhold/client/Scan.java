@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// When the stream of pages breaks, the scan goes on with a new request behind the last page it has
 /// received. It is a snapshot only if it is from [KvClient#scanSnapshot]: see promise 8 in
 /// `docs/guarantees.md`. [#hasNext()] and [#next()] throw [KvException] when no page comes within
-/// the client's deadline. For one thread.
+/// the client's deadline. It is not thread-safe.
 public final class Scan implements Iterator<Entry>, AutoCloseable {
-  /// Entries that came together.
+  /// The entries of one response of a scan.
   ///
   /// @param receipts the states of the shards that were read for this page. Some entries may have
   ///   been read ahead, for an earlier page: then the receipts of that page count for them
@@ -39,16 +39,16 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   private final HeldSnapshot snapshot;
   private boolean hasEndedRange;
 
-  /// Set while the first page is fetched.
+  /// The route to the node that is asked first. It is set only while the first page is fetched.
   private ScanRouter.@Nullable Route firstRoute;
 
   /// The request that opened the stream.
   private @Nullable ScanRequest opening;
 
-  /// The request for all that is still to come; null behind the end.
+  /// The request for the remaining entries; null once the scan has ended.
   private @Nullable ScanRequest rest;
 
-  /// @param binding that of the operation, so that all pages come from one cluster
+  /// @param binding the operation's cluster binding, which makes all pages come from one cluster
   Scan(
       ClusterBinding binding, KvClientOptions options, ScanRequest request, HeldSnapshot snapshot) {
     this.binding = binding;
@@ -98,12 +98,12 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     return rest == null;
   }
 
-  /// Whether it is over because the range has no more keys, and not because of its limit.
+  /// Whether the scan ended because the range has no more keys, and not because of its limit.
   boolean hasEndedRange() {
     return hasEndedRange;
   }
 
-  /// An older node ignores the request for a snapshot, and answers without one.
+  /// Returns the error for an older node, which ignores the request for a snapshot.
   static KvException snapshotUnsupported() {
     return new RefusedException(
         "SNAPSHOT_UNSUPPORTED",
@@ -117,7 +117,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     snapshot.close();
   }
 
-  /// Ends the scan, and leaves its snapshot for another.
+  /// Ends the scan, but keeps its snapshot for another scan.
   void stopReading() {
     rest = null;
     drop();
@@ -138,7 +138,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     var backoff = new Backoff();
     var history = new FailureHistory();
     try {
-      // Of its own: a page waits for the slowest shard, which says little about other calls.
+      // A scan has its own timeouts: a page waits for the slowest shard, unlike other calls.
       var timeouts = new AdaptiveTimeout(options.attemptTimeout(), System::nanoTime);
       while (!attempt(connection, rest, deadline, backoff, history, timeouts)) {}
     } catch (InterruptedException e) {
@@ -245,7 +245,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
         : rest.setStart(page.getResume()).build();
   }
 
-  /// Waits before a broken stream is opened again, or throws if that would be in vain.
+  /// Backs off before a broken stream is opened again, or throws if a retry is useless.
   static void recover(
       AttemptFailure failure,
       ClusterMapCache mapCache,

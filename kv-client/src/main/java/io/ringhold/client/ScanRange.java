@@ -39,7 +39,7 @@ public record ScanRange(byte[] from, byte[] to, boolean reverse, long limit) {
     return new ScanRange(from, to, reverse, limit);
   }
 
-  /// One key alone.
+  /// Returns the range that holds only this key.
   public static ScanRange key(byte[] key) {
     return between(key, Arrays.copyOf(key, key.length + 1));
   }

@@ -17,7 +17,7 @@ final class ScanRouter {
 
   private final ClusterMapCache mapCache;
 
-  /// The gets have a selector of their own, because their latencies say little about a scan's.
+  /// The replica selector for scans. Gets have their own, as their latencies differ from a scan's.
   private final ReplicaSelector selector = new ReplicaSelector(ThreadLocalRandom::current);
 
   ScanRouter(ClusterMapCache mapCache) {

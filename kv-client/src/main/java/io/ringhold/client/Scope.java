@@ -2,9 +2,8 @@ package io.ringhold.client;
 
 /// The atomicity of a batch: as a whole, or shard by shard.
 public enum Scope {
-  /// All operations, or none. With keys of different `{tag}`s, the batch is a transaction.
+  /// All operations are applied, or none. With keys of different `{tag}`s, this is a transaction.
   ATOMIC,
-  /// The operations of each shard, or none of them; the parts of several shards are applied
-  /// independently of each other.
+  /// Each shard applies all of its operations or none, independently of the other shards.
   PER_SHARD
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record ServerError(ErrorInfo info, Duration retryAfter) {
   private static final String DOMAIN = "ringhold.io";
 
-  /// Null when the error does not come from a Ringhold server.
+  /// Extracts the details of an error, or returns null if it is not from a Ringhold server.
   static @Nullable ServerError of(Exception thrown) {
     var status = StatusProto.fromThrowable(thrown);
     ErrorInfo info = null;

@@ -34,7 +34,7 @@ final class ShardCaller {
     this.requestIds = new ConcurrentHashMap<>();
   }
 
-  /// For another view. The identities stay the same, since a shard remembers only so many.
+  /// Creates a view that shares the limits and request ids, as a shard remembers only so many ids.
   ShardCaller(ShardCaller shared, ClusterBinding binding, KvClientOptions options) {
     this.options = options;
     this.binding = binding;
@@ -62,7 +62,7 @@ final class ShardCaller {
     int shard(ClusterMap map);
   }
 
-  /// A call that changes nothing, so that it does not matter how often it is carried out.
+  /// Runs a call that changes nothing, and so can be retried freely.
   <Q, R> R read(MethodDescriptor<Q, R> method, Routing routing, Q request) {
     return withPermit(
         () -> request,
@@ -70,8 +70,8 @@ final class ShardCaller {
             retryLoop(connection, routing, false, deadline).run(method, request));
   }
 
-  /// Like [#read], for a call that waits for others of this client, and so must not take their
-  /// permits.
+  /// Like [#read], but takes no concurrency permit, because the call waits for other calls of this
+  /// client.
   <Q, R> R readWithoutPermit(MethodDescriptor<Q, R> method, Routing routing, Q request) {
     var deadline = Deadline.in(options.deadline());
     return binding.run(
@@ -79,7 +79,7 @@ final class ShardCaller {
         connection -> retryLoop(connection, routing, false, deadline).run(method, request));
   }
 
-  /// A linearizable read of one shard, which any replica can answer: it goes to one that is quick.
+  /// Runs a linearizable read of one shard at a quick replica, which need not be the leader.
   <Q, R> R readQuickly(MethodDescriptor<Q, R> method, Routing routing, Q request) {
     return withPermit(
         () -> request,
@@ -105,14 +105,13 @@ final class ShardCaller {
             return retryLoop.run(method, request);
           } finally {
             long now = System.nanoTime();
-            // A detour was in vain and shall not look like a slightly slower answer.
+            // A failed attempt at a follower must not look like a slightly slower response.
             replica.took(asked * (now - began), now);
           }
         });
   }
 
-  /// A call that changes something. Every attempt bears the same identity, under which the servers
-  /// apply it once.
+  /// Runs a write. Every attempt has the same request id, so the shard applies it only once.
   ///
   /// A shard forgets its clients when its time jumps ahead. If no attempt can have been applied,
   /// the call begins once more with a new identity, which is not dated before the shard's time.
@@ -133,7 +132,7 @@ final class ShardCaller {
         });
   }
 
-  /// Returns 0 if the node has not told it, as older ones do not.
+  /// Returns the shard's time from the error, or 0 if the node is older and does not report it.
   private static long shardTimeMs(KvException expired) {
     String told = expired.metadata().getOrDefault("shard_time_ms", "");
     return told.matches("[0-9]{1,18}") ? Long.parseLong(told) : 0;
@@ -192,7 +191,7 @@ final class ShardCaller {
     }
   }
 
-  /// A wait for something that had not been sent was interrupted.
+  /// Returns the error for a call that was interrupted before anything was sent.
   static KvException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
     return new UnavailableException("INTERRUPTED", "the caller was interrupted", Map.of(), e);

@@ -17,7 +17,7 @@ final class ShardRetryLoop {
   // believed for long.
   private static final int HOPS_AT_ONCE = 2;
 
-  // Nobody has to wait for a follower: the leader is there.
+  // The timeout at a follower is short, because the leader can serve the read instead.
   private static final Duration FOLLOWER_TIMEOUT = Duration.ofMillis(500);
 
   private static final Set<String> JUDGED =
@@ -50,7 +50,7 @@ final class ShardRetryLoop {
   private boolean hasTimedOut;
   private long beganAtNanos;
 
-  /// @param routing asked before each attempt, since the shard may have been split
+  /// @param routing is asked before each attempt, since the shard may have been split
   /// @param changes whether it matters that an attempt may have been applied
   ShardRetryLoop(
       ChannelPool channels,
@@ -92,14 +92,15 @@ final class ShardRetryLoop {
     }
   }
 
-  /// A renewal that waited longer for a dead node would cost its holder the lock.
+  /// Returns an attempt's timeout. It is never raised for a lease renewal, because a longer wait
+  /// for a dead node would cost the holder its lock.
   private Duration timeout(MethodDescriptor<?, ?> method) {
     return method.equals(KvGrpc.getRenewLeaseMethod())
         ? deadline.remaining(timeouts.usual())
         : timeouts.next(deadline.remaining(), hasTimedOut);
   }
 
-  /// One attempt at a follower, for a read. Null when it has no answer: the leader will say why.
+  /// Tries a read once at a follower. Returns null on any failure, so that the leader is asked.
   <Q, R> @Nullable R askFollower(String address, MethodDescriptor<Q, R> method, Q request) {
     var target = new RpcTarget(address, true);
     beganAtNanos = System.nanoTime();
@@ -165,8 +166,8 @@ final class ShardRetryLoop {
     } while (addsToTheLoad && !budget.take());
   }
 
-  /// Only the shard itself, which knows the request's identity, can say that no earlier attempt was
-  /// applied: with the judgement of the condition. Who refuses before that has not looked.
+  /// Converts a refusal into the call's error. Only a failed condition proves that no earlier
+  /// attempt was applied, because other refusals come before the shard looks up the request id.
   private KvException refused(AttemptFailure failure) {
     return doubt != null && !JUDGED.contains(failure.reason())
         ? indeterminate(failure)

@@ -29,7 +29,7 @@ final class SharedClientState implements AutoCloseable {
     return hasChangedCluster;
   }
 
-  /// All calls that find a connection replaced get the same new one.
+  /// Returns the connection that succeeds a replaced one. All callers get the same successor.
   synchronized ClusterConnection successorOf(ClusterConnection replaced) {
     if (!closed && connection.equals(replaced)) {
       hasChangedCluster = true;

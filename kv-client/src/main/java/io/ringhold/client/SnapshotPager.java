@@ -17,7 +17,7 @@ final class SnapshotPager implements Function<ScanRange, Listing.Step> {
   private final String keyspace;
   private final HeldSnapshot snapshot;
 
-  /// A request whose entries were too large for one step.
+  /// The open scan whose entries were too large for one step, and which the next step continues.
   private final AtomicReference<@Nullable Scan> unfinished = new AtomicReference<>();
 
   SnapshotPager(ObservedClient calls, String keyspace) {
@@ -27,7 +27,7 @@ final class SnapshotPager implements Function<ScanRange, Listing.Step> {
     ABANDONED.register(this, closing(unfinished, snapshot));
   }
 
-  /// Nobody closes a listing, so a loop that has stopped early would keep its call and snapshot.
+  /// Returns the cleanup that ends the scan and the snapshot of a loop that has stopped early.
   private static Runnable closing(
       AtomicReference<@Nullable Scan> unfinished, HeldSnapshot snapshot) {
     return () -> {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs an SQL statement with parameters, and follows its cursor page by page to the end.
 record SqlPager(Function<SqlRequest, SqlResponse> node) {
-  /// After any spaces and comments.
+  /// Matches a statement that begins with SELECT, after any spaces and comments.
   private static final Pattern SELECT =
       Pattern.compile("(?i)(?:[\\s\\h\\x{feff}]|--[^\\n]*+)*+select\\b");
 
@@ -53,7 +53,7 @@ record SqlPager(Function<SqlRequest, SqlResponse> node) {
     return page;
   }
 
-  /// The failure of one call may say that nothing was changed, which is false for the statement.
+  /// Restates a call's failure for a statement whose earlier calls may have changed rows.
   private static KvException halfway(long before, KvException why) {
     long changed = before + Long.parseLong(why.metadata().getOrDefault("changed", "0"));
     return KvException.of(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class SqlSnapshot implements AutoCloseable {
   private final HeldResources.Resource resource;
 
-  /// This is null while the nodes hold no snapshot for the statement.
+  /// The request that ends the snapshot; null while the nodes hold none for the statement.
   private volatile @Nullable SqlRequest ending;
 
   SqlSnapshot(HeldResources resources, Consumer<SqlRequest> node) {

@@ -31,12 +31,12 @@ public final class Store<V> {
     this.level = level;
   }
 
-  /// The value; empty if the key does not exist.
+  /// Returns a key's value; empty if the key does not exist.
   public Optional<V> get(String key) {
     return read("get", key).map(Stored::value);
   }
 
-  /// The value with its version and expiry.
+  /// Returns a key's value with its version and expiry; empty if the key does not exist.
   public Optional<Stored<V>> entry(String key) {
     return read("entry", key);
   }
@@ -92,17 +92,17 @@ public final class Store<V> {
         kv -> kv.increment(keyspace, encoding.key(key), by, all.condition, all.ttl).number());
   }
 
-  /// The time left; empty if the key does not exist or never expires.
+  /// Returns the time until a key expires; empty if it does not exist or never expires.
   public Optional<Duration> ttl(String key) {
     return call("ttl", kv -> kv.ttl(keyspace, encoding.key(key)).filter(left -> !left.isZero()));
   }
 
-  /// Lets a key expire after this time from now. False if it does not exist.
+  /// Sets a key's time to live, counted from this call. Returns false if the key does not exist.
   public boolean expire(String key, Duration ttl, WriteOption... condition) {
     return setTtl("expire", key, WriteOption.ttl(ttl).ttl, WriteOption.onlyCondition(condition));
   }
 
-  /// Lets a key stay for ever. False if it does not exist.
+  /// Removes a key's expiry. Returns false if the key does not exist.
   public boolean persist(String key, WriteOption... condition) {
     return setTtl("persist", key, Duration.ZERO, WriteOption.onlyCondition(condition));
   }
@@ -111,7 +111,7 @@ public final class Store<V> {
     return call(verb, kv -> kv.setTtl(keyspace, encoding.key(key), ttl, condition).isPresent());
   }
 
-  /// The values of those keys that exist, in the given order. They are no snapshot.
+  /// Returns the values of the keys that exist, in the given order. They are not a snapshot.
   public Map<String, V> getMany(Collection<String> keys) {
     return call(
         "getMany",
@@ -130,7 +130,7 @@ public final class Store<V> {
     return Collections.frequency(call("deleteMany", kv -> kv.deleteMany(keyspace, distinct)), true);
   }
 
-  /// Applies all of some writes or none, and returns their versions.
+  /// Applies several writes atomically, and returns their versions.
   ///
   /// ```java
   /// sessions.batch(writes -> writes.put("order", "3").delete("cart"));
@@ -202,7 +202,7 @@ public final class Store<V> {
     return call("deletePrefix", kv -> kv.deleteRange(keyspace, encoding.range(prefix)));
   }
 
-  /// Sees each write to this store that begins after this method has returned. Close it.
+  /// Watches each write to this store that begins after this method returns. Close the result.
   public Changes<V> watch() {
     return watch("");
   }
@@ -219,7 +219,7 @@ public final class Store<V> {
         kv -> new Changes<>(kv.watch(keyspace, encoding.range(prefix), position, false), encoding));
   }
 
-  /// Loads this store into memory, and keeps the copy current. Close it.
+  /// Loads this store into memory, and keeps the copy current. Close the result.
   public Mirror<V> mirror() {
     return call("mirror", kv -> Mirror.start(kv, keyspace, encoding, kv.options().deadline()));
   }
@@ -241,14 +241,14 @@ public final class Store<V> {
         kv -> kv.acquire(keyspace, encoding.fullKey(key), encoding.encode(key, holder), ttl));
   }
 
-  /// Like [#lock(String, Duration)], but empty if the key is still taken after `wait`.
+  /// Like [#lock(String, Duration)], but returns empty if the key is still taken after `wait`.
   public Optional<Lease> tryLock(String key, Duration ttl, Duration wait) {
     return call(
         "tryLock", kv -> kv.tryAcquire(keyspace, encoding.fullKey(key), new byte[0], ttl, wait));
   }
 
-  /// This store, with writes that throw [FencedException] once the lock has ended. It may write any
-  /// key of the lock's keyspace.
+  /// Returns this store with writes that throw [FencedException] once the lock has ended. It may
+  /// write any key of the lock's keyspace.
   public Store<V> fenced(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, encoding, level);
   }
@@ -259,24 +259,25 @@ public final class Store<V> {
     return new Store<>(calls.with(kv -> kv.fenced(fence, true)), keyspace, encoding, level);
   }
 
-  /// This store with another limit for each call, retries included. A call on many keys gets that
-  /// time for each request that it sends. The wait for a lock or for a change ends only after an
-  /// outage of that length. For a lock, a limit below that of the connection has no effect.
+  /// Returns this store with another deadline for each call, retries included. A call on many keys
+  /// gets that time for each request that it sends. The wait for a lock or for a change ends only
+  /// after an outage of that length. For a lock, a limit below that of the connection has no
+  /// effect.
   public Store<V> withDeadline(Duration deadline) {
     return new Store<>(calls.with(kv -> kv.withDeadline(deadline)), keyspace, encoding, level);
   }
 
-  /// This store with another level for `get`, `entry`, `getMany`, `scan` and `keys`.
+  /// Returns this store with another read level for `get`, `entry`, `getMany`, `scan` and `keys`.
   public Store<V> withReadLevel(ReadLevel level) {
     return new Store<>(calls, keyspace, encoding, level);
   }
 
-  /// The same calls with futures. They share up to 256 daemon threads in the whole program.
+  /// Returns an asynchronous view. All such views in a program share up to 256 daemon threads.
   public AsyncStore<V> async() {
     return async(AsyncStore.THREADS);
   }
 
-  /// The same calls with futures. Each blocks a thread of the executor, so virtual ones are best.
+  /// Returns an asynchronous view. Each call blocks an executor thread, so prefer virtual ones.
   public AsyncStore<V> async(Executor executor) {
     return new AsyncStore<>(
         this, calls.client().options().deadline(), executor, calls.client().calls().traces());

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts one scan or watch against the limit of its connection, until gRPC closes the stream.
 final class StreamPlace extends ClientStreamTracer.Factory {
-  /// By default haproxy allows 100 open calls on a connection, and nginx 128. Further calls wait
-  /// for a place, so streams that never end would hold up all other requests.
+  /// The limit on scans and watches on one connection. By default haproxy allows 100 open calls and
+  /// nginx 128, and endless streams that used them all would hold up other requests.
   static final int STREAMS_PER_CONNECTION = 50;
 
   private final AtomicInteger openStreams;
@@ -20,7 +20,7 @@ final class StreamPlace extends ClientStreamTracer.Factory {
     this.openStreams = openStreams;
   }
 
-  /// Returns null if the connection is full.
+  /// Counts one more stream on a connection, or returns null if the connection is full.
   static @Nullable StreamPlace take(AtomicInteger openStreams) {
     int before = openStreams.getAndUpdate(open -> Math.min(open + 1, STREAMS_PER_CONNECTION));
     return before < STREAMS_PER_CONNECTION ? new StreamPlace(openStreams) : null;

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /// Files in PEM form with which a client speaks TLS. They may be replaced at any time: connections
 /// from then on use the new ones.
 ///
-/// @param authorities who may vouch for the cluster's nodes, such as `ca.crt`
-/// @param certificate of the client itself; null when it shows none
-/// @param key of that certificate, in PKCS #8 form
+/// @param authorities the certificate authorities that the client trusts, such as `ca.crt`
+/// @param certificate the client's own certificate; null if it has none
+/// @param key the private key of that certificate, in PKCS #8 form
 public record TlsFiles(Path authorities, @Nullable Path certificate, @Nullable Path key) {
   public TlsFiles {
     if ((certificate == null) != (key == null)) {
@@ -16,7 +16,7 @@ public record TlsFiles(Path authorities, @Nullable Path certificate, @Nullable P
     }
   }
 
-  /// For a client without a certificate of its own.
+  /// Returns the files of a client that has no certificate of its own.
   public static TlsFiles trusting(Path authorities) {
     return new TlsFiles(authorities, null, null);
   }

@@ -16,7 +16,7 @@ public record Topology(
     shards = List.copyOf(shards);
   }
 
-  /// Of a cluster in which no shard was split.
+  /// Creates the topology of a cluster in which no shard was split.
   public Topology(String cluster, long epoch, List<Node> nodes, List<Shard> shards) {
     this(cluster, epoch, nodes, shards, Sharding.equal(Math.max(1, shards.size())));
   }
@@ -32,10 +32,10 @@ public record Topology(
         map.sharding());
   }
 
-  /// As [ClusterMap.Node].
+  /// The deprecated form of [ClusterMap.Node].
   public record Node(String name, String address) {}
 
-  /// As [ClusterMap.Shard].
+  /// The deprecated form of [ClusterMap.Shard].
   public record Shard(int shard, List<String> replicas, @Nullable String leader, long term) {
     public Shard {
       replicas = List.copyOf(replicas);

@@ -19,7 +19,7 @@ final class TracePropagator {
 
   private final @Nullable Supplier<@Nullable String> application;
 
-  /// It is set while a thread works for a caller on another thread.
+  /// The caller's `traceparent`, set while this thread works for a caller on another thread.
   @SuppressWarnings("ThreadLocalUsage") // Each client has its own supplier.
   private final ThreadLocal<@Nullable String> ofCaller = new ThreadLocal<>();
 

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// An optimistic transaction: one run of the function of [Ringhold#transact]. It records its reads,
 /// and buffers its writes until the function has returned. It is for one thread.
 ///
-/// Of a store it takes the keyspace, the prefix, the codec and the fence. Its read level and its
-/// deadline do not count.
+/// It uses the keyspace, prefix, codec and fence of a store, but not its read level or deadline.
 public final class Transaction {
   private static final int SCAN_LIMIT_MAX = 999;
 
@@ -70,7 +69,7 @@ public final class Transaction {
     }
   }
 
-  /// A commit would apply only those writes that the function's other threads have made so far.
+  /// Rejects an unfinished asynchronous result, as a commit would miss the writes still to come.
   private static void requireFinished(@Nullable Object result) {
     if (result instanceof Future<?> future && !future.isDone()) {
       throw new IllegalArgumentException(
@@ -186,12 +185,12 @@ public final class Transaction {
             .formatted(qualified.key().toStringUtf8()));
   }
 
-  /// Reads a key, and lets it expire this long after the commit. False if it does not exist.
+  /// Reads a key, and lets it expire this long after the commit. Returns false if it is missing.
   public boolean expire(Store<?> store, String key, Duration ttl) {
     return setTtl(store, key, WriteOption.ttl(ttl).ttl);
   }
 
-  /// Reads a key, and lets it stay for ever. False if it does not exist.
+  /// Reads a key, and removes its expiry at the commit. Returns false if it is missing.
   public boolean persist(Store<?> store, String key) {
     return setTtl(store, key, Duration.ZERO);
   }
@@ -225,7 +224,7 @@ public final class Transaction {
     writes.put(qualified, write.setKeyspace(qualified.keyspace()).setKey(qualified.key()));
   }
 
-  /// Judged here and not by the cluster, so that each failed check of a commit is a conflict.
+  /// Evaluates a condition in the client, so that each failed check of a commit means a conflict.
   private boolean holds(Condition condition, QualifiedKey qualified) {
     if (condition instanceof Condition.IfVersion is) {
       return reads.get(qualified).filter(entry -> entry.version() == is.version()).isPresent();
@@ -257,7 +256,7 @@ public final class Transaction {
     return own.hasPut() ? Optional.of(own.getPut()) : Optional.empty();
   }
 
-  /// The function may have thrown only because it saw one key before a change and another after.
+  /// Whether the reads are unchanged. If not, inconsistent reads may have caused the exception.
   private boolean readsHoldAfter(Throwable thrown) {
     writes.clear();
     leases.clear();
@@ -269,7 +268,7 @@ public final class Transaction {
     }
   }
 
-  /// False if a key has changed since it was read. Then nothing is written.
+  /// Commits the writes. Returns false, and writes nothing, if a key changed since it was read.
   private boolean commit() {
     var txn = new Txn();
     List<QualifiedKey> checked = reads.addChecksTo(txn);

@@ -5,7 +5,7 @@ import io.ringhold.api.v1.TxnRequest;
 import java.time.Duration;
 
 /// Collects the checks, reads and writes for [KvClient#txn]: up to 1,000 of each, on any keys of
-/// STRONG keyspaces. It may read a key once, and write it once. For one thread.
+/// STRONG keyspaces. It may read a key once, and write it once. It is not thread-safe.
 ///
 /// ```java
 /// client.txn(new Txn().ifVersion("default", from, 7).delete("default", from).put("old", to, value));
@@ -56,7 +56,7 @@ public final class Txn {
     return put(keyspace, key, value, Duration.ZERO);
   }
 
-  /// @param ttl the value is seen for so long, in whole milliseconds, rounded up; zero = for ever
+  /// @param ttl the time to live, rounded up to whole milliseconds; zero = no expiry
   public Txn put(String keyspace, byte[] key, byte[] value, Duration ttl) {
     return add(
         write(keyspace, key).setPut(ByteString.copyFrom(value)).setTtlMs(ProtoMapper.ttlMs(ttl)));
@@ -68,14 +68,14 @@ public final class Txn {
 
   /// Adds to a number in decimal text. A missing key counts as 0.
   ///
-  /// @param ttlIfNew counts only if this creates the key; zero = for ever
+  /// @param ttlIfNew the time to live if this creates the key; zero = no expiry
   public Txn increment(String keyspace, byte[] key, long by, Duration ttlIfNew) {
     return add(write(keyspace, key).setIncrement(by).setTtlMs(ProtoMapper.ttlMs(ttlIfNew)));
   }
 
-  /// Keeps the value. If the key does not exist, the transaction fails with `NO_SUCH_KEY`.
+  /// Changes only a key's time to live. A missing key fails the transaction with `NO_SUCH_KEY`.
   ///
-  /// @param ttl zero = for ever
+  /// @param ttl the new time to live; zero = no expiry
   public Txn setTtl(String keyspace, byte[] key, Duration ttl) {
     return add(write(keyspace, key).setSetTtl(true).setTtlMs(ProtoMapper.ttlMs(ttl)));
   }

@@ -16,18 +16,18 @@ import java.util.function.LongSupplier;
 /// A round begins when the last one is answered and its callers have asked again. Reads go first,
 /// so that their transactions can join the next round of commits.
 final class TxnPacer<R extends TxnPacer.Request> {
-  /// No request is held for longer.
+  /// The longest time that the pacer holds a request.
   static final Duration DELAY_MAX = Duration.ofMillis(100);
 
   /// When no caller has come back for this long, the others are no longer expected.
   static final Duration QUIET = Duration.ofMillis(2);
 
-  /// Without this limit, a steady flow of reads would hold every commit for [#DELAY_MAX].
+  /// The most read rounds in a row. Without it, reads could hold every commit for [#DELAY_MAX].
   static final int READ_ROUNDS_MAX = 4;
 
   private static final Duration BUSY_FOR = Duration.ofSeconds(1);
 
-  /// Starting a call may read a token file, which must hold up neither timers nor event loops.
+  /// The threads that start calls. That may read a token file, so timers and event loops must not.
   private static final Executor SENDERS =
       Executors.newCachedThreadPool(DaemonThreads.named("ringhold-transactions"));
 

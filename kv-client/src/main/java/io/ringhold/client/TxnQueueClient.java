@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// Makes one [Ringhold#transact] wait in the leaders' queues for contended keys. The transaction
 /// keeps its queue positions and its age from one retry to the next (ADR 45).
 final class TxnQueueClient {
-  /// A place that is not given back in this time lapses by itself.
+  /// The time allowed for leaving a queue. After it, the queue position expires by itself.
   private static final Duration LEAVE_WITHIN = Duration.ofMillis(500);
 
-  /// A node answers a question for the turn within 500 ms, so longer retries would only use up the
-  /// deadline.
+  /// The time allowed for asking whose turn it is. A node responds within 500 ms, so longer retries
+  /// would only use up the deadline.
   private static final Duration ASK_WITHIN = Duration.ofSeconds(3);
 
   private final KvClient client;
@@ -29,7 +29,7 @@ final class TxnQueueClient {
   private int reads;
   private @Nullable QualifiedKey contested;
 
-  /// The queues are only advice, so after an error the transaction does without them.
+  /// Whether a queue request has failed. The queues are advisory, so they are then skipped.
   private boolean hasFailed;
 
   TxnQueueClient(KvClient client) {
@@ -69,7 +69,7 @@ final class TxnQueueClient {
     return read(key);
   }
 
-  /// Ignoring an interrupt here is safe, because the next get reports it again.
+  /// Whether the transaction must still wait at a key. An interrupt is left to the next get.
   private boolean isWaiting(QualifiedKey key, TurnRequest.Step step) {
     Duration half = timer.client().options().deadline().dividedBy(2);
     try {
@@ -82,7 +82,8 @@ final class TxnQueueClient {
 
   /// Gets ready for the next run after a conflict. Older nodes have no queues, and give no ticket.
   ///
-  /// @param checked for each check of the commit, the key at which its losers queue
+  /// @param checked for each check of the commit, the key at which the transaction queues if that
+  ///     check fails
   void lost(ConditionFailedException conflict, List<QualifiedKey> checked) {
     String position = conflict.metadata().getOrDefault("operation", "");
     if (position.matches("\\d{1,9}") && Integer.parseInt(position) < checked.size()) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Watch implements Iterator<Change>, AutoCloseable {
   public static final String FROM_NOW = "";
 
-  /// A node sends something every second.
+  /// The longest tolerated silence on a stream. A healthy node sends a message every second.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
   private final ClusterBinding binding;
@@ -35,7 +35,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   private final WatchRequest.Builder request;
   private final WatchOutageTracker outage;
 
-  /// Beside the changes, since a released record cannot get another component.
+  /// The transaction id of each change, kept here as the released record cannot get a new field.
   private final Map<Change, String> transactions = Collections.synchronizedMap(new WeakHashMap<>());
 
   private Iterator<Change> changes = Collections.emptyIterator();
@@ -60,7 +60,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     return changes.hasNext() ? beforeChanges : request.getPosition();
   }
 
-  /// Waits for a change. False once the watch is closed.
+  /// Waits for a change, and returns false once the watch is closed.
   @Override
   public boolean hasNext() {
     while (!changes.hasNext() && !closed) {
@@ -136,7 +136,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     return change;
   }
 
-  /// Why some changes have not come for longer than is tolerated, even if others have.
+  /// Returns the failure that has delayed some changes for longer than `tolerated`, or null.
   @Nullable KvException lastingFailure(Duration tolerated) {
     return outage.lasting(tolerated);
   }
@@ -153,7 +153,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     }
   }
 
-  /// Null when the node has ended the stream.
+  /// Returns the next response, or null when the node has ended the stream.
   private @Nullable WatchResponse receive(ClusterConnection connection, Deadline deadline)
       throws AttemptException, InterruptedException {
     var open = stream;

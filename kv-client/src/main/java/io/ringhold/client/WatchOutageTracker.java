@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Tracks how long the streams of a watch have kept failing. Changes between the failures prove
 /// nothing: a node sends those of healthy shards before it reports one that it cannot read.
 final class WatchOutageTracker {
-  /// A busy watch gets no empty page, so this long without a failure also ends an outage.
+  /// An outage ends after this long without a failure, because a busy watch gets no empty page.
   private static final Duration CALM = Duration.ofSeconds(10);
 
   private final LongSupplier nanos;
@@ -33,7 +33,7 @@ final class WatchOutageTracker {
     }
   }
 
-  /// Null unless the failures have gone on for longer than is tolerated.
+  /// Returns the failure if the streams have kept failing for longer than `tolerated`, or null.
   @Nullable KvException lasting(Duration tolerated) {
     return last == null || lastAtNanos - firstAtNanos < tolerated.toNanos()
         ? null

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /// How far a watch has come: a version for each arc of the ring, by the start of the arc.
 record WatchPosition(NavigableMap<Long, Long> versions) {
-  /// The text is Base64 of pairs of a start and a version, which a shorter checksum follows.
+  /// Parses a position: Base64 of pairs of an arc's start and its version, and then a checksum.
   static WatchPosition parse(String text) {
     NavigableMap<Long, Long> versions = new TreeMap<>(Long::compareUnsigned);
     var bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
@@ -18,7 +18,7 @@ record WatchPosition(NavigableMap<Long, Long> versions) {
     return new WatchPosition(versions);
   }
 
-  /// The arcs differ after a split, but both halves count on from the same version.
+  /// Whether no arc is behind `other`. After a split, both halves continue from the same version.
   boolean hasReached(WatchPosition other) {
     return Stream.concat(versions.keySet().stream(), other.versions.keySet().stream())
         .allMatch(hash -> versionAt(hash) >= other.versionAt(hash));
