@@ -159,8 +159,8 @@ public final class Cli {
     CommandGroups.install(commands);
   }
 
-  /// Describing all commands to picocli takes longer than a get. So an everyday command is added
-  /// alone.
+  /// Registers the commands. An everyday command is registered alone, because describing all of
+  /// them to picocli takes longer than a get.
   ///
   /// @return the arguments in the order that picocli needs
   private String[] prepareFor(List<String> arguments) {
@@ -190,7 +190,7 @@ public final class Cli {
     return LeadingOptions.moved(arguments, commands.getCommandSpec()).toArray(String[]::new);
   }
 
-  /// The shell's keyspace is for keys. The `--keyspace` of a grant must not change with it.
+  /// Returns the shell's default for an option. Its keyspace does not apply to `kv role`.
   private @Nullable String defaultOf(ArgSpec argument) {
     return argument instanceof OptionSpec option
             && !(option.longestName().equals("--keyspace")
@@ -322,7 +322,7 @@ public final class Cli {
     return exitCode;
   }
 
-  /// Only the first line, because libraries add details for programmers below it.
+  /// Returns the first line of an error's message. Libraries add details for programmers below it.
   private static String message(Throwable e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }

@@ -60,7 +60,7 @@ final class CommandGroups {
 
   private CommandGroups() {}
 
-  /// The root must have all of its commands.
+  /// Installs the grouped command list. All commands must have been added to `root` before.
   static void install(CommandLine root) {
     root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);

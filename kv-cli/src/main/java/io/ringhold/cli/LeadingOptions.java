@@ -30,8 +30,8 @@ final class LeadingOptions {
     return at < words.size() ? words.get(at) : "";
   }
 
-  /// With the options behind the last word of the command, where picocli expects them. Options
-  /// alone are those of the shell.
+  /// Moves leading options behind the command's last word, where picocli expects them. Options
+  /// without a command belong to the shell.
   static List<String> moved(List<String> words, CommandSpec root) {
     if (skip(words, 0) == words.size() && !words.contains("--help") && !words.contains("-h")) {
       return Stream.concat(Stream.of("shell"), words.stream()).toList();

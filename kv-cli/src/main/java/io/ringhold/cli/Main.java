@@ -33,7 +33,7 @@ public final class Main {
     System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
   }
 
-  /// The AOT cache holds only what its one training run has loaded.
+  /// Loads classes for the AOT cache, which holds only what its one training run has loaded.
   private static void warmUp(Console console) {
     Console silent = console.with(console.in(), OutputStream.nullOutputStream());
     new Cli(silent).run("get", "greeting");

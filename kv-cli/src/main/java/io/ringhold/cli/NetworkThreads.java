@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutorService;
 final class NetworkThreads {
   private NetworkThreads() {}
 
-  /// No client of this process works afterwards.
+  /// Shuts down gRPC's shared threads. No client of this process works afterwards.
   static void end() {
     find().ifPresent(ExecutorService::shutdown);
   }

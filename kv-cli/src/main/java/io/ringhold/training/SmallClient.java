@@ -34,7 +34,7 @@ final class SmallClient {
   }
 
   /// @param led the keys whose shard the node leads
-  /// @param all the node forwards the writes of most of these, and reads them as a follower
+  /// @param all the keys of all shards, most of which the node forwards, or reads as a follower
   void round(List<byte[]> led, List<byte[]> all) {
     var routed = KvGrpc.newBlockingV2Stub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
     try {

@@ -27,7 +27,7 @@ final class Training {
   private static final List<byte[]> KEYS =
       IntStream.range(0, 3000).mapToObj(i -> Utf8.bytes("k" + i)).toList();
 
-  /// The script has loaded these.
+  /// The keys that callers contend for. The training script has loaded them.
   private static final List<byte[]> CONTENDED = KEYS.subList(0, 16);
 
   private static final int VALUE_BYTES_MAX = 512;
@@ -66,7 +66,7 @@ final class Training {
         .withCertificate(directory.resolve("tls.crt"), directory.resolve("tls.key"));
   }
 
-  /// All keys while the node leads no shard.
+  /// Returns the keys whose shards the node leads, or all keys while it leads no shard.
   private static List<byte[]> ledBy(String address, ClusterMap map) {
     var led =
         KEYS.stream()
@@ -78,8 +78,8 @@ final class Training {
     return led.isEmpty() ? KEYS : led;
   }
 
-  /// Rounds are short, because the JVM stops profiling a method once it is hot: by then it must
-  /// have seen each kind of request. Callers that run at once share calls and log entries.
+  /// Runs one short round, since a method must see each kind of request before it is hot and the
+  /// JVM stops profiling it. Callers that run at once share calls and log entries.
   private void round(List<byte[]> led) throws InterruptedException, ExecutionException {
     repeat(1, 20, () -> put(led));
     repeat(1, 20, () -> put(KEYS));
@@ -89,8 +89,8 @@ final class Training {
     repeat(32, 30, () -> get(led));
   }
 
-  /// A restarted node replays such writes before it serves, so their code must be linked already.
-  /// They come last, to leave the profiles of puts and gets alone.
+  /// Sends the rarer writes, which a restarted node replays before it serves, so their code must be
+  /// linked. They come last, to leave the profiles of puts and gets alone.
   private void rareRequests() throws InterruptedException, ExecutionException {
     repeat(
         8,

@@ -37,7 +37,7 @@ public record Encoding(Charset charset, int markBytes) {
     return new Encoding(UTF_8, 0);
   }
 
-  /// The text of a whole file, without its mark.
+  /// Decodes a whole file, without its byte order mark.
   public static String text(byte[] file) throws CharacterCodingException {
     Encoding encoding = of(file);
     ByteBuffer content = ByteBuffer.wrap(file).position(encoding.markBytes);

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 final class GrantForm {
   private GrantForm() {}
 
-  /// `read order:* in shop; observe`.
+  /// Formats grants as text, such as `read order:* in shop; observe`.
   static String text(List<Grant> grants) {
     return grants.isEmpty()
         ? "nothing"
@@ -47,7 +47,7 @@ final class GrantForm {
         .with("grants", Json.array(role.grants(), GrantForm::json));
   }
 
-  /// A keyspace and its keys are named only where they matter.
+  /// Formats a grant as JSON, with a keyspace and keys only if its permission uses them.
   private static Json json(Grant grant) {
     Json.Struct json = Json.object().with("permission", permission(grant));
     if (grant.keyspace().isEmpty()) {

@@ -20,7 +20,7 @@ abstract class RoleChange extends AccessChange {
     super(console);
   }
 
-  /// What the role may do afterwards.
+  /// Returns the grants that the role has after the change.
   ///
   /// @param before empty if there is no such role
   abstract List<Grant> grants(Optional<Role> before, GrantOptions asked);

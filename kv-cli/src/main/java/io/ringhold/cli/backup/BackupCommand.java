@@ -52,7 +52,7 @@ public final class BackupCommand {
     return warning -> console.say("kv: " + warning);
   }
 
-  /// Says what the data of a moment may lack, and returns the exit code.
+  /// Warns of what a point-in-time restore may lack, and returns the exit code.
   static int warnOfMoment(Console console, Replay replay) {
     if (replay.lacksMisdatedWrites()) {
       console.say(
@@ -68,7 +68,7 @@ public final class BackupCommand {
     return warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
   }
 
-  /// Returns the exit code.
+  /// Warns of restores that had not finished at the given time, and returns the exit code.
   static int warnOfUnfinishedRestores(Console console, Instant at, List<String> markers) {
     if (markers.isEmpty()) {
       return ExitCode.OK;
@@ -79,7 +79,7 @@ public final class BackupCommand {
     return BackupExitCodes.of(console).incomplete();
   }
 
-  /// Returns the exit code.
+  /// Warns of the AVAILABLE keyspaces that the backup lacks, and returns the exit code.
   static int warnOfLeftOut(Console console, Replay replay) {
     if (!replay.leftOut().isEmpty()) {
       console.say(

@@ -42,7 +42,7 @@ final class BackupFollowCommand extends ClientCommand {
     }
   }
 
-  /// Returns whether more changes are waiting.
+  /// Ships one round of changes to the repository, and returns whether more are waiting.
   private boolean ship(LogShipper shipper) throws InterruptedException {
     try {
       LogShipper.Shipped shipped = shipper.ship();

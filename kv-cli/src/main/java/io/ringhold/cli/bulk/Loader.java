@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class Loader {
   private static final int ATTEMPTS = 5;
 
-  /// With its framing, a batch stays below the 1 MiB that nginx takes by default.
+  /// The batch limits. With its framing, a batch stays below nginx's default limit of 1 MiB.
   private static final BulkWriter.Limits LIMITS = new BulkWriter.Limits(1, 2, 250, 1_000_000);
 
-  /// With fewer queues, a shard is idle between two batches. More are no faster.
+  /// The fewest queues. With fewer, a shard is idle between two batches, and more are no faster.
   private static final int QUEUES_MIN = 8;
 
   /// A record and the line of the file that it stands in.
@@ -39,7 +39,7 @@ final class Loader {
 
   /// Why the load ended early.
   ///
-  /// @param line of the record that was refused; 0 when the cluster did not answer
+  /// @param line the line of the refused record; 0 if the cluster did not respond
   record LoadError(long line, KvException cause) {}
 
   private final KvClient client;
@@ -85,7 +85,7 @@ final class Loader {
     }
   }
 
-  /// Only when the cluster does not answer. After a refusal the queues still store their records.
+  /// Records a failure that belongs to no record, such as a cluster that does not respond.
   private void giveUp(Throwable e) {
     report(
         0,
@@ -151,7 +151,7 @@ final class Loader {
     }
   }
 
-  /// The batch was refused because of one of its records. Single puts find out which one.
+  /// Puts the records of a refused batch one by one, to find the record that caused the refusal.
   private void storeSingly(List<Numbered> batch) {
     for (Numbered numbered : batch) {
       try {

@@ -47,7 +47,7 @@ final class OutputFile {
     }
   }
 
-  /// Also where the last link points to nothing yet.
+  /// Follows symbolic links to the real path, even if the last link's target does not exist yet.
   private static Path behindLinks(String name) throws IOException {
     Path path = Path.of(name).toAbsolutePath();
     for (int links = 0; links < LINKS_MAX; links++) {
@@ -108,13 +108,13 @@ final class OutputFile {
     }
   }
 
-  /// Not if the file has a second name, or belongs to somebody to whom we cannot give a new one.
+  /// Whether `part` can replace `target`: both have the same owner, group, mode and link count.
   private static boolean canStandFor(Path part, Path target) throws IOException {
     String identity = "unix:uid,gid,mode,nlink";
     return Files.readAttributes(part, identity).equals(Files.readAttributes(target, identity));
   }
 
-  /// If this fails, the name of the directory says what is left.
+  /// Deletes the temporary file. If that fails, its directory's name explains the leftover.
   private static void discard(Path part) {
     var _ = part.toFile().delete();
     var _ = directoryOf(part).toFile().delete();

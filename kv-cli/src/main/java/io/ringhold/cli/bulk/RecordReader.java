@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads the input file of `kv load` once, and passes each unexpired record to a sink.
 final class RecordReader {
   interface Sink {
-    /// Returns whether it takes further records.
+    /// Takes a record, and returns whether the sink accepts further records.
     boolean add(long line, Parsed record) throws InterruptedException;
   }
 
@@ -34,7 +34,7 @@ final class RecordReader {
     this.clock = clock;
   }
 
-  /// Returns what ended the reading early, if it was the file itself.
+  /// Passes all records to the sink. Returns the file's error if that ended the reading early.
   @Nullable Failure into(Sink sink) throws InterruptedException {
     Source source = null;
     try {
@@ -61,7 +61,7 @@ final class RecordReader {
     }
   }
 
-  /// How many the sink has taken. For any thread.
+  /// Returns how many records the sink has taken. Any thread may call this.
   long records() {
     return records.get();
   }
@@ -77,7 +77,7 @@ final class RecordReader {
         .with("notices", Json.texts(notices()));
   }
 
-  /// The end of a summary.
+  /// Returns the end of the summary line, which counts the expired and leased records skipped.
   String skipped() {
     return (expired == 0 ? "" : "; expired and skipped: " + Units.count(expired))
         + (notices.leased() == 0

@@ -60,7 +60,7 @@ final class TableForm {
     return cells;
   }
 
-  /// Some of the names for which the rows so far had no column.
+  /// Returns some of the member names that were left out because they have no column.
   List<String> leftOut() {
     return List.copyOf(leftOut);
   }
@@ -72,7 +72,7 @@ final class TableForm {
         return object;
       }
     } catch (Json.SyntaxException _) {
-      // said below
+      // The failure is reported below.
     }
     throw Failure.refused(
         "the value of %s is not a JSON object, so it has no columns; the export is not complete; choose keys with --prefix, or leave --columns out"

@@ -88,7 +88,7 @@ public final class InfoCommand extends ClientCommand {
     return statuses;
   }
 
-  /// What it says of itself counts only if nobody else answers.
+  /// Returns a node's gossip states as others see them, or its own view if it alone responded.
   private static List<String> gossipAbout(String node, Map<String, NodeStatus> statuses) {
     return statuses.values().stream()
         .filter(status -> statuses.size() == 1 || !status.node().equals(node))

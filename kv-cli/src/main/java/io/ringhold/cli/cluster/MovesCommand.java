@@ -53,7 +53,7 @@ public final class MovesCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  // Twice where something is copied, since one sample tells no speed.
+  // While a move copies, two samples are taken, since one gives no speed.
   private ClusterState sample(KvAdmin admin) throws InterruptedException {
     ClusterState state = admin.cluster().known();
     speed.sample(state, _ -> true, System.nanoTime());

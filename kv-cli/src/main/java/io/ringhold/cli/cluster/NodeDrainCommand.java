@@ -36,7 +36,7 @@ final class NodeDrainCommand extends ClientCommand {
     try (var client = connection.open()) {
       var admin = client.admin();
       var drain = new Drain(console, admin, node);
-      // Who was interrupted while waiting comes back to wait.
+      // A user whose wait was interrupted runs the command again, only to go on waiting.
       if (noWait || !drain.isUnderWay()) {
         long made = epoch.change(admin, on -> admin.drainNode(node, on));
         if (noWait) {

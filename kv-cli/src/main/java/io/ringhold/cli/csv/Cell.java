@@ -20,7 +20,7 @@ public final class Cell {
 
   private Cell() {}
 
-  /// The cell as a member of an object. A number keeps its digits; `007` is not one.
+  /// Converts a cell to a JSON member. A number keeps its digits, and `007` is not a number.
   public static Json member(String cell) {
     return typed(cell) instanceof Json typed && !isHash(cell) ? typed : new Json.Text(text(cell));
   }
@@ -35,7 +35,7 @@ public final class Cell {
     return isGuarded(cell) ? cell.substring(1) : cell;
   }
 
-  /// The cell as a key or as a whole value.
+  /// Converts a cell to the bytes of a key or of a whole value.
   public static byte[] bytes(String cell) {
     return binary(cell) instanceof byte[] bytes ? bytes : Utf8.bytes(text(cell));
   }
@@ -48,7 +48,7 @@ public final class Cell {
     return isHash(json) ? json.replaceFirst("[eE]", "$0+") : json;
   }
 
-  /// Keys and whole values have no type, so `12` needs no apostrophe there.
+  /// Formats a key or a whole value as a cell. These have no type, so `12` needs no apostrophe.
   public static String ofBytes(byte[] bytes) {
     String text = Utf8.text(bytes);
     if (text == null) {
@@ -69,8 +69,8 @@ public final class Cell {
         || binary(text) != null;
   }
 
-  /// Only bytes that are no text are written as in SQL, so `x'41'` in another program's file stays
-  /// what it is.
+  /// Decodes a cell like `x'ff'`, or returns null. Only bytes that are not text are written that
+  /// way, so `x'41'` in another program's file stays text.
   private static byte @Nullable [] binary(String cell) {
     if (cell.length() % 2 == 0 || !BYTES.matcher(cell).matches()) {
       return null;

@@ -47,7 +47,7 @@ public final class CsvInput {
             .iterator();
   }
 
-  /// Where the last row begins, or the one that could not be read.
+  /// Returns the line on which the last row begins, or the row that could not be read.
   public long line() {
     return line;
   }
@@ -57,7 +57,7 @@ public final class CsvInput {
     return quoted.get(column);
   }
 
-  /// Null behind the last.
+  /// Returns the cells of the next row, or null at the end of the file.
   public @Nullable List<String> next() throws MalformedException {
     try {
       if (!rows.hasNext()) {

@@ -13,7 +13,7 @@ public final class FormatOption {
       description = "Write a table with a header, for spreadsheets and for load.")
   private @Nullable String format;
 
-  /// Null if the user wants no table.
+  /// Returns the cell separator of the chosen format, or null if no table was asked for.
   public @Nullable Character separator() {
     if (format == null) {
       return null;

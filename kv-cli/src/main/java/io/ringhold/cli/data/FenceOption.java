@@ -46,7 +46,7 @@ final class FenceOption {
     }
   }
 
-  /// The cluster is known only for the fence of the `kv lock` that has started this command.
+  /// Returns the fence's cluster id, which is known only if `kv lock` has started this command.
   private String clusterOf(String given) {
     return given.equals(environment.get(FENCE)) ? environment.getOrDefault(FENCE_CLUSTER, "") : "";
   }

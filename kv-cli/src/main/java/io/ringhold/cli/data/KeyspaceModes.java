@@ -18,7 +18,7 @@ final class KeyspaceModes {
   /// Tries a STRONG keyspace first, so that those cost no extra request.
   ///
   /// @param needsStrong the user has given an option that only STRONG keyspaces have
-  /// @param needsAvailable the same for AVAILABLE ones
+  /// @param needsAvailable the user has given an option that only AVAILABLE keyspaces have
   static int either(
       boolean needsStrong, IntSupplier strong, boolean needsAvailable, IntSupplier available) {
     if (needsStrong && needsAvailable) {
@@ -37,7 +37,7 @@ final class KeyspaceModes {
     return available.getAsInt();
   }
 
-  /// The node's own refusal would speak of a read level, which the user has not asked for.
+  /// Runs a STRONG-only command. In an AVAILABLE keyspace, the error names the missing feature.
   static int strongOnly(String lacking, IntSupplier strong) {
     try {
       return strong.getAsInt();

@@ -55,7 +55,7 @@ final class OperationForm {
         "it must be {\"put\":{...}} or {\"delete\":{...}}, or the same with increment, expire or persist");
   }
 
-  /// Also the body of a batch over HTTP.
+  /// Whether a JSON object is an operation of a batch, or the body of an HTTP batch request.
   static boolean isOfABatch(Json.Struct object) {
     return object.get("operations") != null
         || Stream.of(VERBS).anyMatch(object.members()::containsKey);

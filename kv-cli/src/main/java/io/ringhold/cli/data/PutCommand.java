@@ -120,7 +120,7 @@ public final class PutCommand extends ClientCommand {
     }
     try (var in = InputFile.open(file == null ? "-" : file, console.in())) {
       byte[] content = in.readAtMost(InputFile.VALUE_BYTES_MAX);
-      // A value is any bytes, so the mark is not ours to remove.
+      // A value can be any bytes, so a byte order mark must not be removed.
       Encoding encoding = Encoding.of(content);
       if (encoding.markBytes() > 0 && !connection.json()) {
         console.say(

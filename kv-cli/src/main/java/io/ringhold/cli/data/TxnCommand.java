@@ -75,7 +75,7 @@ public final class TxnCommand extends ClientCommand {
     }
   }
 
-  /// The node does not name the kind of the check, or its keyspace.
+  /// Adds the kind and keyspace of the failed check to the error, since the node names neither.
   private static KvException namingTheCheck(KvException e, List<Item> checks) {
     String position = e.metadata().getOrDefault("operation", "");
     if (!position.matches("\\d{1,9}") || Integer.parseInt(position) >= checks.size()) {

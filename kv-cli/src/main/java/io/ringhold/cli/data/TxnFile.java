@@ -12,7 +12,7 @@ import java.util.Set;
 final class TxnFile {
   private TxnFile() {}
 
-  /// @param keyspace of the items that name none
+  /// @param keyspace the keyspace of the items that name none
   static TxnForm read(InputFile in, EncodingOption encoding, String keyspace) {
     Json.Struct object = onlyObject(in, encoding);
     try {

@@ -16,7 +16,7 @@ final class TxnForm {
   private static final List<String> CHECKS =
       List.of("if_version", "if_absent", "if_value", "if_value_base64", "if_held");
 
-  /// What is needed to speak of a check, a read or a write.
+  /// The details that messages and results need to describe a check, a read or a write.
   ///
   /// @param verb `get`, `del`, or the member that a check or another write has
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared

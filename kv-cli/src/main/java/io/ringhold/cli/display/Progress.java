@@ -19,9 +19,9 @@ public final class Progress implements AutoCloseable {
   private final DoubleSupplier fraction;
   private final Ticker ticker;
 
-  /// Begins to tell, until it is closed.
+  /// Shows the progress until the result is closed.
   ///
-  /// @param fraction how much is done, from 0 to 1; negative when nobody knows
+  /// @param fraction how much is done, from 0 to 1; negative if that is unknown
   public static Progress start(Console console, String verb, Meter meter, DoubleSupplier fraction) {
     var progress = new Progress(console, verb, meter, fraction);
     progress.ticker.start();
@@ -38,7 +38,7 @@ public final class Progress implements AutoCloseable {
             : new Ticker(console, LINE, this::line);
   }
 
-  /// `load [########----------------] 33 % 21,010 records 6,120/s ETA 0:07`
+  /// Formats `load [########----------------] 33 % 21,010 records 6,120/s ETA 0:07`.
   String bar() {
     double done = Math.min(fraction.getAsDouble(), 1);
     var bar = new StringBuilder(verb);
@@ -63,7 +63,7 @@ public final class Progress implements AutoCloseable {
         : bar.toString();
   }
 
-  /// `load: 21,010 records (33 %), 6,120/s, 7 s left`
+  /// Formats a line such as `load: 21,010 records (33 %), 6,120/s, 7 s left`.
   String line() {
     double done = Math.min(fraction.getAsDouble(), 1);
     String percent = done >= 0 ? " (" + Units.percent(done) + ")" : "";

@@ -16,7 +16,7 @@ public final class TerminalWidth {
 
   private TerminalWidth() {}
 
-  /// Of stdout. Programs that read a pipe or a file get everything.
+  /// Returns the width of stdout. A pipe or a file has no limit.
   public static int of(Console console) {
     if (!console.outIsTerminal()) {
       return UNLIMITED;
@@ -26,7 +26,7 @@ public final class TerminalWidth {
     return columns.matches("[1-9]\\d{0,4}") ? Integer.parseInt(columns) : UNLIMITED;
   }
 
-  /// Not by JLine: a second terminal of it would take the signals of the shell's.
+  /// Asks the terminal for its size. A second JLine terminal would take the shell's signals.
   private static String askTerminal() {
     var stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
     try (var answer = stty.start().getInputStream()) {

@@ -1,4 +1,4 @@
-/// What only `kv` shows to people: tables, sizes, the progress of long work, and a last word.
+/// Output for people that only `kv` has: tables, sizes, progress, and the message after Ctrl-C.
 @NullMarked
 package io.ringhold.cli.display;
 

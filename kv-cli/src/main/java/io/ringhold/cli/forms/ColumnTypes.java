@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Infers the JSON type of each CSV cell for `kv load`, and warns where SQL would miss a number.
 ///
-/// A cell decides alone. A type for the whole column would need a second pass, or depend on which
-/// rows come first.
+/// Each cell's type is inferred alone. A type for the whole column would need a second pass, or
+/// depend on which rows come first.
 final class ColumnTypes {
   private static final Pattern FORMATTED_NUMBER =
       Pattern.compile(
@@ -31,7 +31,7 @@ final class ColumnTypes {
   private final @Nullable DecimalMark mark;
   private final boolean mayGroupWithPoints;
 
-  /// @param mark null if the user has not named it
+  /// @param mark the decimal mark; null if the user has not named it
   ColumnTypes(Header header, List<String> texts, @Nullable DecimalMark mark, Notices notices)
       throws MalformedException {
     this.notices = notices;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberPaths {
   private MemberPaths() {}
 
-  /// A name may itself contain dots, and is then preferred. Returns null if nothing is there.
+  /// Returns the member at a path, or null. A name that itself contains the dots is preferred.
   static @Nullable Json find(Json.Struct object, String path) {
     for (int end = path.length(); end > 0; end = path.lastIndexOf('.', end - 1)) {
       if (Names.find(object.members().keySet(), path.substring(0, end)) instanceof String name) {
@@ -23,7 +23,7 @@ final class MemberPaths {
     return null;
   }
 
-  /// The end of a refusal if the object may only wrap the rows, and otherwise empty.
+  /// Returns advice to append to an error if the object may only wrap the rows; otherwise empty.
   static String adviceOnRows(Json.Struct object) {
     return firstArrayOfObjects(object)
         .map(path -> "; if the rows are in %s, name it in --rows".formatted(Names.quoted(path)))

@@ -36,7 +36,7 @@ final class Names {
     return "there is no %s for %s, only %s".formatted(quoted(wanted), option, list(names));
   }
 
-  /// Unchanged if two names would become one.
+  /// Returns the object with lower-case member names, or unchanged if two names would collide.
   static Json.Struct inLowerCase(Json.Struct object) {
     Json.Struct lower = Json.object();
     object.members().forEach((name, member) -> lower.with(name.toLowerCase(Locale.ROOT), member));

@@ -55,7 +55,7 @@ final class RecordParser {
     return records;
   }
 
-  /// A name is dropped only where it is ours: a user's `context` must not vanish.
+  /// Drops the members that Ringhold's own output adds. A user's `context` member must stay.
   private static Json.Struct bare(Json.Struct object) {
     var members = new LinkedHashMap<>(object.members());
     if (isOfGet(object)) {
@@ -74,7 +74,7 @@ final class RecordParser {
     return new Json.Struct(members);
   }
 
-  /// `SELECT *` writes bytes as `{"base64":...}`, and eight of them in a key as an integer.
+  /// Undoes how `SELECT *` writes bytes: as `{"base64":...}`, or an 8-byte key as an integer.
   private static void restoreBytesOfSql(Json.Struct record) {
     for (String name : List.of("key", "value")) {
       if (record.get(name) instanceof Json.Struct(var members)
@@ -91,7 +91,7 @@ final class RecordParser {
     }
   }
 
-  /// Loaded without its lease, a lock would be held for ever.
+  /// Whether a record belongs to a lease. Loaded without its lease, a lock would never end.
   static boolean isLeased(Json.Struct object) {
     return new Json.Flag(true).equals(object.get("leased")) && object.get("version") != null;
   }

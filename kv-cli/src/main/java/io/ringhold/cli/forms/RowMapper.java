@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns a CSV row or JSON object with any field names into a record, by `--key` and `--value`.
 final class RowMapper {
-  /// Enough to notice a column that is not unique, with little memory.
+  /// How many bytes of keys are compared. That is enough to notice a column that is not unique.
   private static final int KEYS_COMPARED_BYTES_MAX = 1 << 18;
 
   private static final Set<String> TIMES = Set.of("ttl", "ttl_ms", "expires_at", "expires_at_ms");
@@ -57,17 +57,17 @@ final class RowMapper {
         : record;
   }
 
-  /// As in SQL, a column that is named `key` is no member of the value.
+  /// Whether a column becomes a member of the value. As in SQL, a column named `key` does not.
   boolean isMember(String name) {
     return value == null && !isExpiry(name) && !(key.usesOnlyKey() && name.equalsIgnoreCase("key"));
   }
 
-  /// Only beside `key`, as export writes it. In other rows the name is the user's.
+  /// Whether a column is the expiry: `expires_at_ms`, in a table that is keyed by `key` alone.
   private boolean isExpiry(String name) {
     return key.usesOnlyKey() && name.equalsIgnoreCase("expires_at_ms");
   }
 
-  /// @param names also those of empty cells, which `row` lacks
+  /// @param names all column names, including those of empty cells, which `row` lacks
   /// @param bytes gives a column as it was written
   Parsed parse(long line, Collection<String> names, Json.Struct row, KeyTemplate.Columns bytes)
       throws MalformedException {

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// An iterator over the key-value records in the input file of `kv load`.
 public sealed interface Source permits JsonSource, TableSource {
-  /// Those of the next object or row, which can be none; null behind the last.
+  /// Returns the records of the next object or row, which may be none, or null at the end.
   @Nullable List<Parsed> next() throws MalformedException;
 
-  /// Where that object or row begins.
+  /// Returns the line on which the last object or row begins.
   long line();
 }

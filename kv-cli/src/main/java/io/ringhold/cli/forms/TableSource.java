@@ -103,7 +103,8 @@ final class TableSource implements Source {
     return rows.renamed(RecordParser.parse(record, clock.instant()).getFirst());
   }
 
-  /// Some programs put every cell in quotes, so `""` is a text only in a column of texts.
+  /// Whether a cell is a quoted text in a text column. In other columns `""` is no value, because
+  /// some programs quote every cell.
   private boolean isEmptyText(String column) {
     return types.isText(column) && table.isQuoted(header.names().indexOf(column));
   }

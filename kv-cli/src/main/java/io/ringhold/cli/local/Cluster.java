@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// Node i listens on `basePort + i` for gRPC, and 100, 200 and 300 above that for Raft, HTTP and
 /// management.
 ///
-/// @param founders nodes 0 to `founders - 1` have founded it, whether they are still there or not
-/// @param nodes those that are there, by their numbers, which may have gaps
+/// @param founders the number of founding nodes, which are numbered from 0 and may have left
+/// @param nodes the current nodes in the order of their numbers, which may have gaps
 record Cluster(int basePort, int founders, List<Node> nodes) {
-  /// Of a new cluster; others may join.
+  /// The most nodes that a new cluster starts with. More may join later.
   static final int NODES_MAX = 9;
 
-  /// Ports of one kind are 100 apart from those of the next.
+  /// The limit on node numbers, because the port ranges of two protocols are 100 apart.
   static final int NUMBERS = 100;
 
   private static final int REPLICATION = 3;
@@ -77,12 +77,11 @@ record Cluster(int basePort, int founders, List<Node> nodes) {
     return nodes.stream().filter(node -> node.number() == number).findFirst();
   }
 
-  /// A node that is there.
   Node node(int number) {
     return find(number).orElseThrow(() -> Failure.refused("there is no node-" + number));
   }
 
-  /// One node changed, or one more.
+  /// Returns this cluster with the given node replaced or added.
   Cluster with(Node changed) {
     var others = new ArrayList<>(without(changed.number()).nodes);
     others.add(changed);
@@ -140,7 +139,7 @@ record Cluster(int basePort, int founders, List<Node> nodes) {
     return named.map(node -> node.name() + "=" + addresses(node)).collect(Collectors.joining(","));
   }
 
-  /// Where others reach a node: `grpc/raft`.
+  /// Returns the addresses at which other nodes reach a node, as `grpc/raft`.
   String addresses(Node node) {
     return "%s:%s/%s:%s".formatted(HOST, grpcPort(node), HOST, raftPort(node));
   }

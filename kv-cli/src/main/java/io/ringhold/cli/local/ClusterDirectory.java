@@ -52,8 +52,8 @@ record ClusterDirectory(Path path) {
                 .noneMatch(other -> !cluster.isFounder(other) && hasJoined(other)));
   }
 
-  /// A node whose directory is emptied while it runs may write `cluster` again, but never
-  /// `identity`.
+  /// Whether a node's directory has the files `identity` and `cluster`. A node whose directory is
+  /// emptied while it runs may write `cluster` again, but never `identity`.
   private boolean hasJoined(Cluster.Node node) {
     Path data = dataOf(node);
     return Files.exists(data.resolve("identity")) && Files.exists(data.resolve("cluster"));
@@ -112,7 +112,7 @@ record ClusterDirectory(Path path) {
     }
   }
 
-  /// One change at a time, also among several `kv` processes.
+  /// Changes `cluster.json` under a lock, which also excludes other `kv` processes.
   Cluster update(UnaryOperator<Cluster> change) {
     synchronized (ClusterDirectory.class) { // a file lock only keeps other processes out
       try (FileChannel channel = FileChannel.open(path.resolve("cluster.lock"), CREATE, WRITE);

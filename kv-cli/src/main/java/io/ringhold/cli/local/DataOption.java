@@ -17,14 +17,14 @@ final class DataOption {
     return ClusterDirectory.of(data, console);
   }
 
-  /// A user's first cluster needs no `--data`.
+  /// Returns the chosen directory, or a default one if this is the user's first cluster.
   ClusterDirectory orFirst(Console console) {
     return data.isEmpty() && LastCluster.directory(console.environment()).isEmpty()
         ? ClusterDirectory.of(StateDirectory.of(console.environment()) + "/local", console)
         : directory(console);
   }
 
-  /// Of a cluster that exists, which thereby becomes the one used last.
+  /// Returns the directory of an existing cluster, and remembers it as the one used last.
   ClusterDirectory existing(Console console) {
     ClusterDirectory directory = directory(console);
     directory.read();
@@ -32,7 +32,7 @@ final class DataOption {
     return directory;
   }
 
-  /// `2` and `node-2` name the same node.
+  /// Returns the number of the node with this name. `2` and `node-2` name the same node.
   static int node(String name, Cluster cluster) {
     String digits = name.startsWith("node-") ? name.substring("node-".length()) : name;
     if (!digits.matches("\\d{1,2}") || cluster.find(Integer.parseInt(digits)).isEmpty()) {

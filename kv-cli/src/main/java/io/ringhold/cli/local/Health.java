@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
 /// The state of a local node, from the readiness and liveness probes at its management port.
 enum Health {
   READY,
-  /// Its disk is empty or was set back, and waits to be let in under the name of a member.
+  /// The node's disk is empty or was rolled back, and waits to be admitted under a member's name.
   WAITING,
-  /// It serves, but must copy shards before it is ready, which can take hours.
+  /// The node serves, but must copy shards before it is ready, which can take hours.
   COPYING,
-  /// It serves, but is not ready until somebody ends its maintenance.
+  /// The node serves, but is not ready until its maintenance is ended.
   MAINTENANCE,
   LIVE,
   SILENT;

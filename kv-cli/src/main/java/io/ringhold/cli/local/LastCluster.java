@@ -36,7 +36,7 @@ public final class LastCluster {
       Files.createDirectories(file(environment).getParent());
       Files.writeString(file(environment), directory + "\n");
     } catch (IOException e) {
-      // A convenience only: without it, --data and --endpoints must be given.
+      // This is only a convenience. Without the file, --data and --endpoints must be given.
     }
   }
 

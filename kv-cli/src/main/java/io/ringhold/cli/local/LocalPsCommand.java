@@ -57,7 +57,8 @@ final class LocalPsCommand extends LocalSubcommand {
     return node.isCrashed() ? "crashed" : "stopped";
   }
 
-  /// In JSON such a node keeps the state `crashed`, because released scripts wait for that.
+  /// Whether a node has exited in order to be restarted. In JSON its state is still `crashed`,
+  /// because released scripts wait for that.
   private static boolean needsRestart(ClusterDirectory directory, Cluster.Node node) {
     return node.isCrashed() && new ServerLog(directory.logOf(node)).asksForRestart();
   }

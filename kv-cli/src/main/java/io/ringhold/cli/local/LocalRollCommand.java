@@ -124,7 +124,7 @@ final class LocalRollCommand extends LocalSubcommand {
     }
   }
 
-  /// Why the cluster is not whole; empty when it is.
+  /// Returns why the cluster is not fully healthy, or an empty text if it is.
   private static String trouble(Answer<ClusterHealth> answer) {
     return switch (answer) {
       case Answer.Unknown<ClusterHealth>(_, var why) -> "its health is unknown (" + why + ")";
@@ -133,7 +133,7 @@ final class LocalRollCommand extends LocalSubcommand {
     };
   }
 
-  /// Only the advice tells of the shards of AVAILABLE keyspaces.
+  /// Describes what is unhealthy. Only the report's advice covers shards of AVAILABLE keyspaces.
   private static String why(ClusterHealth health) {
     List<String> reasons =
         health.shards().stream()

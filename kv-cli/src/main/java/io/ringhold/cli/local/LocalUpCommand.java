@@ -139,7 +139,7 @@ final class LocalUpCommand extends LocalSubcommand {
     }
   }
 
-  /// Says it when a node does not end, and returns false.
+  /// Stops all nodes. If one does not stop, this prints the error and returns false.
   private boolean endAll(Servers servers) throws InterruptedException {
     try {
       servers.stopAll();
@@ -150,7 +150,7 @@ final class LocalUpCommand extends LocalSubcommand {
     }
   }
 
-  /// Until no node runs any more, because others stopped them or because they died.
+  /// Blocks until all nodes have been stopped or have died.
   private void watch(ClusterDirectory directory, Servers servers) throws InterruptedException {
     List<Cluster.Node> nodes = directory.read().nodes();
     Set<Integer> running = nodes.stream().map(Cluster.Node::number).collect(Collectors.toSet());

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// A server process, identified by its process id and its start time. The system reuses process
 /// ids, and we must never kill another program that got the same one.
 ///
-/// @param startedAtMillis by the wall clock; on Linux that changes when somebody sets the clock
+/// @param startedAtMillis the wall-clock start time, which on Linux shifts when the clock is set
 /// @param started the id of the machine's boot and the ticks from then to the start, which nobody
 ///   can set; empty on other systems, and in files from before it was written down
 record NodeProcess(long pid, long startedAtMillis, String started) {
@@ -72,7 +72,7 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
     return handle().isPresent();
   }
 
-  /// Asks the server to end, by SIGTERM.
+  /// Asks the server to exit with SIGTERM.
   void terminate() {
     handle().ifPresent(ProcessHandle::destroy);
   }
@@ -82,7 +82,7 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
     handle().ifPresent(ProcessHandle::destroyForcibly);
   }
 
-  /// Returns whether the process has ended in time.
+  /// Waits for the process to exit, and returns whether it did so in time.
   boolean awaitEnd(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (isAlive()) {
@@ -94,7 +94,7 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
     return true;
   }
 
-  /// By the clock as it is now, which both times come from.
+  /// Returns how long the process has run. It reads both times from the current wall clock.
   Duration uptime() {
     return handle()
         .flatMap(handle -> handle.info().startInstant())
@@ -102,7 +102,7 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
         .orElse(Duration.ZERO);
   }
 
-  /// Memory in RAM; empty where the system does not tell.
+  /// Returns the resident memory of the process; empty if the system does not report it.
   Optional<Long> residentBytes() {
     try (var lines = Files.lines(Path.of("/proc", Long.toString(pid), "status"))) {
       return lines

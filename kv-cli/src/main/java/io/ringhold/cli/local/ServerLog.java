@@ -15,7 +15,7 @@ record ServerLog(Path file) {
 
   private static final int LINE_LENGTH_MAX = 200;
 
-  /// A server that cannot start says why in a line that begins so.
+  /// The prefix of the log line in which a server says why it cannot start.
   private static final String REASON_PREFIX = "ringhold: ";
 
   /// The prefix of the reason of a server that exits on purpose, and must be started again.

@@ -61,7 +61,7 @@ final class Servers {
     }
   }
 
-  /// Starts one node and writes its process down.
+  /// Starts one node, and records its process in `cluster.json`.
   void start(int number) {
     directory.update(cluster -> {
       Cluster.Node node = cluster.node(number);
@@ -216,7 +216,7 @@ final class Servers {
     return stopping;
   }
 
-  /// Nodes can be stopped even if the disk is too full to note it.
+  /// Records that nodes are stopped on purpose. A full disk does not keep them from stopping.
   private Cluster markStopped(List<Integer> numbers) {
     UnaryOperator<Cluster> mark =
         cluster -> {

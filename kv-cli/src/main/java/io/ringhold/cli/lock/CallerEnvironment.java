@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 public final class CallerEnvironment {
   private CallerEnvironment() {}
 
-  /// With some variables added or replaced.
+  /// Returns the caller's variables, with some added or replaced.
   ///
-  /// @param own is taken where no launcher has saved any
+  /// @param own this process's variables, which are used if no launcher has saved the caller's
   public static List<byte[]> with(Map<String, String> added, Map<String, String> own)
       throws IOException {
     String saved = System.getProperty("ringhold.environment");

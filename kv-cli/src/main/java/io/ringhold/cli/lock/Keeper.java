@@ -26,7 +26,7 @@ public final class Keeper implements AutoCloseable {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(50);
   private static final int HEARTBEATS_PER_REFRESH = 20;
 
-  /// With room for our names: the path of a socket has at most 104 bytes.
+  /// The longest path of the socket's directory. A socket's whole path has at most 104 bytes.
   private static final int DIRECTORY_CHARACTERS_MAX = 60;
 
   /// How a command ended. All of its processes are gone, unless it was [Abandoned].
@@ -50,7 +50,7 @@ public final class Keeper implements AutoCloseable {
     this.channel = channel;
   }
 
-  /// Before the lock is taken, so that nobody waits for the start of a JVM.
+  /// Starts the keeper. Call this before taking the lock, so that nobody waits for a JVM to start.
   public static Keeper start() throws IOException {
     Path socket = Files.createTempDirectory(temporary(), "kv-lock-").resolve("socket");
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -66,7 +66,7 @@ public final class Keeper implements AutoCloseable {
     }
   }
 
-  /// A container with a read-only file system still has `/dev/shm`.
+  /// Returns a writable directory for the socket. A read-only container still has `/dev/shm`.
   private static Path temporary() throws IOException {
     return Stream.of(System.getProperty("java.io.tmpdir"), "/tmp", "/dev/shm")
         .filter(name -> name.length() <= DIRECTORY_CHARACTERS_MAX)
@@ -99,7 +99,7 @@ public final class Keeper implements AutoCloseable {
     return builder.inheritIO().start();
   }
 
-  /// Both ends try, since either may die first.
+  /// Deletes the socket file. Both processes try to, since either may die first.
   static void remove(Path socket) {
     var _ = socket.toFile().delete();
     var _ = requireNonNull(socket.getParent()).toFile().delete();
@@ -107,7 +107,7 @@ public final class Keeper implements AutoCloseable {
 
   /// Runs the command, and returns when all of its processes are gone.
   ///
-  /// @param held for how long the lock is still held
+  /// @param held supplies the time for which the lock is still held
   public Ending run(Launch launch, Supplier<Duration> held) throws InterruptedException {
     var tree = new ProcessTree(process.toHandle());
     Thread heartbeat = Thread.ofPlatform().daemon().start(() -> heartbeat(launch, held, tree));
@@ -146,7 +146,7 @@ public final class Keeper implements AutoCloseable {
     }
   }
 
-  /// Sends SIGTERM to all processes of the command. They may take any time to end. For any thread.
+  /// Sends SIGTERM to all processes of the command, without a time limit. Any thread may call it.
   public void terminate() {
     terminating = true;
   }

@@ -97,7 +97,7 @@ final class KeeperProcess {
     }
   }
 
-  /// Returns when all are gone, and whether that is because the lock was lost.
+  /// Waits until the command's processes are gone. Returns whether a lost lock has ended them.
   private boolean supervise(int command, Duration grace) throws InterruptedException {
     boolean lost = false;
     long startedAt = System.nanoTime();
@@ -119,7 +119,7 @@ final class KeeperProcess {
     return lost;
   }
 
-  /// Returns whether children are left. Where orphans are adopted, no descendant is without them.
+  /// Reaps exited children, and returns whether any are left. Adopted orphans count as children.
   private boolean reap(int command) {
     Children children = posix.reap();
     while (children instanceof Children.OneEnded(var pid, var code)) {

@@ -28,10 +28,10 @@ final class Posix {
   private static final int ENOEXEC = 8;
   private static final short POSIX_SPAWN_SETSIGMASK = 8;
 
-  /// More than a new JVM has open.
+  /// The descriptors below this number are closed for a command. A new JVM has fewer open.
   private static final int DESCRIPTORS = 64;
 
-  /// More than `posix_spawnattr_t` and `sigset_t` have anywhere.
+  /// A buffer size that holds a `posix_spawnattr_t` or a `sigset_t` on every platform.
   private static final int OPAQUE_BYTES = 1024;
 
   private static final Linker LINKER = Linker.nativeLinker();
@@ -124,7 +124,7 @@ final class Posix {
     var _ = reap();
   }
 
-  /// After it, no signal to the process group or from the terminal reaches this process.
+  /// Starts a new session, so signals to the process group or from the terminal miss this process.
   void leaveSession() {
     call(setsid);
   }

@@ -4,7 +4,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/// The descendants of a process. One that was seen once stays a member when it loses its parent.
+/// The descendants of a process. A process that was seen once stays a member when it loses its
+/// parent.
 final class ProcessTree {
   private final ProcessHandle root;
   private final Set<ProcessHandle> members = new LinkedHashSet<>(); // parents first
@@ -31,8 +32,8 @@ final class ProcessTree {
     return members.stream().noneMatch(ProcessHandle::isAlive);
   }
 
-  /// Sends SIGTERM, once to each. What a process starts after that is part of its shutdown, and is
-  /// told only when it has lost its parent.
+  /// Sends SIGTERM once to each process. A process that starts later is part of a shutdown, and
+  /// gets the signal only when it has lost its parent.
   void terminate() {
     refresh();
     var now = new LinkedHashSet<ProcessHandle>();

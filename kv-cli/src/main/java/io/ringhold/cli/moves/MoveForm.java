@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 public final class MoveForm {
   private MoveForm() {}
 
-  /// The number, or `meta`.
+  /// Formats a shard as its number, or as `meta` for the meta group.
   public static String shard(int shard) {
     return shard == ClusterState.META ? "meta" : Integer.toString(shard);
   }
 
-  /// The same for programs: a number, or the text `meta`.
+  /// Formats a shard as a JSON number, or as the text `meta` for the meta group.
   public static Json shardJson(int shard) {
     return shard == ClusterState.META ? new Json.Text("meta") : Json.number(shard);
   }
@@ -27,7 +27,7 @@ public final class MoveForm {
     return move.phase().name().toLowerCase(Locale.ROOT);
   }
 
-  /// `shard 3 from node-1 to node-4`.
+  /// Formats a move's source and target, such as `shard 3 from node-1 to node-4`.
   public static String way(Move move) {
     if (move.from() != null && move.from().equals(move.to())) {
       return "shard %s to the new disk of %s".formatted(shard(move.shard()), move.to());
@@ -38,7 +38,7 @@ public final class MoveForm {
         + (move.to() == null ? "" : " to " + move.to());
   }
 
-  /// `12.0 MiB of 26.5 MiB (45 %)`; empty while nothing is known.
+  /// Formats a move's progress, such as `12.0 MiB of 26.5 MiB (45 %)`; empty while it is unknown.
   public static String copied(Move move) {
     if (move.bytesTotal() <= 0) {
       return "";
@@ -55,7 +55,7 @@ public final class MoveForm {
     return move.bytesTotal() <= 0 ? 0 : Math.min(1, (double) move.bytesDone() / move.bytesTotal());
   }
 
-  /// `move 12: shard 3 from node-1 to node-4, copying, 12.0 MiB of 26.5 MiB (45 %), 3 s left`.
+  /// Formats a move as one line, with its id, shard, nodes, phase, progress and remaining time.
   public static String line(Move move, Optional<Duration> left) {
     var line = new StringBuilder("move %d: %s, %s".formatted(move.id(), way(move), phase(move)));
     if (move.phase() == Move.Phase.COPYING && !copied(move).isEmpty()) {

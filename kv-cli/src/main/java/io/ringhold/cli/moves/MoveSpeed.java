@@ -23,7 +23,7 @@ public final class MoveSpeed {
 
   /// Records the progress of the moves.
   ///
-  /// @param mine which moves count
+  /// @param mine selects the moves to track
   public void sample(ClusterState state, Predicate<Move> mine, long nanoTime) {
     now = nanoTime;
     for (Move move : state.unfinishedMoves()) {
@@ -40,7 +40,7 @@ public final class MoveSpeed {
     }
   }
 
-  /// When a move will have been copied.
+  /// Estimates the time until a move has finished copying.
   public Optional<Duration> left(Move move) {
     Sample first = firstSamples.get(move.id());
     if (first == null || move.phase() != Move.Phase.COPYING || move.bytesTotal() <= 0) {
@@ -52,7 +52,7 @@ public final class MoveSpeed {
         (double) (move.bytesTotal() - move.bytesDone()));
   }
 
-  /// When all moves that were seen will be over.
+  /// Estimates the time until all tracked moves have ended.
   public Optional<Duration> left(ClusterState state) {
     double fraction = fraction(state);
     return left(now - startedAt, fraction - fractionAtStart, 1 - fraction);

@@ -25,8 +25,8 @@ public final class MoveWait {
   private String told = "";
   private long toldAt;
 
-  /// @param what is waited for, such as `drain of node-3`
-  /// @param quiet tells nothing
+  /// @param what the name of the operation, such as `drain of node-3`
+  /// @param quiet whether to show no progress
   public MoveWait(Console console, KvAdmin admin, String what, boolean quiet) {
     this.console = console;
     this.admin = admin;
@@ -34,9 +34,9 @@ public final class MoveWait {
     this.quiet = quiet;
   }
 
-  /// Returns the first state that will do. Waits on while nobody knows the state.
+  /// Polls until the cluster state satisfies `enough`, and returns it. It also waits out outages.
   ///
-  /// @param mine which moves are told of
+  /// @param mine selects the moves whose progress is shown
   public ClusterState until(Predicate<ClusterState> enough, Predicate<Move> mine)
       throws InterruptedException {
     toldAt = System.nanoTime();

@@ -19,7 +19,8 @@ public final class Arguments {
   private static final Pattern AFTER_A_UNIT = Pattern.compile("(?<=[a-zA-Z])\\h*(?=\\d)");
   private static final Duration DURATION_MAX = Duration.ofDays(999_999_999);
 
-  /// `1M` may be meant as a month, `1.000` as a thousand, and ten digits as a time since 1970.
+  /// Matches ambiguous durations: `1M` may mean a month, `1.000` a thousand, and ten digits a time
+  /// since 1970.
   private static final Pattern AMBIGUOUS =
       Pattern.compile("[\\d.]+\\h*M|[1-9]\\d*\\.\\d{3}|\\d{10,}");
 
@@ -28,7 +29,7 @@ public final class Arguments {
 
   private Arguments() {}
 
-  /// `90` (seconds), `500ms`, `1.5h`, `1h30m`, `2 weeks`.
+  /// Parses a duration such as `90` (seconds), `500ms`, `1.5h`, `1h30m` or `2 weeks`.
   public static Duration duration(String text) {
     if (AMBIGUOUS.matcher(text.strip()).matches()) {
       throw new TypeConversionException(
@@ -67,7 +68,7 @@ public final class Arguments {
         "'" + text + "' is not a duration above 0, such as 500ms, 10s, 1h30m, 1.5h, 4d or 2w");
   }
 
-  /// `-5`, `1,000`, `1_000`, `10k`, `2.5M`.
+  /// Parses a count such as `-5`, `1,000`, `1_000`, `10k` or `2.5M`.
   public static long count(String text) {
     try {
       return Long.parseLong(text);
@@ -105,7 +106,7 @@ public final class Arguments {
         Long.parseLong(matcher.group(3)));
   }
 
-  /// As [#duration] reads it: `2d1h29m58.2s`.
+  /// Formats a duration so that [#duration] can parse it, such as `2d1h29m58.2s`.
   public static String text(Duration duration) {
     long days = duration.toDays();
     String rest = duration.minusDays(days).toString().replace("PT", "").toLowerCase(Locale.ROOT);

@@ -50,7 +50,7 @@ public final class Connection {
     return output.json();
   }
 
-  /// Runs several commands. Those with the same options share one client.
+  /// Runs several commands, and lets commands with the same options share one client.
   public static int keptOpen(ScopedValue.CallableOp<Integer, IOException> commands)
       throws IOException {
     Map<KvClientOptions, KvClient> clients = new HashMap<>();

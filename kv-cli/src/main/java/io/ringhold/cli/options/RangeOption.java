@@ -22,7 +22,7 @@ public final class RangeOption {
       description = "End of the range; this key is not included.")
   private @Nullable String to;
 
-  /// All that the options have in common.
+  /// Returns the intersection of the ranges that the options select.
   public ScanRange range() {
     ScanRange prefixed = ScanRange.prefix(bytes(prefix));
     return ScanRange.between(
@@ -37,7 +37,7 @@ public final class RangeOption {
     return given().findAny().isPresent();
   }
 
-  /// As from a variable that a script forgot to set.
+  /// Whether a bound was given as an empty text, as happens when a script's variable is unset.
   public boolean hasEmptyBound() {
     return given().anyMatch(String::isEmpty);
   }
@@ -58,7 +58,7 @@ public final class RangeOption {
     return Arrays.compareUnsigned(left, right) >= 0 ? left : right;
   }
 
-  /// Of two ends, where an empty one is open.
+  /// Returns the lower of two range ends. An empty end means no limit.
   private static byte[] earlierEnd(byte[] left, byte[] right) {
     if (left.length == 0 || right.length == 0) {
       return left.length == 0 ? right : left;

@@ -8,8 +8,8 @@ import picocli.CommandLine.TypeConversionException;
 public final class Sizes {
   private Sizes() {}
 
-  /// Bytes: `4096`, `500k`, `1.5 GiB`, `10MB/s`. All units are powers of 1024, so that `10GB` is as
-  /// much as `10G`.
+  /// Parses a size such as `4096`, `500k`, `1.5 GiB`, `10MB/s`. All units are powers of 1024, so
+  /// that `10GB` is as much as `10G`.
   public static long bytes(String text) {
     return Amount.of(text.replaceFirst("/[sS]$", ""))
         .flatMap(amount -> amount.times(bytesOf(amount.unit())))
@@ -24,7 +24,7 @@ public final class Sizes {
     return unit.matches("b?|bytes?") ? 1 : 0;
   }
 
-  /// The same, for what is counted in an `int`.
+  /// Parses a size like [#bytes], for a limit that must fit an `int`.
   public static int limit(String text) {
     long bytes = bytes(text);
     if (bytes > Integer.MAX_VALUE) {
@@ -33,7 +33,7 @@ public final class Sizes {
     return (int) bytes;
   }
 
-  /// For an option that takes any whole number of bytes, or a size with a unit.
+  /// Converts an option's value that is a whole number of bytes, or a size with a unit.
   public static final class Converter implements ITypeConverter<Long> {
     public Converter() {}
 

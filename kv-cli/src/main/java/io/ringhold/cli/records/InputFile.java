@@ -18,8 +18,8 @@ import java.util.zip.ZipException;
 
 /// A file named on the command line, or stdin as `-`.
 public final class InputFile implements AutoCloseable {
-  /// Protects the memory of this process. The limits of the servers are far below, and their errors
-  /// say exactly what is too long.
+  /// The most bytes that are read for a value, to protect this process's memory. The servers'
+  /// limits are far lower, and their errors say exactly what is too long.
   public static final int VALUE_BYTES_MAX = 16 << 20;
 
   private static final int BUFFER_BYTES = 1 << 16;
@@ -36,7 +36,7 @@ public final class InputFile implements AutoCloseable {
     this.in = in;
   }
 
-  /// The file as it is.
+  /// Opens a file without unpacking it.
   public static InputFile open(String name, InputStream stdin) {
     try {
       if (name.equals("-")) {
@@ -57,7 +57,7 @@ public final class InputFile implements AutoCloseable {
     }
   }
 
-  /// The file, unpacked if it begins like gzip, whatever its name.
+  /// Opens a file, and unpacks it if its content begins like gzip, whatever its name.
   public static InputFile openUnpacked(String name, InputStream stdin) {
     InputFile file = open(name, stdin);
     try {
@@ -82,8 +82,8 @@ public final class InputFile implements AutoCloseable {
     return name;
   }
 
-  /// How much of the file has been read, from 0 to 1; negative when nobody knows how long it is.
-  /// For any thread.
+  /// Returns the share of the file that has been read, or a negative number if its length is
+  /// unknown. Any thread may call this.
   public double fractionRead() {
     return sizeBytes <= 0 ? -1 : (double) packed.count / sizeBytes;
   }

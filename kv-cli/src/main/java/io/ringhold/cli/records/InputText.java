@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Decodes an input file strictly. No character is ever replaced: all text before an invalid byte
 /// is delivered, and then a failure names its line.
 public final class InputText extends Reader {
-  /// Protects the memory from a file without line ends, or with a quote that is never closed.
+  /// The size limit of a record. It protects the memory from a file without line ends, or with a
+  /// quote that is never closed.
   private static final int RECORD_CHARS_MAX = 16 << 20;
 
   private static final int BUFFER_SIZE = 1 << 16;
@@ -26,7 +27,7 @@ public final class InputText extends Reader {
   private long decodedLine = 1;
   private long recordChars;
 
-  /// @param charset null to recognise it. A byte order mark wins over it
+  /// @param charset the file's encoding, or null to detect it. A byte order mark overrides it
   public InputText(InputFile file, @Nullable Charset charset) throws MalformedException {
     this.file = file;
     byte[] head = file.read(Encoding.HEAD_BYTES);
@@ -43,8 +44,7 @@ public final class InputText extends Reader {
     }
   }
 
-  /// Also if there is only white space. Waits for no more than it needs, because a pipe can be
-  /// slow.
+  /// Whether the text begins like JSON, or is blank. It reads only what it needs from a slow pipe.
   public boolean beginsLikeJson() {
     String head = "";
     while (head.isEmpty() && decode()) {
@@ -53,7 +53,7 @@ public final class InputText extends Reader {
     return head.isEmpty() || head.startsWith("{") || head.startsWith("[");
   }
 
-  /// The first 64 Ki characters, which are still to be read afterwards.
+  /// Returns the first 64 Ki characters without consuming them.
   public String head() {
     while (decode()) {
       // until the buffer is full
@@ -61,7 +61,7 @@ public final class InputText extends Reader {
     return chars.toString();
   }
 
-  /// The limit for one record counts from here.
+  /// Marks the start of a record, from which its size limit counts.
   public void beginRecord() {
     recordChars = 0;
   }
@@ -82,7 +82,7 @@ public final class InputText extends Reader {
     return count;
   }
 
-  /// Returns whether there are more characters now.
+  /// Decodes more of the file, and returns whether that gave any characters.
   private boolean decode() {
     int before = chars.compact().position();
     CoderResult result = decoder.decode(bytes, chars, false);
@@ -103,7 +103,7 @@ public final class InputText extends Reader {
     return after > before;
   }
 
-  /// The file is closed by who opened it.
+  /// Does nothing, because the code that opened the file closes it.
   @Override
   public void close() {}
 }

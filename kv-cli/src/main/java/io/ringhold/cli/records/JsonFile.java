@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// {"user/1":...,"user/2":...}      pairs of a map
 /// ```
 public final class JsonFile {
-  /// What etcd and our HTTP API write beside their lists.
+  /// The members that etcd and the HTTP API write beside their lists of entries.
   private static final List<String> ENVELOPE =
       List.of("header", "count", "more", "cursor", "scope");
 
@@ -40,10 +40,10 @@ public final class JsonFile {
 
   public record Envelope(Json.Struct object) implements Item {}
 
-  /// When an outermost object is a map. Its syntax does not tell it from a single row.
+  /// When to read an outermost object as a map of keys, which looks just like a single row.
   public enum Maps {
     NEVER,
-    /// If it is all that the file has, and each of its names looks like a key.
+    /// Only if the object is the file's whole content, and each of its names looks like a key.
     IF_EVIDENT,
     ALWAYS
   }
@@ -88,12 +88,12 @@ public final class JsonFile {
     return new JsonFile(text, Set.of(), Maps.NEVER, new RowsPath(path));
   }
 
-  /// Where the last item begins, or the one that could not be read.
+  /// Returns the line on which the last item begins, or the item that could not be read.
   public long line() {
     return line > 0 ? line : json.line();
   }
 
-  /// Null behind the last.
+  /// Returns the next item, or null at the end of the file.
   public @Nullable Item next() throws MalformedException {
     try {
       while (ready.isEmpty() && place != Place.END) {

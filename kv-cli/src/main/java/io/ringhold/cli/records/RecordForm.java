@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// *is* canonical JSON text (see [Json]) of an object, array, number, `true`, `false` or `null`;
 /// all other UTF-8 is a string.
 public final class RecordForm {
-  /// `expires_at` is the name that SQL has for `expires_at_ms`.
+  /// The member names that a record may have. `expires_at` is SQL's name for `expires_at_ms`.
   public static final List<String> MEMBERS =
       List.of(
           "key",
@@ -37,13 +37,13 @@ public final class RecordForm {
           "ttl",
           "ttl_ms");
 
-  /// Below it, a time is in another unit, and the record would be skipped as expired.
+  /// The lowest valid expiry. A lower one is in another unit, and would be skipped as expired.
   private static final long EXPIRY_MS_MIN = 100_000_000_000L;
 
   /// What `TTL` and `PTTL` of Redis answer for a key that never expires.
   private static final Json TTL_NONE = new Json.Numeral("-1");
 
-  /// What they answer for a key that is gone.
+  /// What `TTL` and `PTTL` of Redis answer for a key that does not exist.
   private static final Json TTL_GONE = new Json.Numeral("-2");
 
   /// @param expiresAt null = never
@@ -53,7 +53,7 @@ public final class RecordForm {
       return expiresAt != null && !expiresAt.isAfter(now);
     }
 
-    /// With the time that is left, and never with zero, which means for ever.
+    /// Converts the record to a put with its remaining time to live, never zero (no expiry).
     public Operation.Put put(Instant now) {
       Duration ttl =
           expiresAt == null
@@ -144,7 +144,7 @@ public final class RecordForm {
     return bytes(record, "value");
   }
 
-  /// Of the member `name`, or `name_base64`.
+  /// Returns the bytes of the member `name`, or those of the member `name_base64`.
   public static byte[] bytes(Json.Struct record, String name) throws MalformedException {
     Json plain = record.get(name);
     Json base64 = record.get(name + "_base64");
@@ -170,7 +170,7 @@ public final class RecordForm {
       try {
         return Base64.getDecoder().decode(text);
       } catch (IllegalArgumentException e) {
-        // said below
+        // The failure is reported below.
       }
     }
     throw new MalformedException("\"" + name + "\" is not base64 text");

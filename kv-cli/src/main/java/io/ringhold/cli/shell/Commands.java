@@ -9,11 +9,11 @@ import picocli.CommandLine.ParseResult;
 
 /// The interface through which the interactive shell parses, runs and lists `kv` commands.
 public interface Commands {
-  /// @param defaults by option, for those that the arguments do not have
+  /// @param defaults the values of options that the arguments do not have, by option name
   /// @return the exit code
   int run(Console console, Map<String, String> defaults, List<String> arguments);
 
-  /// Empty unless these are a command and its arguments. Runs nothing.
+  /// Parses a command line without running it. The result is empty if it is not a valid command.
   Optional<ParseResult> parse(List<String> arguments);
 
   CommandSpec describe();

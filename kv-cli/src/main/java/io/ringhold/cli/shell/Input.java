@@ -19,9 +19,9 @@ final class Input {
 
   /// When a word in double quotes is read as a JSON string.
   enum Escapes {
-    /// Only if it cannot be read as it is, so `"C:\temp\"` keeps its backslashes.
+    /// Only if the word cannot be read literally, so `"C:\temp\"` keeps its backslashes.
     IF_NEEDED,
-    /// Always, but not the key: `get` and `del` must find it by the same word.
+    /// Always, except for the key, which `get` and `del` must find by the same word.
     AFTER_THE_KEY
   }
 
@@ -31,13 +31,13 @@ final class Input {
     return SQL.matcher(input).lookingAt();
   }
 
-  /// A command ends with its line, and SQL with a semicolon.
+  /// Whether the input is complete: a command ends with its line, and SQL with a semicolon.
   static boolean isComplete(String input) {
     return !isSql(input) || QUOTED_OR_COMMENT.matcher(input).replaceAll("").matches("[^'\"]*;\\s*");
   }
 
-  /// Quotes group words, and are removed. A word that begins with `{` or `[` keeps its spaces and
-  /// quotes up to the closing bracket, so JSON can be typed as it is.
+  /// Splits a line into words, and removes the quotes. A word that begins with `{` or `[` keeps its
+  /// spaces and quotes up to the closing bracket, so JSON can be typed as it is.
   static List<String> words(String line, Escapes escapes) {
     List<String> words = new ArrayList<>();
     Matcher string = JSON_STRING.matcher(line);

@@ -81,7 +81,8 @@ record Prompt(Session session, Suggestions suggestions, Console console) {
     return reader;
   }
 
-  /// Only its owner can read it, because it has values. Empty on a read-only file system.
+  /// Returns the path of the history file, or none on a read-only file system. Only its owner can
+  /// read it, because it holds values.
   private Optional<Path> history() {
     Path directory = StateDirectory.of(console.environment()).resolve("shell");
     try {

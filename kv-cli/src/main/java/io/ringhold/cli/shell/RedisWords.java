@@ -40,7 +40,7 @@ final class RedisWords {
     return FORMS.stream().map(RedisWords::verbOf);
   }
 
-  /// How a command is written, if it is one that is translated.
+  /// Returns the usage of a Redis command, if the shell translates that command.
   static Optional<String> form(String verb) {
     return FORMS.stream().filter(form -> verbOf(form).equals(verb)).findFirst();
   }
@@ -113,7 +113,7 @@ final class RedisWords {
     return word;
   }
 
-  /// For a command that has no translation with the same meaning.
+  /// Returns what to use instead of a Redis command that has no exact translation.
   static Optional<String> advice(String verb) {
     return Optional.ofNullable(
         switch (verb) {

@@ -80,7 +80,7 @@ final class Session {
     }
   }
 
-  /// The words of a comment, an option or a second command must not be deleted as more keys.
+  /// Refuses a `del` of several keys if one looks like a comment, an option or a second command.
   private static void requireOnlyKeys(String line, ParseResult delete) {
     List<String> keys = delete.matchedPositionalValue(0, List.of());
     List<String> typed = List.of(line.split("\\s+"));
@@ -95,8 +95,8 @@ final class Session {
     }
   }
 
-  /// People end a command with a semicolon, as they do SQL. It stays where it can be part of a key
-  /// or a value.
+  /// Removes a semicolon that ends a command, as people type it after SQL. It stays where it can be
+  /// part of a key or a value.
   private String withoutEnd(String line, Console console) {
     if (!line.endsWith(";") || line.equals(";")) {
       return line;
@@ -115,7 +115,7 @@ final class Session {
     return line.substring(0, line.length() - 1);
   }
 
-  /// `del a ;` must not delete the key `;` too.
+  /// Whether a final `;` only ends a list of keys, so that `del a ;` does not delete the key `;`.
   private static boolean endsAListOfKeys(List<String> words) {
     return words.getLast().equals(";")
         && switch (words.getFirst()) {
@@ -125,7 +125,7 @@ final class Session {
         };
   }
 
-  /// The words of `kv` for a line. Its own commands win over those of Redis.
+  /// Converts a line to `kv` arguments. The commands of `kv` take precedence over those of Redis.
   private List<String> words(String line) {
     String first = line.split("\\s", 2)[0].toLowerCase(Locale.ROOT);
     if (!isCommand(first)) {

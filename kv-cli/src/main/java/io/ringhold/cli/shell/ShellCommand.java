@@ -78,7 +78,7 @@ public final class ShellCommand extends ClientCommand {
         && Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal).isPresent();
   }
 
-  /// A script is not checked, since a later line may create the keyspace.
+  /// Refuses an unknown keyspace at the prompt. In a script, a later line may create it.
   private void checkKeyspace(String name) {
     if (!isTyped()) {
       return;

@@ -34,7 +34,7 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
       Pattern.compile(
           "(?i)('[^']*'?)|^\\s*\\S+|\\b(from|where|group by|having|order by|limit|into|values|set|and|or|not|in|like|between)\\b");
 
-  /// Fails if no node answers.
+  /// Returns the shell's opening message, and fails if no node responds.
   String greeting() {
     try (var client = connection.open()) {
       return "Connected to a cluster of %d nodes. Tab completes; try help."
@@ -98,7 +98,7 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
     }
   }
 
-  /// With the last key too: otherwise Tab would insert a prefix that only the first keys share.
+  /// Returns the first keys with a prefix and the last, so Tab inserts only what all keys share.
   private Stream<String> keys(String prefix) {
     ScanRange range = ScanRange.prefix(Utf8.bytes(prefix));
     List<String> keys = new ArrayList<>();
@@ -130,7 +130,7 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
     return coloured.append(line.substring(end)).toAttributedString();
   }
 
-  /// What has to follow a command that was just typed.
+  /// Returns the arguments that have to follow a command that was just typed.
   private String hint(String line) {
     if (!line.endsWith(" ")) {
       return "";

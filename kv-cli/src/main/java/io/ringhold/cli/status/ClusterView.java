@@ -17,7 +17,6 @@ import java.util.concurrent.Future;
 
 /// The cluster map and the status that each node reports, fetched from all nodes in parallel.
 public record ClusterView(ClusterMap map, List<Answer> answers) {
-  /// What one node said about itself.
   sealed interface Answer {
     Node node();
 

@@ -25,7 +25,6 @@ import picocli.CommandLine.Command;
       "Exits 1 when replicas differ, 3 when a replica cannot be asked and no others differ."
     })
 public final class DigestCommand extends ClientCommand {
-  /// One replica's answer.
   sealed interface Answer {
     String node();
 

@@ -51,8 +51,8 @@ public final class ShardsCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Empty unless all nodes are ready: the figures would be too low, and the command would wait for
-  /// the silent node a second time.
+  /// Returns the shards' loads, or none unless all nodes are ready: the figures would be too low,
+  /// and the command would wait for a silent node a second time.
   private static Map<Integer, ShardLoad> loads(KvClient client, ClusterView view) {
     var loads = new TreeMap<Integer, ShardLoad>();
     if (view.statuses().stream().filter(NodeStatus::ready).count() == view.answers().size()
@@ -111,7 +111,7 @@ public final class ShardsCommand extends ClientCommand {
         .forEach(hot -> console.line("shard %d: %s".formatted(hot.shard(), hot.why())));
   }
 
-  /// Each problem once, behind the nodes that have it.
+  /// Lists each problem of a shard's replicas once, after the nodes that have it.
   private static String problems(Map<String, Replica> replicas) {
     var nodes = new TreeMap<String, List<String>>();
     replicas.forEach((node, replica) ->

@@ -44,7 +44,7 @@ public final class StatusCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Its failure must not hide the state of the nodes.
+  /// Returns the cluster's key count and size; empty on a failure, which must not hide the nodes.
   private static Optional<Contents> contents(KvClient client, ClusterView view) {
     try {
       return view.statuses().stream()
@@ -134,7 +134,7 @@ public final class StatusCommand extends ClientCommand {
     }
   }
 
-  /// A copy that has made progress since its last failure is left out.
+  /// Lists a node's failed replica copies, except those that have made progress since.
   private static List<String> failedCopies(NodeStatus status) {
     return status.copies().stream()
         .filter(copy -> !copy.failure().isEmpty() && copy.bytesDone() == copy.bytesReused())
