@@ -6,8 +6,8 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import java.time.Duration;
 
-/// A new cluster is ready a moment before its feature level has risen. A test would be quick enough
-/// to be refused in that moment.
+/// Waits for the feature level of a new cluster, which rises a moment after the cluster is ready. A
+/// test would be quick enough to be refused in that moment.
 final class Features {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(50);

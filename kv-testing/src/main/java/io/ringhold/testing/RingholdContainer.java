@@ -15,7 +15,7 @@ public final class RingholdContainer extends GenericContainer<RingholdContainer>
   // be the same inside and outside, and the engine cannot choose it.
   private final int grpcPort = FreePorts.base();
 
-  /// @param image of the server, such as `ringhold/kv-server:dev`
+  /// @param image the server's image, such as `ringhold/kv-server:dev`
   public RingholdContainer(String image) {
     super(DockerImageName.parse(image));
     addFixedExposedPort(grpcPort, grpcPort);
