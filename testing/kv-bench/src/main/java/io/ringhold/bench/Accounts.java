@@ -14,7 +14,7 @@ final class Accounts {
 
   private Accounts() {}
 
-  /// @param version as the store that was read counts it
+  /// @param version the account's version in the store that was read
   record Balance(long amount, long version) {
     static Balance of(byte[] value, long version) {
       return new Balance(Long.parseLong(new String(value, US_ASCII)), version);

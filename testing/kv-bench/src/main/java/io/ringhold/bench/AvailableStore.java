@@ -29,7 +29,7 @@ final class AvailableStore implements Store {
     create(client.admin());
   }
 
-  /// A new cluster needs a moment to learn what its nodes can do.
+  /// Creates the keyspace, and retries while a new cluster's feature level is still too low.
   private static void create(KvAdmin admin) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -6,8 +6,8 @@ import java.util.function.ToDoubleFunction;
 /// Measured batch sizes of Raft log entries and client calls, from the nodes' metrics. A figure is
 /// 0 if there was nothing to count.
 ///
-/// @param requestsPerCall in the calls of clients
-/// @param forwardedShare of the clients' requests
+/// @param requestsPerCall the mean number of requests in a client's call
+/// @param forwardedShare the share of the clients' requests that a node forwarded
 record Batching(double writesPerEntry, double requestsPerCall, double forwardedShare) {
   private static final String REQUESTS = "ringhold_call_requests_sum{from=\"client\"";
 

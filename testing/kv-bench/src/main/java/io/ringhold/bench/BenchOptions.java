@@ -217,7 +217,7 @@ final class BenchOptions {
     return duration(seconds);
   }
 
-  /// Refuses a run before it has spent minutes on its clusters.
+  /// Validates the options before a run spends minutes on its clusters.
   void check() {
     refuseIf(
         rounds < 1 || Collections.min(outstanding) < 1, "--rounds and --outstanding are 1 or more");

@@ -23,10 +23,10 @@ sealed interface Callers extends AutoCloseable permits JavaCallers, GoCallers {
 
   void start(Workload workload);
 
-  /// Counts the answers from now on.
+  /// Counts the responses from this call on.
   void measure();
 
-  /// Returns a tally for each cluster.
+  /// Stops the callers, and returns a tally for each cluster.
   List<Tally> stop() throws InterruptedException, ExecutionException;
 
   @Override

@@ -7,7 +7,7 @@ import java.util.List;
 ///
 /// @param goClients the Go clients that have at least one caller, or [#JAVA]
 record Cell(Requests workload, int outstanding, int goClients) {
-  /// All callers share one Java client.
+  /// The value of `goClients` that means that all callers share one Java client.
   static final int JAVA = 0;
 
   Cell {

@@ -22,7 +22,6 @@ final class ClosedLoop implements RunningLoad {
     OVER
   }
 
-  /// Starts the threads.
   ClosedLoop(Subject subject, Requests workload, Records records, int outstanding) {
     this.subject = subject;
     this.workload = workload;

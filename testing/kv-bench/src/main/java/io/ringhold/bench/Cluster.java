@@ -17,10 +17,10 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
   /// Connects a new client. Clients are numbered from 0.
   Locker locker(int client);
 
-  /// Empty unless all nodes are healthy and one of them leads.
+  /// Returns the leader's number if all nodes are healthy and one of them leads.
   OptionalInt leaderIfWhole();
 
-  /// With SIGKILL; does not wait for the end.
+  /// Kills a node with SIGKILL, without waiting for it to exit.
   void kill(int node);
 
   /// Starts a node that was killed.
@@ -29,7 +29,7 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
   /// Restarts each node with SIGTERM, the next one when all are healthy again.
   void roll() throws IOException, InterruptedException;
 
-  /// Returns the leader.
+  /// Waits until all nodes are healthy, and returns the leader's number.
   default int awaitWhole() throws IOException, InterruptedException {
     long giveUp = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() - giveUp < 0) {

@@ -27,7 +27,7 @@ final class ClusterMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
-  /// A page of metrics costs the nodes more than anything else here, so it is read less often.
+  /// Metrics are scraped once in this many intervals, as that is the costliest probe for a node.
   private static final int INTERVALS_PER_SCRAPE = 3;
 
   private static final String RECEIVED = "ringhold_transfer_received_bytes";
@@ -59,7 +59,7 @@ final class ClusterMonitor implements AutoCloseable {
   private double diskRatio;
   private long heapMib;
 
-  /// All nodes must be running.
+  /// Starts monitoring. All nodes must be running.
   ///
   /// @param label begins each line of progress
   /// @param logs the directory that keeps the servers' logs
@@ -85,7 +85,7 @@ final class ClusterMonitor implements AutoCloseable {
     thread = Thread.ofPlatform().name("bench-monitor").daemon().start(this::watch);
   }
 
-  /// Reads the node's counters for the last time, and no longer takes its end for a failure.
+  /// Reads a node's counters for the last time, and no longer treats its exit as a failure.
   void expectStop(int node) {
     scrape(node);
     running.remove(node);
@@ -95,7 +95,7 @@ final class ClusterMonitor implements AutoCloseable {
     running.add(node);
   }
 
-  /// From now on, compares the size of this node's directory with those of the others.
+  /// Begins to compare the size of this node's directory with those of the others.
   void compareDisk(int node) {
     comparedDisk = OptionalInt.of(node);
   }

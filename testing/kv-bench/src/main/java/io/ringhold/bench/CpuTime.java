@@ -22,7 +22,7 @@ final class CpuTime {
 
   private CpuTime() {}
 
-  /// In µs, user and system, of all processes together; empty where that cannot be known.
+  /// Returns the user and system time of all the processes in µs; empty if it is unavailable.
   static OptionalLong of(List<Long> pids) {
     long micros = 0;
     for (long pid : pids) {
@@ -35,8 +35,8 @@ final class CpuTime {
     return pids.isEmpty() ? OptionalLong.empty() : OptionalLong.of(micros);
   }
 
-  /// In µs, of the threads that compile, in the JVMs among the processes and in this one. What
-  /// other processes do does not count, nor what cannot be known.
+  /// Returns the time in µs of the JIT compiler threads of these processes and of this one. Threads
+  /// whose time cannot be read count as 0.
   static long ofCompilers(List<Long> pids) {
     return Stream.concat(pids.stream(), Stream.of(ProcessHandle.current().pid()))
         .flatMap(pid -> ThreadFiles.read(pid, "stat").values().stream())

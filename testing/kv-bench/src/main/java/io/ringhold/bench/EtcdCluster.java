@@ -37,7 +37,6 @@ final class EtcdCluster implements Cluster {
     }
   }
 
-  /// Starts it.
   EtcdCluster(Path program, Servers servers) throws IOException, InterruptedException {
     this.program = program;
     this.servers = servers;
@@ -108,7 +107,7 @@ final class EtcdCluster implements Cluster {
     }
   }
 
-  /// A member that has data ignores the `--initial` flags.
+  /// Starts a member's process. A member that has data ignores the `--initial` flags.
   private Process start(Member member) throws IOException {
     Path directory = servers.directory();
     var cluster =

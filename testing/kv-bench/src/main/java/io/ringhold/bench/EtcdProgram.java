@@ -9,9 +9,9 @@ import java.util.Optional;
 
 /// Provides the etcd executable that the benchmark compares Ringhold with.
 record EtcdProgram(Path path, String version) {
-  /// Builds it at the first use. Empty when neither Go nor etcd is installed.
+  /// Returns etcd, which is built on first use; empty if neither Go nor etcd is installed.
   ///
-  /// @param home of the checkout
+  /// @param home the root of the checkout
   static Optional<EtcdProgram> find(Path home) throws IOException, InterruptedException {
     String path = firstLineOf(home.resolve("testing/kv-bench/etcd/build").toString());
     if (path.isEmpty()) {

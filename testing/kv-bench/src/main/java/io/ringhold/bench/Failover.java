@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Benchmarks how long writes pause after `kill -9` of the leader.
 ///
-/// @param pausesMillis the longest one after each kill
+/// @param pausesMillis the longest pause after each kill
 record Failover(String store, List<Long> pausesMillis) implements Finding {
   private static final int KILLS = 5;
   private static final int WRITES = 400;

@@ -6,7 +6,7 @@ import java.util.OptionalDouble;
 ///
 /// @param cpuMicros processor time of all its servers for one operation; empty where it is not
 ///   known
-/// @param switches context switches of all its servers for one operation; likewise
+/// @param switches context switches of all its servers for one operation; empty if unknown
 /// @param errors requests that failed; they count in nothing else
 record Figures(
     double operationsPerSecond,

@@ -10,9 +10,9 @@ sealed interface Finding
         WarmUp,
         ScalingRow,
         LargeResult {
-  /// For people.
+  /// Formats the result as a line of text.
   String line();
 
-  /// One object.
+  /// Formats the result as one JSON object.
   String json();
 }

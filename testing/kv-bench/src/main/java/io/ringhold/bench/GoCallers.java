@@ -22,7 +22,7 @@ final class GoCallers implements Callers {
   private final Process process;
   private final int clusters;
 
-  /// @param home of the checkout
+  /// @param home the root of the checkout
   static void build(Path home) throws IOException, InterruptedException {
     var go =
         new ProcessBuilder(
@@ -185,7 +185,7 @@ final class GoCallers implements Callers {
     return tally;
   }
 
-  /// A [ClusterMonitor] asks for the progress on a thread of its own.
+  /// Sends a command to the Go process. It locks, as [ClusterMonitor] calls from its own thread.
   private synchronized void send(String command) {
     try {
       process.outputWriter(UTF_8).append(command).append('\n').flush();

@@ -19,7 +19,7 @@ final class LargeBench {
   /// The load gives up if it writes fewer records a second than this.
   private static final int RECORDS_PER_SECOND_MIN = 1_000;
 
-  /// This file is written last, so that an interrupted load is never taken for a complete one.
+  /// The file that marks a load as complete. It is written last, so an interrupted load lacks it.
   private static final String RECORD_COUNT_FILE = "bench-records";
 
   private final BenchOptions general;
@@ -39,7 +39,7 @@ final class LargeBench {
     loaded = options.loaded == null ? servers.directory().resolve("loaded") : options.loaded;
   }
 
-  /// Returns whether all gates were passed.
+  /// Runs the scenarios, and returns whether all gates were passed.
   boolean run() throws IOException, InterruptedException {
     GoCallers.build(general.home);
     Files.createDirectories(logs);

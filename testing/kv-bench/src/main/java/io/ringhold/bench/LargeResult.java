@@ -36,7 +36,7 @@ record LargeResult(
   /// What the writers saw.
   ///
   /// @param before acknowledged puts a second before the scenario
-  /// @param during the same during its recoveries
+  /// @param during acknowledged puts a second during its recoveries
   /// @param writtenBytes keys and values from the scenario's beginning to its last recovery's end
   record Writers(
       double before, double during, long writtenBytes, Duration longestPause, long failed) {

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 final class LargeTrial {
   private static final String LIMITED_RATE = "16MiB";
 
-  /// With fewer puts a second than this, `entries` gives up.
+  /// The scenario `entries` gives up below this many puts a second.
   private static final int ENTRIES_PER_SECOND_MIN = 100;
 
   private interface Step {
@@ -90,7 +90,7 @@ final class LargeTrial {
     }
   }
 
-  /// There is only one writer, so each acknowledged put is a log entry of its own.
+  /// Runs the scenario `entries`. It has one writer, so each put is a log entry of its own.
   private void entries() throws IOException, InterruptedException {
     restart(
         follower(),
@@ -149,7 +149,7 @@ final class LargeTrial {
     return state.shards().stream().flatMap(shard -> shard.nodes().stream()).toList();
   }
 
-  /// If the step fails, the limit stays, because that cluster is not used again.
+  /// Runs a step under the copy rate limit. A failure leaves the limit, as the cluster is dropped.
   private void limited(Step step) throws IOException, InterruptedException {
     long usual = cluster.admin().cluster().known().bytesPerSecond();
     cluster.administer("move", "limit", "--rate", LIMITED_RATE);

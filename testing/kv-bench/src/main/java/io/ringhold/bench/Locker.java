@@ -6,7 +6,7 @@ import java.time.Duration;
 interface Locker extends AutoCloseable {
   String LOCK = "bench-lock";
 
-  /// Longer than the measurement, so that nothing has to be renewed.
+  /// The lock's time to live. It outlasts the measurement, so that nothing has to be renewed.
   Duration TTL = Duration.ofMinutes(2);
 
   /// Waits for the lock, runs the action, and releases the lock.

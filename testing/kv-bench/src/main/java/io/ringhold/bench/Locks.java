@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /// Benchmarks how often in a second clients take a lock that they release at once.
 ///
-/// @param handovers those acquisitions by which the lock went to another client
+/// @param handovers the acquisitions a second in which the lock went to another client
 record Locks(String store, double handovers, double acquisitions) implements Finding {
   private static final int CLIENTS = 8;
   private static final Duration WARM_UP = Duration.ofSeconds(15);
@@ -48,7 +48,7 @@ record Locks(String store, double handovers, double acquisitions) implements Fin
     }
   }
 
-  /// @param holders in the order in which they had the lock
+  /// @param holders the clients, in the order in which they had the lock
   static Locks counted(String store, List<Integer> holders) {
     long handovers =
         IntStream.range(1, holders.size())

@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 /// Benchmarks overload: finds how many clients saturate a cluster with puts, runs four times as
 /// many, and records goodput, refusals, elections and heap use.
 ///
-/// @param best puts a second, like `goodput`
-/// @param overloaded answers with that reason; the client tries these requests again
+/// @param best the highest rate of puts a second, in the same unit as `goodput`
+/// @param overloaded the number of `OVERLOADED` responses, which the client retries
 /// @param failed requests that the client gave up
 /// @param leaderChanges new Raft terms, so an election without a winner counts, too
 record Overload(
@@ -91,7 +91,7 @@ record Overload(
     return nodes.stream().mapToLong(node -> node.sum(REFUSALS)).sum();
   }
 
-  /// Of all shards together, on the node that is furthest.
+  /// Returns the sum of all shards' Raft terms, on the node where it is highest.
   private static long terms(List<HttpPage> nodes) {
     return nodes.stream().mapToLong(node -> node.sum("ringhold_raft_term{")).max().orElseThrow();
   }

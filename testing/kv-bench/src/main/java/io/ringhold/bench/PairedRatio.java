@@ -7,11 +7,10 @@ import java.util.stream.IntStream;
 /// The throughput of the first store divided by that of another, round by round. The speed of a
 /// machine drifts, but two runs of the same round drift together.
 ///
-/// @param low with `high`, the 95 % confidence interval of the median
+/// @param low the lower end of the median's 95 % confidence interval, which ends at `high`
 record PairedRatio(Cell cell, String other, double median, double low, double high)
     implements Finding {
-  /// With fewer rounds, even the range from the lowest to the highest ratio has less than 95 %
-  /// confidence.
+  /// The fewest rounds for which any interval of the ratios reaches 95 % confidence.
   static final int ROUNDS_MIN = 6;
 
   private static final double Z_95 = 1.96;

@@ -11,7 +11,7 @@ final class Pause {
     lastNanos = begunNanos;
   }
 
-  /// Threads may report out of order.
+  /// Records an acknowledged write. Threads may report out of order.
   synchronized void acknowledged(long atNanos) {
     long gap = atNanos - lastNanos;
     if (gap > 0) {
@@ -20,7 +20,7 @@ final class Pause {
     }
   }
 
-  /// A pause that is not over yet counts, too.
+  /// Returns the longest pause so far, including one that has not ended yet.
   synchronized Duration longest(long nowNanos) {
     return Duration.ofNanos(Math.max(longestNanos, nowNanos - lastNanos));
   }

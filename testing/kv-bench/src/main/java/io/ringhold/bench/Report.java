@@ -48,8 +48,7 @@ final class Report {
     return line + ratios(row);
   }
 
-  /// How many times the throughput of each other store the first one has, and should have of
-  /// etcd's.
+  /// Formats the first store's throughput as a multiple of each other's, with the goal for etcd.
   private static String ratios(Row row) {
     var rates = row.figures().values().stream().map(Figures::operationsPerSecond).toList();
     var ratios = new StringBuilder();
@@ -62,7 +61,7 @@ final class Report {
     return ratios.toString();
   }
 
-  /// @param processors of each store's servers together
+  /// @param processors the processors that each store's idle servers use together
   static String idleLine(Map<String, Double> processors) {
     return processors.entrySet().stream()
         .map(store -> String.format(Locale.ROOT, "%s %.3f", store.getKey(), store.getValue()))
@@ -84,7 +83,7 @@ final class Report {
     return value.isEmpty() ? unknown : String.format(Locale.ROOT, format, value.getAsDouble());
   }
 
-  /// One object for each store of the row, one a line.
+  /// Formats a row as one line of JSON for each store.
   static String json(Row row) {
     return row.figures().entrySet().stream()
         .map(store -> json(row.cell(), store.getKey(), store.getValue()))

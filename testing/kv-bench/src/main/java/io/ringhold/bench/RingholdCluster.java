@@ -39,9 +39,9 @@ final class RingholdCluster implements Cluster {
   private List<ProcessHandle> nodes = List.of();
 
   /// @param founders the nodes that the cluster starts with
-  /// @param nodes that it has after [#grow]
+  /// @param nodes the number of nodes after [#grow]
   /// @param shards empty to let the cluster choose
-  /// @param jvmFlags of the servers, separated by spaces
+  /// @param jvmFlags the servers' JVM flags, separated by spaces
   record Setup(int founders, int nodes, OptionalInt shards, String jvmFlags) {
     void applyTo(Map<String, String> environment) {
       environment.remove("RINGHOLD_SHARDS");
@@ -55,8 +55,8 @@ final class RingholdCluster implements Cluster {
 
   /// Starts the cluster that is in its directory, or a new one.
   ///
-  /// @param name of the subject, and of its directory
-  /// @param home of the checkout
+  /// @param name the name of the cluster in the report, and of its directory
+  /// @param home the root of the checkout
   RingholdCluster(String name, Path home, Setup setup, Servers servers)
       throws IOException, InterruptedException {
     this.name = name;
@@ -73,15 +73,15 @@ final class RingholdCluster implements Cluster {
     subject = new Subject(name, store, nodes.stream().map(ProcessHandle::pid).toList());
   }
 
-  /// A cluster keeps the ports that it was created with.
+  /// Returns the base port: that of the existing cluster in the directory, or else a free one.
   private static int basePort(Path directory, int nodes) throws IOException {
     Path description = directory.resolve("cluster.json");
     var stored = BASE_PORT.matcher(Files.exists(description) ? Files.readString(description) : "");
     return stored.find() ? Integer.parseInt(stored.group(1)) : Ports.base(nodes);
   }
 
-  /// If `kv local` had to build the server, the JVM flags would reach its training, and stay in its
-  /// cache.
+  /// Builds the server in advance. If `kv local` built it, the benchmark's JVM flags would reach
+  /// the AOT training, and stay in its cache.
   private static void build(Path home) throws IOException, InterruptedException {
     var build = new ProcessBuilder(home.resolve("tools/build").toString(), "kv-server", "kv-cli");
     if (build.inheritIO().start().waitFor() != 0) {
@@ -202,7 +202,7 @@ final class RingholdCluster implements Cluster {
     return kv(words, "--data", directory().toString());
   }
 
-  /// Returns the answer in JSON. The option and its value tell `kv` which cluster is meant.
+  /// Runs `kv` and returns its JSON output. The option and its value select the cluster.
   private String kv(List<String> words, String option, String value)
       throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of(home.resolve("kv").toString()));
@@ -266,7 +266,7 @@ final class RingholdCluster implements Cluster {
     local("roll");
   }
 
-  /// Of each node.
+  /// Returns the metrics page of each node.
   List<HttpPage> metrics() throws IOException {
     List<HttpPage> pages = new ArrayList<>();
     for (int node = 0; node < size; node++) {
@@ -279,7 +279,7 @@ final class RingholdCluster implements Cluster {
     return HttpPage.at(port + MANAGEMENT_PORT_OFFSET + node, "/q/metrics");
   }
 
-  /// Of each node.
+  /// Returns each node's heap use in MiB after a garbage collection.
   List<Long> heapMibAfterGc() throws IOException, InterruptedException {
     List<Long> heaps = new ArrayList<>();
     for (int node = 0; node < size; node++) {

@@ -140,7 +140,7 @@ final class RingholdStore implements ValueStore {
     return new AvailableStore(client.options());
   }
 
-  /// The same cluster, through the HTTP port of the node that leads its first shard.
+  /// Returns a store that uses the HTTP port of the node that leads the first shard.
   Store overHttp() {
     ClusterMap map = client.clusterMap();
     String preferredLeader = map.shards().getFirst().replicas().getFirst();

@@ -22,13 +22,13 @@ record Rounds(
     List<Subject> subjects, Records records, int rounds, Duration warmUp, Duration measured) {
   private static final int FILLING_AT_ONCE = 128;
 
-  /// Taken in turn: much of the code runs once for each command, but some only once for each log
-  /// entry, and one command at a time makes the most entries.
+  /// The concurrencies that the warm-up alternates. Some code runs only once for each log entry,
+  /// and one request at a time makes the most entries.
   static final List<Integer> PRIMING_AT_ONCE = List.of(64, 1);
 
   private static final Duration PRIMING_RUN_MAX = Duration.ofSeconds(3);
 
-  /// Less than this part of a processor goes into compiling: then everything is warm.
+  /// The JVMs count as warm when compiling takes less than this share of a processor.
   static final double COMPILING_MAX = 0.1;
 
   /// Writes every record once.
@@ -61,7 +61,7 @@ record Rounds(
 
   /// Lets servers and clients run until their compilers have little left to do.
   ///
-  /// @param atMost time of load on each store
+  /// @param atMost the longest time of load on each store
   void prime(List<Cell> cells, Duration atMost) throws InterruptedException, ExecutionException {
     if (cells.isEmpty()) {
       return;

@@ -4,7 +4,7 @@ import java.util.concurrent.ExecutionException;
 
 /// Controls callers that are sending requests to one store, in this JVM or in the Go load.
 interface RunningLoad {
-  /// Counts the responses from now on.
+  /// Counts the responses from this call on.
   void measure();
 
   /// Tells the callers to stop, without waiting for them. A second call does nothing.

@@ -21,9 +21,9 @@ final class Scaling {
 
   private static final Duration PRIMING_TURN = Duration.ofSeconds(2);
 
-  /// What the options of all parts mean for this one.
+  /// The settings that the benchmark's general options give for the part `scaling`.
   ///
-  /// @param shards of the measured clusters. The control always has default settings
+  /// @param shards the shard count of the measured clusters; the control has default settings
   /// @param prime the longest warm-up of a cluster, for all clients and workloads together
   record Settings(
       List<Workload> workloads,

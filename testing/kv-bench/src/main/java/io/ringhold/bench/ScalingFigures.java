@@ -15,8 +15,8 @@ record ScalingFigures(
     long errors,
     List<Double> cpuMicros,
     Batching batching) {
-  /// The capacities of independent clusters add up, even if the machine gave one of them more time
-  /// than another.
+  /// Sums the capacities of independent clusters, which is valid even if the machine gave one of
+  /// them more time than another.
   static ScalingFigures of(int shards, List<Usage> clusters, Batching batching) {
     var all = new Tally();
     clusters.forEach(cluster -> all.add(cluster.tally()));

@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 
 /// The command-line options that only the [Scaling] benchmark has.
 final class ScalingOptions {
-  /// `kv local up` starts no more.
+  /// The most nodes that `kv local up` starts.
   private static final int NODES_MAX = 9;
 
   @Option(

@@ -94,7 +94,7 @@ final class ScalingPlot {
     return rows.stream().anyMatch(row -> row.control().isPresent());
   }
 
-  /// A cluster of three nodes is its own control.
+  /// Returns the capacity under linear scaling: the control's, or the cluster's if it has none.
   private static double linear(ScalingRow row) {
     return row.linearCapacity().orElse(row.cluster().capacity());
   }

@@ -26,7 +26,7 @@ interface Store extends AutoCloseable {
     throw noTransfers();
   }
 
-  /// Writes all or nothing. False if an account has another version.
+  /// Writes all new balances atomically. Returns false if an account has another version.
   default boolean book(List<Accounts.Booking> bookings) {
     throw noTransfers();
   }

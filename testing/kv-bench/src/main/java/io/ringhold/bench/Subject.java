@@ -46,7 +46,7 @@ final class Subject implements AutoCloseable {
         : goCallers().startLoad(cell);
   }
 
-  /// Says the first time what went wrong; after that failures are only counted.
+  /// Prints the first failure. Later failures are only counted.
   void logFirstFailure(RuntimeException failure) {
     if (failureLogged.compareAndSet(false, true)) {
       System.err.println("bench: " + name + ": " + failure.getMessage());

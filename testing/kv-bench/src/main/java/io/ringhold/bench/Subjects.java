@@ -113,7 +113,8 @@ final class Subjects implements AutoCloseable {
     return subject;
   }
 
-  /// For a fair warm-up, no store may compile before its load, or during that of the next store.
+  /// Gives newly started servers their first load. For a fair warm-up, no store may compile before
+  /// its load, or during that of the next store.
   private void loadNewServers(Subject subject) throws InterruptedException, ExecutionException {
     if (options.runs(Part.WARMUP)) {
       earlyRates.add(WarmUp.begin(subject, options.records(), options.goClients.getFirst()));

@@ -23,7 +23,7 @@ record Switches(Map<Path, Long> byThread) {
     return COUNT.matcher(status).results().mapToLong(count -> Long.parseLong(count.group(1))).sum();
   }
 
-  /// Without the threads that have ended meanwhile; empty when no thread is known.
+  /// Counts the switches since `before`, without ended threads; empty if no thread is known.
   OptionalLong since(Switches before) {
     return byThread.entrySet().stream()
         .mapToLong(now -> now.getValue() - before.byThread.getOrDefault(now.getKey(), 0L))

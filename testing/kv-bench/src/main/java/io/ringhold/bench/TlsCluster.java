@@ -34,8 +34,7 @@ record TlsCluster(Subject subject, List<String> goArguments) {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final Duration START = Duration.ofSeconds(60);
 
-  /// @param plain its servers' command line and directory are used again, and with them the AOT
-  ///   cache
+  /// @param plain the cluster without TLS, whose command line, directory and AOT cache are reused
   static TlsCluster start(Subject plain, RingholdCluster.Setup setup, Servers servers)
       throws IOException, InterruptedException {
     Path files = Files.createDirectory(servers.directory().resolve(NAME)).toAbsolutePath();
@@ -112,7 +111,7 @@ record TlsCluster(Subject subject, List<String> goArguments) {
         "RINGHOLD_MANAGEMENT_PORT", Integer.toString(port + 300 + node));
   }
 
-  /// Returns the password. Retries while the cluster starts.
+  /// Creates the benchmark's user, and returns its password. It retries while the cluster starts.
   private static String createUser(KvClientOptions admin) throws InterruptedException {
     String password = KvAccess.newPassword();
     var grants =

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 /// The requests that a cluster served in a measured interval, and each node's processor time.
 ///
-/// @param cpuMicros of each node, without its compilers
+/// @param cpuMicros the processor time of each node, without its compiler threads
 record Usage(Tally tally, Duration time, List<Long> cpuMicros) {
   Usage plus(Usage other) {
     var both = new Tally();

@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutionException;
 /// Benchmarks JVM warm-up: a new cluster's throughput after its first seconds of load, and warm.
 ///
 /// @param initial the mean rate from the end of the filling until `early` is measured
-/// @param operations all until `early` is measured, with those of the filling
+/// @param operations the number of operations until `early` is measured, with the filling
 record WarmUp(String store, Cell cell, long operations, double initial, double early, double warm)
     implements Finding {
   private static final Duration LOADED = Duration.ofSeconds(30);

@@ -12,7 +12,7 @@ enum Workload implements Requests {
   GET,
   /// The next 100 entries from a key.
   SCAN,
-  /// Puts and gets, as many of the one as of the other.
+  /// Puts and gets in equal numbers.
   MIX,
   /// Adds 1 to the same key. Only for a STRONG keyspace over gRPC.
   INCREMENT,

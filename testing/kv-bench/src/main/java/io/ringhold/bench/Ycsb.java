@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 
 /// Runs YCSB's core workloads in the bench's own loop and rounds.
 final class Ycsb implements Requests {
-  /// Between them, these two get, put and scan.
+  /// The workloads of the warm-up, which together cover gets, puts and scans.
   private static final List<YcsbWorkload> PRIMING = List.of(YcsbWorkload.A, YcsbWorkload.E);
 
   private final YcsbWorkload workload;
 
-  /// A generator remembers what it has inserted, so each store keeps its own through all rounds.
+  /// Each store's request generator. It lasts through all rounds, as it remembers its inserts.
   private final IdentityHashMap<Store, Runnable> generators = new IdentityHashMap<>();
 
   Ycsb(YcsbWorkload workload, Rounds cells) {

@@ -33,7 +33,7 @@ final class YcsbBinding extends DB {
     return Status.OK;
   }
 
-  /// A scan has no upper bound, so its table must be the last one in key order.
+  /// Scans from a key without an upper bound, so the table must be the last one in key order.
   @Override
   @SuppressWarnings({"JdkObsolete", "NonApiType"}) // YCSB prescribes these types.
   public Status scan(

@@ -15,7 +15,7 @@ public final class BeyondMemory {
   private static final int RECORD_BYTES = 16 + 100;
   private static final double GOAL = 1;
 
-  /// The second JVM starts cold, and the warm-up of [Turns] can be too short for its compiler.
+  /// The extra warm-up of the second JVM, for whose compiler that of [Turns] can be too short.
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private BeyondMemory() {}

@@ -27,7 +27,7 @@ interface Contender extends AutoCloseable {
 
   long diskBytes();
 
-  /// By flushes and merges since it was opened.
+  /// Returns the bytes that flushes and compactions have written since the engine was opened.
   long bytesWritten();
 
   @Override

@@ -35,7 +35,7 @@ final class Data {
     this(shape, count, count);
   }
 
-  /// @param kept so many keys stay in memory; the others are made each time
+  /// @param kept how many keys stay in memory; the others are generated on each use
   Data(Shape shape, int count, int kept) {
     this.shape = shape;
     this.count = count;

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /// A row of the storage benchmark's report, which compares both engines on one workload.
 ///
-/// @param goal ratio that is aimed at
+/// @param goal the target ratio of Ringhold's throughput to RocksDB's
 /// @param figures ours first, then RocksDB's
 record Line(String title, double goal, Map<String, Figures> figures) {
   static String head(List<Contender> engines) {

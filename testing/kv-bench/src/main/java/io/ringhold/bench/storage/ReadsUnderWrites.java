@@ -13,7 +13,7 @@ final class ReadsUnderWrites {
   private static final double GOAL = 1;
   private static final int BYTES_PER_SECOND = 10_000_000;
 
-  /// As in a pod, so that much is flushed and merged in a few seconds.
+  /// The memtable size. It is as small as in a pod, so a few seconds cause many compactions.
   static final long MEMTABLE_BYTES = 8 << 20;
 
   private ReadsUnderWrites() {}

@@ -22,7 +22,7 @@ import org.rocksdb.WriteOptions;
 /// RocksDB through JNI, as somebody who knows it would use it: direct buffers, reused iterators and
 /// options, its newest cache, a hash index in data blocks.
 final class RocksContender implements Contender {
-  /// None where tables are soon merged, LZ4 below, as in ours.
+  /// The compression of each level: none for level 0 and LZ4 below, as in Ringhold's engine.
   private static final List<CompressionType> LEVELS =
       Stream.concat(
               Stream.of(CompressionType.NO_COMPRESSION),
@@ -40,7 +40,7 @@ final class RocksContender implements Contender {
   private final ThreadLocal<Buffers> buffers = ThreadLocal.withInitial(Buffers::new);
   private RocksIterator iterator;
 
-  /// What both ways of using it share.
+  /// The RocksDB options, cache and filter that the benchmarks with and without a log share.
   record Tuned(HyperClockCache cache, BloomFilter bloom, Options options) implements AutoCloseable {
     Tuned(long cacheBytes, long memtableBytes) {
       this(
@@ -103,7 +103,7 @@ final class RocksContender implements Contender {
     iterator = db.newIterator(reads);
   }
 
-  /// See [Tuned#partitioned].
+  /// Opens RocksDB with partitioned indexes and filters: see [Tuned#partitioned].
   static RocksContender partitioned(Path directory, long cacheBytes, long memtableBytes) {
     return new RocksContender(directory, new Tuned(cacheBytes, memtableBytes).partitioned());
   }

@@ -10,7 +10,7 @@ import java.util.function.Function;
 /// Measures two storage engines in alternating rounds. The round with the median ratio counts: the
 /// speed of a machine drifts, but little within a round.
 ///
-/// @param rounds that count
+/// @param rounds the number of measured rounds
 record Turns(int rounds) {
   interface Turn<E> {
     Figures of(E engine, int round);
@@ -21,7 +21,7 @@ record Turns(int rounds) {
         engines, Contender::name, (engine, round) -> workload.measure(engine, data, nanos, round));
   }
 
-  /// The first turn of each is for the compiler.
+  /// Measures the engines after one unmeasured turn each, which warms up the JIT compiler.
   <E> Map<String, Figures> warmed(List<E> engines, Function<E, String> nameOf, Turn<E> turn) {
     engines.forEach(engine -> turn.of(engine, 0));
     return cold(engines, nameOf, turn);

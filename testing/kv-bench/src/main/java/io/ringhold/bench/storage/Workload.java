@@ -48,7 +48,7 @@ enum Workload {
     this.rowsOfOne = rowsOfOne;
   }
 
-  /// A short first turn would not.
+  /// Reads every record once in each engine, because a short warm-up would not fill the caches.
   static void fillCaches(List<Contender> engines, Data data) {
     for (int i = 0; i < data.count(); i++) {
       for (Contender engine : engines) {
@@ -73,7 +73,7 @@ enum Workload {
   /// @return something that depends on all that was read
   abstract long run(Contender engine, Data data, int i);
 
-  /// Runs on random records for so long, and measures.
+  /// Runs the workload on random records for the given time, and returns its cost.
   Figures measure(Contender engine, Data data, long nanos, long seed) {
     var random = new SplittableRandom(seed);
     var stopwatch = new Stopwatch();
