@@ -20,26 +20,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It does not look at the order of operations of several clients on one key.
 public final class AcknowledgedWrites {
-  /// What became of a write.
+  /// The outcome of a write.
   public sealed interface Fate {
-    /// It was answered: applied, in this version.
+    /// The write was acknowledged as applied, with this version.
     record Acknowledged(long version) implements Fate {}
 
-    /// It was surely not applied.
+    /// The write was certainly not applied.
     record Refused() implements Fate {}
 
-    /// Perhaps applied, perhaps later.
+    /// The write may have been applied, or may still be.
     record Unknown() implements Fate {}
   }
 
-  /// A key at a moment.
+  /// The value and version of a key at one moment.
   ///
   /// @param value null when the key is absent
   public record State(@Nullable String value, long version) {
     static final State NEVER_WRITTEN = new State(null, 0);
   }
 
-  /// A key that was found.
+  /// An entry that the final scan of the cluster has found.
   public record Found(String key, String value, long version) {}
 
   private static final class History {
@@ -56,7 +56,7 @@ public final class AcknowledgedWrites {
   private long refused;
   private long unknown;
 
-  /// A write was answered as applied.
+  /// Records a write that was acknowledged as applied.
   ///
   /// @param value null for a deletion
   public synchronized void acknowledged(
@@ -75,13 +75,13 @@ public final class AcknowledgedWrites {
     acknowledged++;
   }
 
-  /// A write was refused, or given up before it could have been applied.
+  /// Records a write that was refused, or abandoned before it could have been applied.
   public synchronized void refused(String key, @Nullable String value) {
     note(history(key), value, new Fate.Refused());
     refused++;
   }
 
-  /// Nobody knows whether a write was or will be applied.
+  /// Records a write whose outcome is unknown.
   public synchronized void unknown(String key, @Nullable String value) {
     History history = history(key);
     note(history, value, new Fate.Unknown());
@@ -89,7 +89,7 @@ public final class AcknowledgedWrites {
     unknown++;
   }
 
-  /// An answer that contradicts what was acknowledged before.
+  /// Records a response that contradicts an earlier acknowledgement.
   public synchronized void surprise(String what) {
     surprises.add(what);
   }
@@ -127,8 +127,8 @@ public final class AcknowledgedWrites {
     return pauses.longest();
   }
 
-  /// Compares with all that is there. Returns a line for each contradiction; none means that all
-  /// answers were true.
+  /// Compares the recorded writes with the cluster's contents, and returns a line for each
+  /// contradiction.
   public synchronized List<String> contradictions(Iterable<Found> all) {
     var lines = new ArrayList<>(surprises);
     var missing = new HashSet<>(histories.keySet());

@@ -58,19 +58,19 @@ public final class CheckingWriters implements AutoCloseable {
     }
   }
 
-  /// Each ends with the operation that it is at.
+  /// Tells each writer to stop after its current operation.
   public void end() {
     enough = true;
   }
 
-  /// Blocks until all have carried out their operations.
+  /// Blocks until all writers have finished their operations.
   public void join() throws InterruptedException, ExecutionException {
     for (Future<?> writer : running) {
       writer.get();
     }
   }
 
-  /// All that is in the cluster now.
+  /// Returns all entries that the cluster holds.
   public List<AcknowledgedWrites.Found> everything() {
     var all = new ArrayList<AcknowledgedWrites.Found>();
     try (var scan = client.scan("", ScanRange.all(), ReadLevel.LINEARIZABLE)) {
@@ -165,7 +165,7 @@ public final class CheckingWriters implements AutoCloseable {
       }
     }
 
-    /// Returns whether the key's state is still known.
+    /// Records a failed write, and returns whether the key's state is still known.
     private boolean failed(String key, @Nullable String value, boolean expected, KvException e) {
       return switch (e.kind()) {
         case REFUSED -> {

@@ -8,32 +8,32 @@ import java.util.stream.Stream;
 /// Gives each node of a test cluster its address, ports and launch command prefix, for example on
 /// loopback or in its own network namespace.
 public interface NodeEnvironment {
-  /// A node's home.
+  /// The network location of one node, and how to start a process there.
   ///
-  /// @param host address that it listens on and is reached by
-  /// @param ports of gRPC, Raft, HTTP and management
-  /// @param launcher words in front of the command that starts a process there
+  /// @param host the address that the node listens on and is reached by
+  /// @param ports the ports for gRPC, Raft, HTTP and management
+  /// @param launcher the command prefix that starts a process there
   record Place(String host, List<Integer> ports, List<String> launcher) {
     public Place {
       ports = List.copyOf(ports);
       launcher = List.copyOf(launcher);
     }
 
-    /// The same place, with more words at the end of its launcher.
+    /// Returns this place with more words at the end of its command prefix.
     public Place through(List<String> words) {
       return new Place(host, ports, Stream.concat(launcher.stream(), words.stream()).toList());
     }
 
-    /// Of gRPC and Raft, as `RINGHOLD_MEMBERS` has them.
+    /// Returns the gRPC and Raft addresses in the form of `RINGHOLD_MEMBERS`.
     String addresses() {
       return "%s:%d/%s:%d".formatted(host, ports.get(0), host, ports.get(1));
     }
   }
 
-  /// A further place. Each call gives another one.
+  /// Allocates the place for one more node.
   Place next() throws IOException;
 
-  /// All nodes share the address of this machine and can always talk.
+  /// Returns an environment in which all nodes use the loopback address, and can always connect.
   static NodeEnvironment loopback() {
     return () -> new Place("127.0.0.1", Ports.free(ProcessCluster.PORTS_PER_NODE), List.of());
   }

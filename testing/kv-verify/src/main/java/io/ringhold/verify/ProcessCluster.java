@@ -61,21 +61,21 @@ public final class ProcessCluster implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(killer);
   }
 
-  /// For all nodes from their next start on, also for those that are added later.
+  /// Sets an environment variable for the next start of every node, including nodes added later.
   public void set(String variable, String value) {
     settings.put(variable, value);
     nodes.forEach(node -> node.set(variable, value));
   }
 
-  /// One more node, not started yet, which asks the others to be let in.
+  /// Adds a node that will ask to join the cluster, without starting it.
   public ServerProcess addNode() throws IOException {
     ServerProcess node = place(places.next());
     joinsOthers(node);
     return node;
   }
 
-  /// When a node starts with an empty disk, it asks today's nodes to be let in. Those that the
-  /// cluster began with may have left it.
+  /// Makes a node ask the current nodes for admission when it starts with an empty disk, because
+  /// the founding nodes may have left.
   public void joinsOthers(ServerProcess node) {
     node.set("RINGHOLD_MEMBERS", members(nodes.stream().filter(other -> other != node).toList()));
   }
@@ -145,7 +145,7 @@ public final class ProcessCluster implements AutoCloseable {
   /// A further server, configured like a node on other ports except for what is changed. It is
   /// killed with the cluster.
   ///
-  /// @param name of its log
+  /// @param name the name of its log file
   public ServerProcess variant(String name, ServerProcess of, Consumer<Map<String, String>> change)
       throws IOException {
     var environment = new HashMap<>(of.environment());
@@ -160,7 +160,7 @@ public final class ProcessCluster implements AutoCloseable {
     return nodes.stream().map(ProcessCluster::endpoint).toList();
   }
 
-  /// host:port of a node's gRPC service.
+  /// Returns the `host:port` of a node's gRPC service.
   public static String endpoint(ServerProcess node) {
     return node.host() + ":" + node.environment().get("RINGHOLD_GRPC_PORT");
   }
@@ -169,7 +169,6 @@ public final class ProcessCluster implements AutoCloseable {
     return nodes.stream().filter(ServerProcess::isRunning).map(ServerProcess::pid).toList();
   }
 
-  /// A client of the cluster, with the usual options.
   public KvClient client() {
     return KvClient.connect(options());
   }
@@ -179,7 +178,6 @@ public final class ProcessCluster implements AutoCloseable {
     return KvClient.connect(options().withDeadline(deadline));
   }
 
-  /// The usual options of a client of the cluster.
   public KvClientOptions options() {
     return KvClientOptions.to(endpoints().toArray(String[]::new));
   }
@@ -225,7 +223,7 @@ public final class ProcessCluster implements AutoCloseable {
     return words.toString();
   }
 
-  /// All servers that it has had, also those that have left it.
+  /// Returns all servers that the cluster has had, including those that have left it.
   public List<ServerProcess> servers() {
     var servers = new ArrayList<>(nodes);
     servers.addAll(strays);
@@ -236,7 +234,7 @@ public final class ProcessCluster implements AutoCloseable {
     servers().forEach(ServerProcess::retire);
   }
 
-  /// Kills what still runs. The data stays.
+  /// Kills all servers that still run, and keeps their data.
   @Override
   public void close() {
     Runtime.getRuntime().removeShutdownHook(killer);

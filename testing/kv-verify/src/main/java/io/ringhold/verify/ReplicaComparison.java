@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 ///
 /// @param wanted how many replicas each shard should have
 /// @param replicas how many of each shard were compared; the index is the shard
-/// @param entries in all shards together, each counted once
+/// @param entries the number of entries in all shards together, each counted once
 /// @param differences one line for each shard whose replicas differ; empty when all are equal
 public record ReplicaComparison(
     int wanted, List<Integer> replicas, long entries, List<String> differences) {
@@ -33,7 +33,7 @@ public record ReplicaComparison(
     differences = List.copyOf(differences);
   }
 
-  /// With all the time that a replica which has just come back may need to catch up.
+  /// Compares the replicas, and allows time for a restarted replica to catch up.
   ///
   /// @throws org.awaitility.core.ConditionTimeoutException when a shard's replicas cannot be asked
   public static ReplicaComparison of(ProcessCluster cluster) {
@@ -42,7 +42,7 @@ public record ReplicaComparison(
     }
   }
 
-  /// @param client with a deadline that does for replicas that have just come back
+  /// @param client a client whose deadline lets a restarted replica catch up
   public static ReplicaComparison of(KvClient client) {
     KvAdmin admin = client.admin();
     ClusterState state = retry("the state of the cluster", () -> state(admin), _ -> true);

@@ -26,9 +26,9 @@ public final class ServerProcess {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(45);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  /// For a life of seconds, compiling well costs more than it brings. Measurements need it. On busy
-  /// processors each thread gets an equal share, so one compiler thread among dozens of others
-  /// would leave the server interpreted for a minute.
+  /// The JVM flags for short-lived servers, for which the optimizing compiler costs more than it
+  /// gains, except in measurements. They get several compiler threads, because on busy processors a
+  /// single one among dozens of other threads would leave the server interpreted for a minute.
   ///
   /// Without the full compiler the code cache is a fifth of its usual size. Whenever it or the
   /// class metadata grow, the serial collector would then stop the server for a full collection.
@@ -49,14 +49,14 @@ public final class ServerProcess {
   private @Nullable Process process;
   private boolean retired;
 
-  /// The last one that was told to end.
+  /// The last process that was deliberately stopped or killed.
   private @Nullable Process ending;
 
   private final List<String> deaths = new CopyOnWriteArrayList<>();
 
   /// @param environment the `RINGHOLD_*` variables
-  /// @param launcher words in front of the command that starts it
-  /// @param log where the server's output goes, behind what is there
+  /// @param launcher the command prefix that starts the server
+  /// @param log the file to which the server's output is appended
   ServerProcess(String name, Map<String, String> environment, List<String> launcher, Path log) {
     this.name = name;
     this.environment = Map.copyOf(environment);
@@ -73,7 +73,7 @@ public final class ServerProcess {
     return environment;
   }
 
-  /// From its next start on.
+  /// Sets an environment variable for the server's next start.
   void set(String variable, String value) {
     var changed = new HashMap<>(environment);
     changed.put(variable, value);
@@ -84,7 +84,6 @@ public final class ServerProcess {
     return launcher;
   }
 
-  /// The address that it listens on.
   public String host() {
     return environment.getOrDefault("RINGHOLD_HOST", "");
   }
@@ -101,14 +100,14 @@ public final class ServerProcess {
         .normalize();
   }
 
-  /// Which build is started from now on.
+  /// Selects the build of the server that later starts use.
   ///
   /// @param app a directory like [#packaged]
   public synchronized void use(Path app) {
     build = app;
   }
 
-  /// Returns at once; see [#awaitReady].
+  /// Starts the server without waiting for it; see [#awaitReady].
   public synchronized void start() {
     if (isRunning()) {
       throw new IllegalStateException(name + " is running already");
@@ -152,7 +151,7 @@ public final class ServerProcess {
     }
   }
 
-  /// Starts the server again if it has ended by itself with these words. That is then not one of
+  /// Restarts the server if it has exited by itself with this message. That exit is then not one of
   /// its [#deaths].
   public synchronized void restartIfItSaid(String words) {
     if (!isRunning()
@@ -166,7 +165,7 @@ public final class ServerProcess {
     }
   }
 
-  /// How often and how it ended though nobody had killed or stopped it.
+  /// Describes each exit of the server that no kill or stop has caused.
   public List<String> deaths() {
     return List.copyOf(deaths);
   }
@@ -175,7 +174,7 @@ public final class ServerProcess {
     return process != null && process.isAlive();
   }
 
-  /// The number of the process that was started last.
+  /// Returns the id of the process that was started last.
   public synchronized long pid() {
     return started().pid();
   }
@@ -192,7 +191,7 @@ public final class ServerProcess {
     await("ready", this::isReady);
   }
 
-  /// Until it has opened its replicas; they may still be without a leader.
+  /// Waits until the server has opened its replicas, which may still lack a leader.
   public void awaitServing() {
     await("serving", () -> probe(ServerProcess::namesItsReplicas));
   }
@@ -212,7 +211,6 @@ public final class ServerProcess {
         .until(condition);
   }
 
-  /// Whether it calls itself ready now.
   public boolean isReady() {
     return probe(answer -> answer.getResponseCode() == HttpURLConnection.HTTP_OK);
   }
@@ -238,7 +236,7 @@ public final class ServerProcess {
     }
   }
 
-  /// Sends SIGKILL for the last time: whoever wants to start it after this comes too late.
+  /// Sends SIGKILL, and prevents any later start of this server.
   synchronized void retire() {
     retired = true;
     killAtOnce();
@@ -252,12 +250,12 @@ public final class ServerProcess {
     }
   }
 
-  /// Stops its threads where they are, by SIGSTOP, until it is resumed or killed.
+  /// Suspends the server with SIGSTOP, until it is resumed or killed.
   public void freeze() throws IOException, InterruptedException {
     signal("STOP");
   }
 
-  /// Lets a frozen server go on.
+  /// Resumes a frozen server.
   public void thaw() throws IOException, InterruptedException {
     signal("CONT");
   }

@@ -5,8 +5,8 @@ import java.util.List;
 
 /// One recorded get, put or delete in the history of an AVAILABLE keyspace, with its response.
 ///
-/// @param id of the operation; a put writes it as its value
-/// @param saw the values in the answer whose context a write had
+/// @param id the number of the operation, which a put writes as its value
+/// @param saw for a write, the values in the response that its context came from
 /// @param quorum its R or W
 /// @param shown the values in its own answer
 public record AvailableOperation(
@@ -28,7 +28,7 @@ public record AvailableOperation(
 
   public enum Result {
     OK,
-    /// Certainly not applied.
+    /// The operation was certainly not applied.
     FAIL,
     UNKNOWN
   }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 public final class AvailableWorkload {
   private static final int RIVALS = 4;
 
-  /// One group for each quorum.
+  /// The fewest clients, which make one group for each quorum size.
   public static final int MIN = 2 * RIVALS;
 
   private static final int KEYS_AT_ONCE = 8;
@@ -40,7 +40,7 @@ public final class AvailableWorkload {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
-  /// @param keyspaces the same one through several connections, so that rivals use different nodes
+  /// @param keyspaces one keyspace over several connections, so that a group uses different nodes
   public AvailableWorkload(
       List<AvailableKeyspace> keyspaces, Consumer<AvailableOperation> history) {
     this.keyspaces = keyspaces;

@@ -23,7 +23,7 @@ public final class SiblingChecker {
   private final Predicate<AvailableOperation> mayBeLost;
   private final Map<Long, Integer> places = new HashMap<>();
 
-  /// For each write: all that it supersedes, also through other writes.
+  /// For each write, the set of writes that it supersedes, directly or through other writes.
   private final List<BitSet> pasts = new ArrayList<>();
 
   private SiblingChecker(
@@ -101,7 +101,8 @@ public final class SiblingChecker {
         && !mayBeLost.test(write);
   }
 
-  /// With R + W > N a writer always knows its own acknowledged puts.
+  /// Whether a response shows two acknowledged majority puts of one writer. With R + W > N, the
+  /// later put must supersede the earlier one.
   private boolean hasTwoOfOneWriter(BitSet shown) {
     Set<Integer> writers = new HashSet<>();
     return shown.stream()
@@ -115,7 +116,7 @@ public final class SiblingChecker {
         what + " " + some.stream().filter(others::get).mapToObj(at -> steps.get(at).id()).toList());
   }
 
-  /// Leaves out ids that it does not know.
+  /// Converts operation ids to a bit set, and skips the ids that are not in the history.
   private BitSet set(List<Long> ids) {
     var set = new BitSet();
     ids.stream().map(places::get).filter(Objects::nonNull).forEach(set::set);

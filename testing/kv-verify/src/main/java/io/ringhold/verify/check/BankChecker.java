@@ -34,7 +34,7 @@ final class BankChecker {
     for (Operation operation : history) {
       if (operation.action() instanceof Action.Scan(var prefix, var _)
           && operation.outcome() instanceof Outcome.Ok ok) {
-        // Before the founding there is nothing at all; others know when that is.
+        // Before a bank is created, a read finds no accounts. Other checkers verify when that is.
         banks
             .seen(prefix, ok)
             .forEach((bank, seen) -> {
@@ -53,8 +53,8 @@ final class BankChecker {
     return violations;
   }
 
-  /// What a scan shows of each bank that it has surely read at once: those that are whole in its
-  /// first page, for which their shard was read once.
+  /// Returns the total of each bank that a scan has certainly read atomically: the bank lies wholly
+  /// in the first page, for which its shard was read once.
   private Map<String, Long> seen(String prefix, Outcome.Ok scan) {
     List<Outcome.Found> entries = scan.entries();
     Map<String, Long> seen = new HashMap<>();

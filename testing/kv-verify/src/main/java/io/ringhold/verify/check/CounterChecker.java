@@ -89,7 +89,7 @@ final class CounterChecker {
         : Long.parseLong(ok.entries().getFirst().value().split(" ", 2)[0]);
   }
 
-  /// How many of the sorted moments lie before this one.
+  /// Returns how many of the sorted times are before `nanos`.
   private static int below(long nanos, long[] sorted) {
     int at = Arrays.binarySearch(sorted, nanos);
     if (at < 0) {

@@ -12,15 +12,14 @@ final class ExpiryBounds {
 
   private ExpiryBounds() {}
 
-  /// From when on there may be nothing any more of what was written; [Long#MAX_VALUE] when it stays
-  /// for ever.
+  /// Returns the earliest time at which a write may expire; [Long#MAX_VALUE] if it never does.
   static long earliestEnd(KeyOperation.Write write) {
     return write.ttlNanos() == 0
         ? Long.MAX_VALUE
         : write.start() + Math.max(0, write.ttlNanos() - SLACK_NANOS);
   }
 
-  /// From when on nobody may see any more what was written; [Long#MAX_VALUE] when nobody knows.
+  /// Returns the time by which a write must have expired; [Long#MAX_VALUE] if that is unknown.
   static long latestEnd(KeyOperation.Write write) {
     return write.ttlNanos() == 0 || write.receipt() == null
         ? Long.MAX_VALUE

@@ -66,7 +66,7 @@ final class HistoryByKey {
     }
   }
 
-  /// A deletion of several keys does not tell its versions.
+  /// Records the version that a [Verb] took. It stays unknown for a deletion of several keys.
   private void addVersions(Operation operation) {
     switch (operation.outcome()) {
       case Outcome.Ok ok when !ok.versions().isEmpty() ->
@@ -102,7 +102,6 @@ final class HistoryByKey {
     return byKey.computeIfAbsent(key, _ -> new ArrayList<>());
   }
 
-  /// What a scan has found, by key.
   static Map<String, Outcome.Found> found(Outcome.Ok scan) {
     Map<String, Outcome.Found> found = new HashMap<>();
     scan.entries().forEach(entry -> found.put(entry.key(), entry));

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///   checkers say
 /// @param keys how many keys were searched
 public record HistoryCheck(List<Violation> violations, List<String> undecided, long keys) {
-  /// Enough for a key with a thousand operations and a few dozen unknown outcomes; about 1 GB at
-  /// the very worst, of which one key at a time can make use.
+  /// The search limit for one key. It is enough for a thousand operations with a few dozen unknown
+  /// outcomes, and takes about 1 GB at worst.
   private static final long CONFIGURATIONS_MAX = 3_000_000;
 
   private static final int EVIDENCE_MAX = 12;
@@ -28,31 +28,31 @@ public record HistoryCheck(List<Violation> violations, List<String> undecided, l
     undecided = List.copyOf(undecided);
   }
 
-  /// Of a history that has all writes to its shards: then a version that none of them took shows
-  /// that something was applied that must not have been.
+  /// Checks a history that has all writes to its shards. A version that none of them took then
+  /// shows that the store applied something that it must not have.
   ///
   /// @throws IllegalArgumentException when the history writes a value twice
   public static HistoryCheck of(List<Operation> history) {
     return of(history, Extent.ALL_WRITES);
   }
 
-  /// Of a history on shards that others have written to as well.
+  /// Checks a history whose shards other clients have written to as well.
   ///
   /// @throws IllegalArgumentException when the history writes a value twice
   public static HistoryCheck amongOthers(List<Operation> history) {
     return of(history, Extent.SOME_WRITES);
   }
 
-  /// Of a history during which shards were split. The versions of a shard go on in two logs then,
-  /// and nobody can tell which of them took a write of unknown outcome: so nothing is concluded
-  /// from a shard's other keys, and a batch is one operation only where its keys stay together.
+  /// Checks a history during which shards were split. A shard's versions then continue in two logs,
+  /// and either may have taken a write of unknown outcome. So nothing is concluded from a shard's
+  /// other keys, and a batch is one operation only if its keys stay together.
   ///
   /// @throws IllegalArgumentException when the history writes a value twice
   public static HistoryCheck acrossSplits(List<Operation> history) {
     return of(history.stream().flatMap(SplitHistory::apart).toList(), Extent.KEYS);
   }
 
-  /// What a history says of the shards.
+  /// How much of each shard's writes a history covers, which decides the checks that apply.
   private enum Extent {
     ALL_WRITES,
     SOME_WRITES,
@@ -91,7 +91,7 @@ public record HistoryCheck(List<Violation> violations, List<String> undecided, l
     return new HistoryCheck(violations, undecided, keys.size());
   }
 
-  /// This, and what was found by other means.
+  /// Returns this result with further violations that were found by other means.
   public HistoryCheck and(List<Violation> more) {
     List<Violation> all = new ArrayList<>(violations);
     all.addAll(more);

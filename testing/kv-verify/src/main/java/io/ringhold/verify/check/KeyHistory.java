@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /// All recorded operations on one key, with its writes indexed by version for the checkers.
 ///
-/// @param shard that has answered for it; [#NOBODY] when none has
-/// @param writes by version, as far as that is known
-/// @param lastRead the last linearizable one that began; null when there is none
-/// @param mayVanish whether its value may have gone without a deletion that is among them
+/// @param shard the shard that has responded for the key; [#NOBODY] if none has
+/// @param writes the writes whose versions are known, by version
+/// @param lastRead the linearizable read that began last; null if there is none
+/// @param mayVanish whether the value may have gone without a recorded deletion
 record KeyHistory(
     String name,
     int shard,

@@ -13,42 +13,42 @@ import org.jspecify.annotations.Nullable;
 sealed interface KeyOperation {
   Operation source();
 
-  /// Of the key: the one that was written or seen; 0 when there was no value, or nobody knows.
+  /// Returns the version that was written or read; 0 if there was no value, or it is unknown.
   long version();
 
   default long start() {
     return source().startNanos();
   }
 
-  /// [Operation#NEVER] when it may take place after its client has given up.
+  /// Returns the end time, or [Operation#NEVER] if it may take effect after its client gave up.
   default long end() {
     return source().endNanos();
   }
 
-  /// Whatever was answered before this moment, the access must have seen.
+  /// Returns the time before which every acknowledged write must be visible to this operation.
   default long asOf() {
     return start();
   }
 
-  /// Null when the outcome is unknown, and for a part of a scan.
+  /// Returns the receipt; null if the outcome is unknown, and for a part of a scan.
   default @Nullable Receipt receipt() {
     return null;
   }
 
   /// @param change what the operation wrote altogether
-  /// @param version 0 when nobody knows
+  /// @param version the version that the key got; 0 if it is unknown
   record Write(VersionedWrite change, Action.Write action, long version) implements KeyOperation {
     @Override
     public Operation source() {
       return change.source();
     }
 
-    /// Null for a deletion.
+    /// Returns the written value, or null for a deletion.
     @Nullable String value() {
       return action instanceof Action.Put put ? put.value() : null;
     }
 
-    /// 0 when it stays for ever.
+    /// Returns the time to live, or 0 if the value never expires.
     long ttlNanos() {
       return action instanceof Action.Put put ? TimeUnit.MILLISECONDS.toNanos(put.ttlMs()) : 0;
     }
@@ -92,10 +92,10 @@ sealed interface KeyOperation {
 
   /// A write that did not take place because its condition did not hold.
   ///
-  /// @param version of the key at that moment; 0 when it had no value
+  /// @param version the key's version at that moment; 0 if it had no value
   record Refused(Operation source, Condition condition, long version) implements KeyOperation {}
 
-  /// Whatever was answered before this moment, the operation must have seen.
+  /// Returns the time before which every acknowledged write must be visible to the operation.
   static long asOf(Operation operation) {
     if (!(operation.action() instanceof Action.Get(var _, var level))) {
       return operation.startNanos();
@@ -103,7 +103,7 @@ sealed interface KeyOperation {
     return switch (level) {
       case ReadLevel.Linearizable() -> operation.startNanos();
       case ReadLevel.Bounded(var age) -> operation.startNanos() - age.toNanos();
-      // What it must have seen instead its receipt says: see ReceiptChecker.
+      // The receipt says what such a read must have seen: see ReceiptChecker.
       case ReadLevel.Session(var _), ReadLevel.Stale() -> Long.MIN_VALUE;
     };
   }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// Checks that the order of a key's writes, as given by the servers' versions and receipts, agrees
 /// with real time, with every condition, and with every read at any consistency level.
 ///
-/// Needs O(n log n) for histories of any length, where [LinearizabilitySearch] needs luck. But it
-/// believes the servers' own figures, so both are run.
+/// It takes O(n log n) for any history, whereas [LinearizabilitySearch] can take exponential time.
+/// But it trusts the servers' own versions, so both are run.
 final class KeyOrderChecker {
   private final KeyHistory key;
   private final @Nullable ShardVersions log;
@@ -40,7 +40,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// @param log of the key's shard; null when nobody knows it
+  /// @param log the versions of the key's shard; null if the shard is unknown
   static List<Violation> check(
       KeyHistory key, @Nullable ShardVersions log, UnknownWrites unknownWrites) {
     var replay = new KeyOrderChecker(key, log, unknownWrites);
@@ -69,7 +69,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// @param other what the access must have seen, or something newer
+  /// @param other an operation whose version `access` must have seen, unless it saw a newer one
   private void checkNotOlder(KeyOperation access, @Nullable KeyOperation other, String why) {
     if (other == null) {
       return;
@@ -84,7 +84,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// Whether there may have been no value at some time after this version, when an access looked.
+  /// Whether the key may have been deleted or have expired between this version and the access.
   private boolean mayBeGone(long version, KeyOperation access) {
     long below =
         access instanceof KeyOperation.Write
@@ -130,7 +130,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// A refusal names the version that was in the way: somebody wrote it, and it was in the way.
+  /// Checks that the version that a refusal names was written, and does violate the condition.
   private void checkRefusal(KeyOperation.Refused refused) {
     long version = refused.version();
     boolean holds =

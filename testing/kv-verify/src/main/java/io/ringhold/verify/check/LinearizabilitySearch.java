@@ -21,18 +21,17 @@ final class LinearizabilitySearch {
   enum Verdict {
     LINEARIZABLE,
     VIOLATED,
-    /// Given up before the end: this says nothing.
+    /// The search reached its limit, so the key is neither proven correct nor wrong.
     UNDECIDED
   }
 
-  /// @param stuckAt of the best attempt, the operation that could not be explained; null when there
-  ///   is no violation
+  /// @param stuckAt the operation that the best attempt could not explain; null without a violation
   record Result(Verdict verdict, @Nullable KeyOperation stuckAt) {}
 
-  /// What has been taken, and the state in which that ended.
+  /// A search state: the operations linearized so far, and the register's value after them.
   private record Configuration(BitSet taken, int state) {}
 
-  /// A call or a return, in a list that calls and their returns leave and come back to.
+  /// A call or a return in the linked list that the search unlinks from and backtracks over.
   private static final class Moment {
     final int step;
     final long nanos;
@@ -68,7 +67,7 @@ final class LinearizabilitySearch {
 
   private record Taken(Moment call, int stateBefore) {}
 
-  /// A write that was chosen, and how much had been taken before it.
+  /// A backtracking point: the chosen write, and how many operations were linearized before it.
   private record Choice(Moment call, int takenBefore) {}
 
   private final List<RegisterModel.Step> steps;
@@ -89,12 +88,12 @@ final class LinearizabilitySearch {
     link();
   }
 
-  /// @param configurationsMax how many combinations may be tried
+  /// @param configurationsMax the most search states that may be tried
   static Result of(List<RegisterModel.Step> steps, long configurationsMax) {
     return new LinearizabilitySearch(steps, configurationsMax).search();
   }
 
-  // At the same nanosecond calls come before returns: then the two overlap, which accuses nobody.
+  // At the same nanosecond, calls come before returns, so the two operations overlap.
   private void link() {
     List<Moment> moments = new ArrayList<>();
     for (int i = 0; i < steps.size(); i++) {
@@ -177,7 +176,7 @@ final class LinearizabilitySearch {
     }
   }
 
-  /// Undoes the last choice; returns what to try instead.
+  /// Undoes the last choice, and returns the event to try next.
   private @Nullable Moment takeBack() {
     Choice choice = choices.removeLast();
     while (taken.size() > choice.takenBefore) {

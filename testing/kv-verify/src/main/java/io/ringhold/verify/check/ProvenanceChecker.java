@@ -34,8 +34,8 @@ final class ProvenanceChecker {
     return violations;
   }
 
-  /// The first version that a write took: its client was told, or somebody has read what it wrote.
-  /// 0 when nobody knows.
+  /// Returns the first version that a write took, as its response or a later read shows, or 0 if
+  /// that is unknown.
   long firstVersion(Operation write) {
     if (write.outcome() instanceof Outcome.Ok ok) {
       return ok.versions().getFirst();

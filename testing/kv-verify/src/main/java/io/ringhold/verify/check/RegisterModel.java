@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class RegisterModel {
   static final int ABSENT = 0;
 
-  /// A condition that no state meets: a version that no value is known to have.
+  /// The expected state that never holds, for a version that no value is known to have.
   private static final int NOBODY = -1;
 
-  /// No condition.
+  /// The wildcard state: a step expects any state, or leaves the state unchanged.
   private static final int ANY = -2;
 
   /// Something that takes place between `start` and `end`, or, when `end` is [Operation#NEVER],
@@ -44,9 +44,8 @@ final class RegisterModel {
   private final Map<Integer, Long> firstSeen = new HashMap<>();
   private long lastSeenAbsent = Long.MIN_VALUE;
 
-  /// The steps of a key's accesses. Unknown writes that nobody can have seen are left out, and
-  /// those whose value was seen must have taken place by then: without that the search would be
-  /// hopeless.
+  /// Converts a key's operations to steps. To keep the search feasible, a write of unknown outcome
+  /// is dropped if nobody can have seen it, and must have taken place by the time it was read.
   static List<Step> steps(List<KeyOperation> accesses) {
     var model = new RegisterModel();
     accesses.forEach(model::noteVersion);
@@ -81,8 +80,8 @@ final class RegisterModel {
     };
   }
 
-  /// The end of a value's time is like its deletion by somebody of whom nothing was heard. A value
-  /// that nobody has seen may have had its time, too.
+  /// Models an expiry as a deletion of unknown outcome. A value that nobody has read may have
+  /// expired too.
   private Optional<Step> expiry(KeyOperation access) {
     if (!(access instanceof KeyOperation.Write write) || write.ttlNanos() == 0) {
       return Optional.empty();
@@ -92,8 +91,8 @@ final class RegisterModel {
         new Step(ExpiryBounds.earliestEnd(write), Operation.NEVER, before, ABSENT, write));
   }
 
-  /// A refusal is a read of the version that it names. If that belongs to a value that nobody has
-  /// seen, it says no more than that some unknown write was in the way.
+  /// Models a refusal as a read of the version that it names. If nobody has read that value, the
+  /// refusal shows only that some write of unknown outcome was applied.
   private Optional<Step> refused(KeyOperation.Refused refused) {
     long current = refused.version();
     Integer state = current == 0 ? Integer.valueOf(ABSENT) : byVersion.get(current);

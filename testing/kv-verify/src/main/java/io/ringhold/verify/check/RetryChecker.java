@@ -32,12 +32,12 @@ final class RetryChecker {
     return retries;
   }
 
-  /// The history in which each request is one operation.
+  /// Returns the history with all attempts of each request merged into one operation.
   List<Operation> merged() {
     return merged;
   }
 
-  /// Requests that were answered in two ways.
+  /// Returns a violation for each request whose attempts got different responses.
   List<Violation> violations() {
     return violations;
   }
@@ -49,7 +49,7 @@ final class RetryChecker {
       violations.add(
           new Violation("retries", request, "the request was answered in two ways", answers));
     }
-    // Surely not applied is only what no attempt applied, and none that was refused did.
+    // A request is certainly unapplied only if no attempt applied it, and a refused one did not.
     List<Operation> sent =
         attempts.stream().filter(each -> each.mayHaveWritten() || each.isAnswered()).toList();
     Operation one =

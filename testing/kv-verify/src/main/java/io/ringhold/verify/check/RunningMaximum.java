@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunningMaximum<T> {
   private final ToLongFunction<T> height;
 
-  /// Only marks that are higher than all before them.
+  /// The items by position. Only an item that is higher than all before it is kept.
   private final NavigableMap<Long, T> marks = new TreeMap<>();
 
   public RunningMaximum(ToLongFunction<T> height) {

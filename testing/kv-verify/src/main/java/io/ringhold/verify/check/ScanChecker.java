@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks that scans return only the requested keys, in order and without repeats, and that they
 /// show successive states that each shard really had, at most one for each read of the shard.
 ///
-/// That nothing is missing that was there all the time is judged key by key: see [HistoryByKey].
+/// Whether a scan misses a key that existed throughout is checked by key: see [HistoryByKey].
 final class ScanChecker {
   private static final String NAME = "scans";
 
@@ -61,14 +61,13 @@ final class ScanChecker {
     }
   }
 
-  /// What a scan has read of one shard so far. A read goes on until it holds enough, and its last
-  /// keys may come with the next page only: so nobody knows which keys belong to which read, but
-  /// the reads follow each other like the keys.
+  /// The part of a scan that one shard has served so far. A read's last keys may come with the next
+  /// page, so it is unknown which keys belong to which read, but the reads are in key order.
   private static final class Part {
     final List<Receipt> reads = new ArrayList<>();
     int next;
 
-    /// Those that explain all keys which the current read is taken to have shown.
+    /// The shard states that explain all keys attributed to the current read.
     VersionRange states = new VersionRange(0, 0);
 
     boolean canShow(KeyHistory key, Outcome.@Nullable Found found, ShardVersions log) {

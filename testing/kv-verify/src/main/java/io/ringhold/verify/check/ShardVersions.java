@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// each written key takes the next; refusals, reads and expiries take none. Transactions take some
 /// too, so a history recorded beside them is checked by [HistoryCheck#amongOthers].
 final class ShardVersions {
-  /// Versions that nobody is known to have taken.
+  /// A run of versions that no write is known to have taken.
   ///
-  /// @param next who took the one behind them; null for all that are still to come
+  /// @param next the write that took the next version; null for the gap after the last known one
   record Gap(long first, long last, @Nullable VersionedWrite next) {
     long size() {
       return last - first + 1;
@@ -34,7 +34,7 @@ final class ShardVersions {
       new RunningMaximum<>(change -> -change.first());
   private final RunningMaximum<VersionedWrite> byIndex = new RunningMaximum<>(VersionedWrite::last);
 
-  /// @param changes whose versions are known
+  /// @param changes the shard's writes whose versions are known
   private ShardVersions(int shard, List<VersionedWrite> changes) {
     this.shard = shard;
     this.changes =
@@ -50,7 +50,7 @@ final class ShardVersions {
     gaps.put(next, new Gap(next, Long.MAX_VALUE - 1, null));
   }
 
-  /// Those of all shards that have answered.
+  /// Reconstructs the versions of each shard that has responded, by shard number.
   static Map<Integer, ShardVersions> of(
       Collection<VersionedWrite> changes, Map<String, KeyHistory> keys) {
     Map<Integer, List<VersionedWrite>> known = new HashMap<>();
@@ -78,7 +78,7 @@ final class ShardVersions {
     return shard;
   }
 
-  /// In the order of their versions.
+  /// Returns the shard's known writes in the order of their versions.
   List<VersionedWrite> changes() {
     return changes;
   }
@@ -93,7 +93,7 @@ final class ShardVersions {
     return last == null ? 0 : last.getValue().last();
   }
 
-  /// Whether nobody is known to have taken some version between these two.
+  /// Whether some version between these two belongs to no known write.
   boolean hasGap(long above, long below) {
     var gap = gaps.lowerEntry(below);
     return above + 1 < below && gap != null && gap.getValue().last() > above;
@@ -105,13 +105,13 @@ final class ShardVersions {
     return newest == null ? 0 : newest.last();
   }
 
-  /// The newest version that was answered before a moment: every state since then has it.
+  /// Returns the newest version that was acknowledged before a time. Every later state has it.
   long answeredBefore(long nanos) {
     VersionedWrite newest = answered.before(nanos);
     return newest == null ? 0 : newest.last();
   }
 
-  /// The lowest version whose write began after a moment: no state until then has it.
+  /// Returns the lowest version whose write began after a time. No earlier state has it.
   long begunAfter(long nanos) {
     VersionedWrite lowest = lowestBegun.before(-nanos);
     return lowest == null ? Long.MAX_VALUE : lowest.first();

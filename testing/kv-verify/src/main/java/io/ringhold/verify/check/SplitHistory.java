@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 public final class SplitHistory {
   private SplitHistory() {}
 
-  /// Whether one of the shards that have answered was not there at first.
+  /// Whether a shard was split: a response came from a shard that did not exist at first.
   ///
-  /// @param shards how many there were at first
+  /// @param shards the number of shards at the start
   public static boolean is(List<Operation> history, int shards) {
     return history.stream()
         .anyMatch(operation ->
@@ -24,9 +24,8 @@ public final class SplitHistory {
                 && ok.receipt().shard() >= shards);
   }
 
-  /// An operation of its own for each key of a batch over several shards. Its parts were made by
-  /// the shards that were there at first, so the receipts may belong to others. Only a batch of
-  /// keys with one tag is still one operation.
+  /// Breaks a batch into one operation for each key, unless all its keys have one tag. Its parts
+  /// follow the initial shards, so after a split their receipts may belong to other shards.
   static Stream<Operation> apart(Operation operation) {
     return operation.action() instanceof Action.Batch(var puts) && !isOfOneTag(puts)
         ? IntStream.range(0, puts.size()).mapToObj(index -> part(operation, puts, index))

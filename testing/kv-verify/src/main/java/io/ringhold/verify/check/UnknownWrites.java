@@ -22,15 +22,15 @@ import java.util.stream.LongStream;
 
 /// Works out which shard versions each write of unknown outcome may have taken, if nobody read it.
 final class UnknownWrites {
-  /// No node is frozen for so long, and no packet is under way for so long.
+  /// The longest that a write can be delayed. No node is frozen, and no packet travels, so long.
   private static final long LATE_NANOS = Duration.ofMinutes(2).toNanos();
 
   /// A client repeats its last 8 requests. So up to 15 others (7 older, 8 newer) can be answered
   /// while it still repeats one. Only the 16th proves that it has given that one up.
   private static final int REPEATED_UNTIL = 16;
 
-  /// Writes to a shard that are acknowledged together: each says which earlier ones its client has
-  /// given up, and a shard that has heard it does not apply those any more.
+  /// A group of one client's writes to a shard. Each write tells the shard which earlier ones the
+  /// client has abandoned, and the shard then no longer applies those.
   ///
   /// @param repeated the session and key of requests that are sent again and again; empty for all
   ///   others
@@ -91,16 +91,16 @@ final class UnknownWrites {
     return shards;
   }
 
-  /// Those that a shard may have applied. A write to a key that no shard has answered for may have
-  /// gone to any.
+  /// Returns the writes of unknown outcome that a shard may have applied. A write to a key whose
+  /// shard is unknown may have gone to any shard.
   List<VersionedWrite> in(ShardVersions log) {
     List<VersionedWrite> here = new ArrayList<>(unknown.getOrDefault(log.shard(), List.of()));
     here.addAll(unknown.getOrDefault(KeyHistory.NOBODY, List.of()));
     return here;
   }
 
-  /// How many versions of a gap were read of keys that no shard has answered for. They need not be
-  /// this shard's.
+  /// Counts the versions of a gap that were read from keys whose shard is unknown. They may belong
+  /// to another shard.
   int perhapsTaken(Gap gap) {
     return perhaps.subSet(gap.first(), true, gap.last(), true).size();
   }
@@ -111,7 +111,7 @@ final class UnknownWrites {
     return log.hasGap(Math.max(above, before.from()), Math.min(below, before.to()));
   }
 
-  /// States of a shard in which it may have applied a write.
+  /// Returns the shard states in which a write of unknown outcome may have been applied.
   VersionRange before(VersionedWrite doubt, ShardVersions log) {
     Operation write = doubt.source();
     long latest = write.endNanos() + (write.isOk() ? 0 : LATE_NANOS);
@@ -134,10 +134,9 @@ final class UnknownWrites {
     return states;
   }
 
-  /// The version from which on a write cannot be applied any more: that of its client's first later
-  /// write that says that the client will not retry this one. Such a later write began after all
-  /// had ended that was under way together with this one. Not every client says so of batches,
-  /// because nodes may split them.
+  /// Returns the version from which on a write can no longer be applied: that of its client's first
+  /// later write that acknowledges it. Such a write began after all writes that overlapped this one
+  /// had ended. Not every client acknowledges batches, because nodes may split them.
   private long givenUp(Operation source, ShardVersions log) {
     Operation last = underWay.before(source.endNanos() + 1);
     if (last == null || !(source.action() instanceof Action.Write write)) {
@@ -156,8 +155,8 @@ final class UnknownWrites {
     return versions.getCount() < needed ? Long.MAX_VALUE : versions.getMax();
   }
 
-  /// The first version that a write cannot have had, as its keys were read later: what was there
-  /// then had replaced it, or it has never been.
+  /// Returns the first version that a write cannot have taken, because later reads of its keys
+  /// showed that it had been overwritten or never applied.
   long unseenFrom(VersionedWrite doubt, ShardVersions log) {
     return VersionedWrite.writes(doubt.source().action()).stream()
         .mapToLong(write -> unseenFrom(key(write), log))

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks the [Verb]s of each single-client key prefix by replaying them on a sorted map. A write
 /// of unknown outcome may take effect at any later time, so it ends the replay.
 final class VerbChecker {
-  /// @param hours to live; 0 = for ever
+  /// @param hours the time to live in hours; 0 = no expiry
   private record Value(long number, long hours) {}
 
   private static final Value NEW = new Value(0, 0);
@@ -50,7 +50,7 @@ final class VerbChecker {
     return violations;
   }
 
-  /// @param scanned what the folder held afterwards; null if nobody looked
+  /// @param scanned what the folder held afterwards; null if it was not scanned
   private @Nullable String objection(
       String folder, List<Operation> operations, @Nullable Map<String, String> scanned) {
     for (Operation operation : operations) {

@@ -19,7 +19,7 @@ final class VersionChecker {
   /// A write of unknown outcome.
   ///
   /// @param left how many versions it may still have taken
-  /// @param before when it may have taken place
+  /// @param before the shard states in which it may have been applied
   private record Open(long left, VersionRange before) {}
 
   private final ShardVersions log;
@@ -68,8 +68,8 @@ final class VersionChecker {
     }
   }
 
-  /// A write of several keys fits only where so many versions are missing in a row: small gaps are
-  /// judged without it.
+  /// Checks that writes of unknown outcome explain the gaps. A write of several keys fits only a
+  /// gap of at least its size.
   private void checkGaps() {
     List<Open> open =
         unknownWrites.in(log).stream()
@@ -91,8 +91,8 @@ final class VersionChecker {
     }
   }
 
-  /// Whether writes of unknown outcome can have taken all versions that are missing. Goes through
-  /// the gaps in their order, and fills each with the writes that fit there and must come soonest.
+  /// Whether writes of unknown outcome can have taken all missing versions. It fills the gaps in
+  /// order, each with the writes that fit there and must come soonest.
   private boolean areExplained(long size, List<Open> open) {
     List<Open> coming = open.stream().filter(write -> write.left <= size).toList();
     var fitting = new PriorityQueue<>(Comparator.<Open>comparingLong(write -> write.before.to()));

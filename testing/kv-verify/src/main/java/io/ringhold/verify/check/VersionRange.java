@@ -4,8 +4,8 @@ import java.util.NavigableMap;
 
 /// A half-open range of a shard's states, each identified by its newest version.
 ///
-/// @param from the first of them
-/// @param to the first behind them
+/// @param from the first state of the range
+/// @param to the first state after the range
 record VersionRange(long from, long to) {
   static final VersionRange ALL = new VersionRange(0, Long.MAX_VALUE);
   private static final VersionRange NONE = new VersionRange(0, 0);
@@ -18,8 +18,8 @@ record VersionRange(long from, long to) {
     return new VersionRange(Math.max(from, other.from), Math.min(to, other.to));
   }
 
-  /// Those in which a key has a value of this version: with all that was written together with it,
-  /// and nothing of what replaced it.
+  /// Returns the states in which a key has this version: from the end of the write that made it
+  /// until the write that replaced it.
   static VersionRange showing(KeyHistory key, long version) {
     KeyOperation.Write write = key.writes().get(version);
     var next = key.writes().higherEntry(version);
@@ -28,8 +28,8 @@ record VersionRange(long from, long to) {
         next == null ? Long.MAX_VALUE : next.getValue().change().first());
   }
 
-  /// Those from `since` on in which a key has no value. If the key comes and goes, there are more
-  /// of them than there really were: so a checker may miss something, but accuses nobody wrongly.
+  /// Returns the states from `since` on in which a key has no value. If the key comes and goes, the
+  /// range is too wide, so a checker may miss a violation but reports no false one.
   static VersionRange without(KeyHistory key, long since) {
     NavigableMap<Long, KeyOperation.Write> writes = key.writes();
     var now = writes.floorEntry(since);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Pairs a write of a history with the consecutive versions that its keys got, so that the checker
 /// can reconstruct the order of a shard's writes.
 ///
-/// @param size how many versions
-/// @param first the lowest of them; 0 when nobody knows
+/// @param size the number of versions that it took
+/// @param first the lowest of those versions; 0 if it is unknown
 /// @param receipt null when the outcome is unknown
 record VersionedWrite(Operation source, int size, long first, @Nullable Receipt receipt) {
   long last() {
@@ -25,7 +25,7 @@ record VersionedWrite(Operation source, int size, long first, @Nullable Receipt 
     return first != 0;
   }
 
-  /// The shard that took it, or [KeyHistory#NOBODY] knows.
+  /// Returns the shard that applied the write, or [KeyHistory#NOBODY] if that is unknown.
   int shard(Map<String, KeyHistory> keys) {
     return receipt != null
         ? receipt.shard()

@@ -5,7 +5,7 @@ import java.util.List;
 
 /// A broken guarantee that a checker of `kv verify` has found, with its evidence.
 ///
-/// @param checker who found it
+/// @param checker the name of the checker that found it
 /// @param subject the key, prefix, shard or request that it is about
 /// @param evidence the operations that contradict each other, or those around the contradiction
 public record Violation(String checker, String subject, String message, List<Operation> evidence) {

@@ -1,4 +1,4 @@
-/// Judges of histories: pure functions from what clients were told to what cannot be true.
+/// The checkers: pure functions that find violations in a history of requests and responses.
 ///
 /// [io.ringhold.verify.check.HistoryCheck#of] runs all of them. Two look at the same reads and
 /// writes in ways that share nothing but the evidence:
@@ -7,7 +7,7 @@
 /// order from the versions and holds it against everything else. The others know what holds for a
 /// shard, or what one workload promises.
 ///
-/// What a history must keep to, so that nobody is accused wrongly:
+/// A history must keep to these rules, or the checkers report false violations:
 ///
 /// - Each value is written once, so that whoever reads it names the write.
 /// - No condition names a version that is known from a refusal only: whose value it is, the search

@@ -7,7 +7,7 @@ import java.util.List;
 /// The request of a recorded [Operation], such as a put, get, batch or scan.
 public sealed interface Action
     permits Action.Write, Action.Get, Action.Batch, Action.Scan, Action.Filler, Verb {
-  /// One key changes.
+  /// A put or a delete of one key.
   sealed interface Write extends Action {
     String key();
 
@@ -15,7 +15,7 @@ public sealed interface Action
   }
 
   /// @param value unique in the whole history
-  /// @param ttlMs for how long it is to be seen; 0 = for ever
+  /// @param ttlMs the time to live; 0 = no expiry
   record Put(String key, String value, Condition condition, long ttlMs) implements Write {
     public Put(String key, String value, Condition condition) {
       this(key, value, condition, 0);
@@ -38,14 +38,13 @@ public sealed interface Action
     }
   }
 
-  /// All keys with a prefix, in order.
+  /// A scan of all keys with a prefix.
   record Scan(String prefix, boolean reverse) implements Action {}
 
-  /// Changes of one shard's keys that nobody ever reads. They are told because they use up versions
-  /// of the shard.
+  /// Writes to keys of one shard that are never read. They are recorded as they use up versions.
   record Filler(int writes) implements Action {}
 
-  /// The word for it in histories and reports.
+  /// Returns the name of this kind of request in histories and reports.
   default String kind() {
     return switch (this) {
       case Put _ -> "put";

@@ -18,7 +18,7 @@ public final class HistoryWriter implements AutoCloseable {
     this.file = file;
   }
 
-  /// Begins a new file.
+  /// Creates a new history file.
   public static HistoryWriter create(Path path) throws IOException {
     return new HistoryWriter(new BufferedOutputStream(Files.newOutputStream(path)));
   }

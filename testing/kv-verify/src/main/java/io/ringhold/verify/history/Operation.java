@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param process the client; it has one operation under way at a time
 /// @param request the identity under which a write was sent, if it may be sent again on purpose.
 ///   Any text before a colon names its session. Null for all others
-/// @param startNanos of the monotonic clock of the run
+/// @param startNanos the start time on the run's monotonic clock
 public record Operation(
     int process,
     @Nullable String request,
@@ -15,7 +15,7 @@ public record Operation(
     long startNanos,
     long endNanos,
     Outcome outcome) {
-  /// The end of an operation of which anything may still come.
+  /// The end time of an operation that may still take effect at any later time.
   public static final long NEVER = Long.MAX_VALUE;
 
   /// The process that sends writes of unknown outcome again, when all clients have stopped. It has
@@ -40,7 +40,7 @@ public record Operation(
     return outcome instanceof Outcome.Ok;
   }
 
-  /// Whether the shard itself has answered: with a success, or that a condition did not hold.
+  /// Whether the shard itself has responded, with a success or with a failed condition.
   public boolean isAnswered() {
     return switch (outcome) {
       case Outcome.Ok _ -> true;
@@ -49,7 +49,7 @@ public record Operation(
     };
   }
 
-  /// Whether it may have changed something: it did, or nobody knows.
+  /// Whether the operation has changed something, or is a write of unknown outcome.
   public boolean mayHaveWritten() {
     return action.isWrite() && !(outcome instanceof Outcome.Failed);
   }

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of a recorded [Operation]: it succeeded, it certainly failed, or nobody knows.
 public sealed interface Outcome {
-  /// It took place.
+  /// The operation succeeded.
   ///
   /// @param receipt null for a scan, whose pages have their own
-  /// @param versions of what was written, in the order of a batch, of a filler the first and the
-  ///   last; empty for reads
+  /// @param versions the versions written, in the order of a batch; for a filler, only the first
+  ///     and the last; empty for reads
   /// @param entries what was read; empty for writes and for a get that found nothing
-  /// @param pages of a scan, in the order in which they came; empty for all others
+  /// @param pages the pages of a scan, in the order of their arrival; empty for other requests
   record Ok(@Nullable Receipt receipt, List<Long> versions, List<Found> entries, List<Page> pages)
       implements Outcome {
     public Ok {
@@ -26,7 +26,7 @@ public sealed interface Outcome {
     }
   }
 
-  /// Entries of a scan that came together.
+  /// One page of a scan's response.
   ///
   /// @param entries how many of the scan's entries came with this page
   /// @param receipts the state of each shard that was read for it
@@ -36,11 +36,11 @@ public sealed interface Outcome {
     }
   }
 
-  /// It surely did not take place.
+  /// The operation certainly had no effect.
   ///
-  /// @param operation whose condition did not hold, counted from 0; for a batch
-  /// @param currentVersion of the key whose condition did not hold, 0 when it had no value; -1 when
-  ///   the refusal says nothing about the state
+  /// @param operation in a batch, the index of the operation whose condition did not hold
+  /// @param currentVersion the version of the key whose condition did not hold; 0 if it had no
+  ///     value, and -1 if the refusal says nothing about the state
   record Failed(String reason, int operation, long currentVersion) implements Outcome {
     public static final long SAYS_NOTHING = -1;
 
@@ -49,13 +49,13 @@ public sealed interface Outcome {
     }
   }
 
-  /// A write may have taken place, or may yet do so; a read brought nothing.
+  /// The outcome is unknown: a write may have been applied or may still be; a read has no result.
   record Unknown(String reason) implements Outcome {}
 
   /// A key that was read.
   record Found(String key, String value, long version) {}
 
-  /// The word for it in histories and reports.
+  /// Returns the name of this kind of outcome in histories and reports.
   default String kind() {
     return switch (this) {
       case Ok _ -> "ok";

@@ -16,7 +16,7 @@ public final class TruncatedHistory {
 
   /// The history as it stood at the last moment before which no missing write can have begun.
   ///
-  /// @param all in the order of the file
+  /// @param all the recorded operations, in the order of the file
   public static List<Operation> whole(List<Operation> all) {
     // Nothing tells which resolutions are missing, so the history ends before the first.
     List<Operation> recorded = all.stream().takeWhile(one -> !one.isResolution()).toList();
@@ -39,7 +39,7 @@ public final class TruncatedHistory {
     return whole;
   }
 
-  /// A client begins an operation when its last one has ended.
+  /// Returns the earliest start of a missing write: a client begins one when its last has ended.
   private static long lastWholeMoment(List<Operation> recorded) {
     Map<Integer, Long> lastEnds = new HashMap<>();
     recorded.forEach(done -> lastEnds.merge(done.process(), done.endNanos(), Math::max));

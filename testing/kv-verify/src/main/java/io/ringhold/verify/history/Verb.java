@@ -10,17 +10,17 @@ import java.util.stream.Stream;
 /// value of the outcome's only entry.
 ///
 /// @param folder begins with [#PREFIX], and ends with a slash
-/// @param keys within the folder; of a verb for a range, its prefix
+/// @param keys the keys within the folder; for a request on a range, its prefix
 /// @param number what is put or added, or the hours to live
 public record Verb(Name name, String folder, List<String> keys, long number) implements Action {
-  /// Sorts behind all other keys of a run, so it does not shift them in the pages of a scan.
+  /// The prefix of all verbs' keys. It sorts last, so it shifts no other key in a scan's pages.
   public static final String PREFIX = "verbs/";
 
-  /// Folders in which all clients add 1 to one key. Any other folder has one client.
+  /// The prefix of the folders in which all clients increment one key. Others have one client.
   public static final String SHARED = PREFIX + "shared/";
 
-  /// All that a folder can have. Beside the prefix `a_` they are the key before it, one that a
-  /// wildcard would match, and the first key behind its range.
+  /// The keys that a folder can have. Beside those with the prefix `a_`, they are the key before
+  /// it, a key that a wildcard would match, and the first key after its range.
   public static final List<String> KEYS = List.of("a", "aX", "a_", "a_1", "a_2", "a`");
 
   public enum Name {
@@ -47,7 +47,7 @@ public record Verb(Name name, String folder, List<String> keys, long number) imp
     }
   }
 
-  /// The whole keys for which it can take a version.
+  /// Returns the full keys that this request may write, each of which then takes a version.
   public List<String> writes() {
     Stream<String> written =
         switch (name) {

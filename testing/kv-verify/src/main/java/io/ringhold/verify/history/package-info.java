@@ -1,4 +1,4 @@
-/// What clients did and what they were told: the only evidence that the checkers accept.
+/// The record of the clients' requests and responses, which is all that the checkers go by.
 ///
 /// A history is a file of JSON lines, one [io.ringhold.verify.history.Operation] each, in the order
 /// in which they ended:

@@ -13,8 +13,8 @@ record ClockFaults(
     ProcessCluster cluster, FaketimeClocks clocks, VictimPicker victims, FaultLog log) {
   private static final int WRONG_MILLIS_MIN = 5_000;
 
-  /// The time of a shard never goes back. Only after a minute is it further behind than its clients
-  /// may be ahead, so that a leader whose clock is wrong shows what it does to them.
+  /// The longest time that a clock stays wrong. A shard's time never goes back, so it takes a
+  /// minute to fall further behind than its clients may be ahead, which is what the fault tests.
   private static final int WRONG_MILLIS_MAX = 100_000;
 
   List<Fault> faults() {
@@ -48,7 +48,7 @@ record ClockFaults(
   private void jump(Fault fault, ServerProcess node, Duration ahead, Random random)
       throws IOException, InterruptedException {
     String what = "%s by %+d min".formatted(node.name(), ahead.toMinutes());
-    // Nobody is down by this: a majority has the right time.
+    // No node counts as down, because a majority has the right time.
     try (var _ = log.begin(fault, what, Outage.NONE)) {
       try {
         clocks.set(ProcessCluster.endpoint(node), ahead);

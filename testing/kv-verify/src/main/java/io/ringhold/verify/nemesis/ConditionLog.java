@@ -19,7 +19,7 @@ public final class ConditionLog {
 
   private ConditionLog() {}
 
-  /// Call it before the cluster starts.
+  /// Turns on the log category `conditions`. Call this before the cluster starts.
   public static void enable(ProcessCluster cluster) {
     cluster.set("QUARKUS_LOG_CATEGORY__CONDITIONS__LEVEL", "DEBUG");
   }

@@ -12,8 +12,7 @@ import java.util.function.Supplier;
 
 /// Faults that crash and restart the busiest leader, any node or all, by SIGKILL or a power cut.
 ///
-/// @param leaders how often the leader is hit for each time that any node is, and for each time
-///   that all are
+/// @param leaders the weight of a leader crash, relative to a crash of any node or of all nodes
 record CrashFaults(FaultKind kind, int leaders, Crash crash, VictimPicker victims, FaultLog log) {
   private static final int DOWN_MILLIS_MAX = 800;
 
@@ -22,18 +21,17 @@ record CrashFaults(FaultKind kind, int leaders, Crash crash, VictimPicker victim
   private static final int TRY_AGAIN_MILLIS = 300;
 
   interface Crash {
-    /// Ends all of them at the same moment, also when interrupted; does not wait until they are
-    /// gone.
+    /// Crashes all the nodes at once, also when interrupted, without waiting for them to exit.
     void strike(List<ServerProcess> nodes) throws IOException;
   }
 
-  /// The disk gets all that was written.
+  /// Returns the faults that crash nodes with SIGKILL, which keeps even their unsynced writes.
   static CrashFaults bySignal(VictimPicker victims, FaultLog log) {
     return new CrashFaults(
         FaultKind.KILL, 20, nodes -> nodes.forEach(ServerProcess::killAtOnce), victims, log);
   }
 
-  /// The disk has what was synced.
+  /// Returns the faults that crash nodes with a power cut, which keeps only their synced writes.
   static CrashFaults byPowerCut(PowerCutDisks disks, VictimPicker victims, FaultLog log) {
     return new CrashFaults(FaultKind.POWER, 2, disks::cut, victims, log);
   }
@@ -78,8 +76,8 @@ record CrashFaults(FaultKind kind, int leaders, Crash crash, VictimPicker victim
     }
   }
 
-  /// Goes to its end also when interrupted. If the outage ended with the interrupt, the time that
-  /// the nodes need to start would count as a standstill of a cluster that has them all.
+  /// Crashes and restarts nodes, and finishes even when interrupted. Otherwise the time that they
+  /// need to start would count as a standstill of a complete cluster.
   private void strike(Fault fault, List<ServerProcess> nodes, Random random) throws IOException {
     var afterAWhile =
         CompletableFuture.delayedExecutor(

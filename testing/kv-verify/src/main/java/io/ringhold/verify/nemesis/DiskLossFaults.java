@@ -20,7 +20,7 @@ record DiskLossFaults(
     FaultLog log,
     Consumer<Violation> violations) {
   private interface Loss {
-    /// Returns when the node asks to be admitted with a new disk.
+    /// Damages the node's disk, and returns when the node asks to be admitted with a new one.
     void inflict(ServerProcess node) throws IOException, InterruptedException;
   }
 
@@ -101,7 +101,7 @@ record DiskLossFaults(
   }
 
   private void replace(String name) throws InterruptedException {
-    // It waits no more when an earlier try was carried out, whose answer was lost.
+    // The disk no longer waits if an earlier attempt succeeded and its response was lost.
     admin.change(
         "the replacement of the disk of " + name,
         epoch ->

@@ -6,16 +6,16 @@ import java.io.IOException;
 /// Makes a node's disk writes fail for a moment, while reads still work. The node must close and
 /// recover every replica that had something to write.
 ///
-/// They fail because of a limit for the size of files, which Linux lets others change while a
+/// The writes fail because of a limit for the size of files, which Linux lets others change while a
 /// process runs. What the server prints meanwhile is lost too.
 final class DiskWriteErrors {
-  /// Enough for each busy shard to have a write that fails; what comes later must succeed, since a
-  /// replica writes when it opens.
+  /// How long writes fail. It is enough for a write of each busy shard, and no longer, because a
+  /// replica writes when it reopens.
   private static final int MILLIS = 20;
 
   private DiskWriteErrors() {}
 
-  /// Heals also when interrupted.
+  /// Makes a node's writes fail for a moment, and heals it even when interrupted.
   static void on(ServerProcess node) throws IOException, InterruptedException {
     limit(node, "0");
     try {

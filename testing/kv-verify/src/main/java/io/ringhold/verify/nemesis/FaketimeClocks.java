@@ -47,7 +47,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     return library().isPresent();
   }
 
-  /// What to do where they cannot.
+  /// Returns advice on what to install if clocks cannot be set.
   public static String howToGetThem() {
     return "there is no libfaketime here (Debian, Ubuntu: apt-get install faketime), so no clock is set";
   }
@@ -60,7 +60,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
         .findFirst();
   }
 
-  /// Debian has a directory for each kind of processor.
+  /// Lists a directory with its subdirectories, as Debian has one for each architecture.
   private static Stream<Path> withSubdirectories(Path directory) {
     try (Stream<Path> inside = Files.list(directory)) {
       return Stream.concat(Stream.of(directory), inside.sorted().toList().stream());
@@ -69,7 +69,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     }
   }
 
-  /// @param base where the nodes live
+  /// @param base the environment that places the nodes
   /// @param directory for files that say how far each clock is off
   public static FaketimeClocks over(NodeEnvironment base, Path directory) throws IOException {
     removeLeftBehind();
@@ -100,7 +100,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
   /// Sets a node's clock; the node sees it within a second.
   ///
   /// @param node host:port of its gRPC service
-  /// @param ahead of the true time; negative = behind
+  /// @param ahead the offset from the true time; negative for a clock that is behind
   void set(String node, Duration ahead) throws IOException {
     removeLeftBehind();
     Path offset = offsets.get(node);
@@ -110,7 +110,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     write(offset, ahead);
   }
 
-  /// In one piece: a server reads it at any time.
+  /// Replaces an offset file atomically, because a server may read it at any time.
   private static void write(Path offset, Duration ahead) throws IOException {
     Path next = offset.resolveSibling(offset.getFileName() + ".next");
     Files.writeString(next, "%+d\n".formatted(ahead.toSeconds()));

@@ -7,7 +7,7 @@ import java.util.Random;
 /// @param weight how often it is drawn, compared with the others of its thread
 record Fault(FaultKind kind, String name, int weight, Injection injection) {
   interface Injection {
-    /// Returns without a trace in the log when it cannot happen now. Heals also when interrupted.
+    /// Injects the fault and heals it, also when interrupted. If it cannot run, it logs nothing.
     void run(Fault fault, Random random) throws Exception;
   }
 }

@@ -16,13 +16,12 @@ import java.util.Set;
 /// Records when each injected fault begins and is healed, in memory and as JSON lines.
 public final class FaultLog implements AutoCloseable {
   /// @param kind one of [FaultKind], in words
-  /// @param fault which of its kind
+  /// @param fault the name of the fault within its kind
   /// @param what for a person: who is hit, and how hard
   /// @param members nodes that it lets join, drains, replaces or removes
-  /// @param beginNanos of the run's monotonic clock
+  /// @param beginNanos the start time on the run's monotonic clock
   /// @param endNanos [Long#MAX_VALUE] while it goes on
-  /// @param failed it could not be inflicted or healed, or was broken off before it could show
-  ///   anything
+  /// @param failed whether it could not be injected or healed, or was aborted too early to count
   public record Event(
       String kind,
       String fault,
@@ -48,7 +47,7 @@ public final class FaultLog implements AutoCloseable {
     }
   }
 
-  /// A time in which the same was out of order.
+  /// An interval during which the same nodes and links were out of order.
   ///
   /// @param endNanos [Long#MAX_VALUE] while it goes on
   public record OutageSpan(Outage outage, long beginNanos, long endNanos) {}
@@ -63,7 +62,7 @@ public final class FaultLog implements AutoCloseable {
       this.span = span;
     }
 
-    /// Part of it is healed: from now on no more than this is out of order.
+    /// Records that the fault is partly healed, and that only this outage remains.
     void now(Outage outage) {
       span = change(number, span, outage);
     }
@@ -85,7 +84,7 @@ public final class FaultLog implements AutoCloseable {
     this.file = file;
   }
 
-  /// Begins a new file.
+  /// Creates a new fault log file.
   public static FaultLog create(Path path) throws IOException {
     return new FaultLog(Files.newBufferedWriter(path));
   }
@@ -144,8 +143,8 @@ public final class FaultLog implements AutoCloseable {
     write(Json.object().with("number", number).with("end", now));
   }
 
-  /// The fault that the calling thread began or ended last does not count, if it began after
-  /// `sinceNanos` and was shorter than `enough`.
+  /// Marks the calling thread's last fault as failed, if it began after `sinceNanos` and was
+  /// shorter than `enough`.
   synchronized void failed(long sinceNanos, Duration enough) {
     Integer number = lastOfThread.get(Thread.currentThread());
     if (number != null) {
@@ -157,7 +156,7 @@ public final class FaultLog implements AutoCloseable {
     }
   }
 
-  /// Whether there was one that did not fail.
+  /// Whether this fault has been injected at least once without failing.
   synchronized boolean has(Fault fault) {
     return events.stream()
         .anyMatch(event ->
@@ -180,7 +179,7 @@ public final class FaultLog implements AutoCloseable {
     return List.copyOf(events);
   }
 
-  /// What was out of order when, in no order.
+  /// Returns the intervals in which nodes or links were out of order, unsorted.
   public synchronized List<OutageSpan> outages() {
     return List.copyOf(outages);
   }

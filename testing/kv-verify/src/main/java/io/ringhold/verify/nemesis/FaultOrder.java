@@ -30,10 +30,10 @@ final class FaultOrder {
   Fault draw() {
     if (next.isEmpty()) {
       next.addAll(missing());
-      // Also while one is missing for long the others go on.
+      // The other kinds go on, even while one kind cannot take place for a long time.
       next.add(any());
     }
-    // One fault may bring another about, as a move does a join: then the turn is some other kind's.
+    // One fault may cause another, as a move causes a join. Then another kind gets the turn.
     Fault drawn =
         next.stream()
             .filter(fault -> isOfNewKind(fault, faults, took))
@@ -43,8 +43,8 @@ final class FaultOrder {
     return drawn;
   }
 
-  /// A reopening holds the only node that can be spared, often for a minute. So it does not come
-  /// again before each kind of the run has had its turn. In overtime no kind comes again.
+  /// Whether a fault must wait. A reopening holds the only spare node, often for a minute, so it
+  /// repeats only after every kind has had its turn. In overtime no kind repeats.
   static boolean standsBack(
       Fault fault, List<Fault> allFaults, Predicate<Fault> took, boolean isOvertime) {
     return isOvertime
@@ -71,7 +71,7 @@ final class FaultOrder {
     return missing;
   }
 
-  /// The other changes of the cluster take minutes each, a wipe most of all. Behind them a split
+  /// Moves splits to the front. The other cluster changes take minutes each, so after them a split
   /// would come late or never.
   private static List<Fault> splitFirst(List<Fault> faults) {
     return faults.stream()

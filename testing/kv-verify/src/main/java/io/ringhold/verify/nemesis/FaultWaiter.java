@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Polls for a condition on behalf of a fault, and reports what it waits for. The timeout is long
 /// while other faults may interfere, and short once they are healed. Thread-safe.
 final class FaultWaiter {
-  /// Pauses of 75 s, one after the other, leave shards without a majority for minutes.
+  /// The timeout amid other faults. Pauses of 75 s in a row can cost a majority for minutes.
   static final Duration AMID_FAULTS = Duration.ofMinutes(8);
 
   static final Duration WHEN_HEALED = Duration.ofSeconds(90);
@@ -22,7 +22,7 @@ final class FaultWaiter {
     void of(Duration time) throws InterruptedException;
   }
 
-  /// What one look has shown.
+  /// The result of one poll of the condition.
   sealed interface Look<T> {}
 
   record Found<T>(T value) implements Look<T> {}
@@ -36,7 +36,7 @@ final class FaultWaiter {
     ANOTHER_FAULT
   }
 
-  /// The message says what was waited for, how long, and what stood in the way at last.
+  /// Signals a timeout. Its message names the condition, the time waited and the last obstacle.
   static final class GaveUp extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -47,7 +47,7 @@ final class FaultWaiter {
       this.clusterHadItsTime = clusterHadItsTime;
     }
 
-    /// Whether it was up to the cluster, which had all of [#WHEN_HEALED] without another fault.
+    /// Whether the cluster is to blame: it had all of [#WHEN_HEALED] without another fault.
     boolean clusterHadItsTime() {
       return clusterHadItsTime;
     }
@@ -65,7 +65,7 @@ final class FaultWaiter {
     this.progress = progress;
   }
 
-  /// All faults have ended but those that wait.
+  /// Notes that all faults have ended, except those that are waiting here.
   void healed() {
     healedAt = nanos.getAsLong();
   }
@@ -74,7 +74,7 @@ final class FaultWaiter {
     return healedAt != null;
   }
 
-  /// Somebody wants the run to end: all waits together have [#IN_A_HURRY] left.
+  /// Notes that the run is to end, which leaves [#IN_A_HURRY] for all waits together.
   void hurry() {
     hurriedAt = nanos.getAsLong();
   }

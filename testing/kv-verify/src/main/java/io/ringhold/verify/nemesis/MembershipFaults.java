@@ -18,15 +18,15 @@ import java.util.stream.Collectors;
 /// Faults that reconfigure the cluster as an administrator would: nodes join, leave and are
 /// drained, shards split, replicas move, and moves are paused.
 ///
-/// Each waits until the cluster has settled, so that it is never a second disk that is lost.
+/// Each fault waits until the cluster has settled, so that two disks are never lost at once.
 final class MembershipFaults {
   private static final int HOLD_MILLIS_MAX = 4_000;
   private static final int NODES_MORE_MAX = 2;
 
-  /// Each has a Raft group on three nodes, and all of them share this machine.
+  /// The most shards that splits create, since all their Raft groups share this machine.
   private static final int SHARDS_MAX = 12;
 
-  /// The order to change the voters goes out within this time after it was written down.
+  /// The longest wait before the disk fails. A recorded change of voters is sent within this time.
   private static final int SWAP_MILLIS_MAX = 500;
 
   private static final int VICTIMS_MAX = 8;
@@ -79,8 +79,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Once. The shards split and move under all other faults. Then every node has to hold a replica;
-  /// new faults wait for that, because a node that was just killed cannot say so.
+  /// Grows the cluster, once in a run, amid all other faults. New faults then wait until every node
+  /// is seen to hold a replica, because a node that was just killed cannot report that.
   private void grow(Fault fault, Random random) throws IOException, InterruptedException {
     if (cluster.nodes().size() >= 2 * nodesAtFirst) {
       return;
@@ -149,7 +149,7 @@ final class MembershipFaults {
     }
   }
 
-  /// Where every node has a replica of every shard, none can go anywhere.
+  /// Adds a node if every node has a replica of every shard, so that no replica could move.
   ///
   /// @return whether a node had to join
   private boolean makeRoom() throws IOException, InterruptedException {
@@ -161,7 +161,7 @@ final class MembershipFaults {
     return full;
   }
 
-  /// A join is of the same kind and can take minutes, so after one the other kinds have their turn.
+  /// Wraps a fault so that its turn ends if a node had to join first, which can take minutes.
   private Fault.Injection orJoin(Fault.Injection injection) {
     return (fault, random) -> {
       if (!makeRoom()) {
@@ -226,7 +226,7 @@ final class MembershipFaults {
     return admin.state().unfinishedMoves().stream().anyMatch(move -> move.shard() == shard);
   }
 
-  /// A replica of a shard moves, and the node that leads the shard loses its log meanwhile.
+  /// Moves a replica of a shard, and makes the leader's log writes fail meanwhile.
   private void failLog(Fault fault, Random random) throws IOException, InterruptedException {
     makeRoom();
     // The victim may just have lost its shard to another fault. The next turn of this fault would
@@ -296,7 +296,7 @@ final class MembershipFaults {
     return shifts.stream().findFirst();
   }
 
-  /// The new replica is there, and now the voters change; or it is all over already.
+  /// Waits until a shard's move has finished copying, and is changing the voters or has ended.
   private void awaitSwap(int shard) throws InterruptedException {
     admin.soon(
         "the voters of shard " + shard + " to change",

@@ -109,7 +109,7 @@ record NetworkFaults(
         random);
   }
 
-  /// Each node hears a majority, and no two nodes the same one.
+  /// Partitions the network so that each node reaches a majority, but no two the same one.
   private void ring(Fault fault, List<ServerProcess> nodes, Random random)
       throws IOException, InterruptedException {
     int size = nodes.size();

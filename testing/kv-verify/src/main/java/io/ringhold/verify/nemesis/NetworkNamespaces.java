@@ -42,7 +42,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     }
   }
 
-  /// What to do where it may not.
+  /// Returns advice on what to do if this process may not create namespaces.
   static String howToGetThem() {
     return "network faults need root, ip, tc and iptables";
   }
@@ -80,8 +80,8 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return NAMESPACE + pid + "-" + node;
   }
 
-  /// In a session of its own, to which Linux gives a fair share of the processors: a node that
-  /// starts does not have to wait for all threads of those that serve.
+  /// Returns the command prefix that starts a node in its namespace and its own session. Linux
+  /// shares processors by session, so a starting node does not wait for all threads of the others.
   private List<String> launcher(int node) {
     return List.of("ip", "netns", "exec", name(node), "setsid");
   }
@@ -91,12 +91,12 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return Shell.run(("ip netns exec " + name(node) + " " + command).split(" ", -1));
   }
 
-  /// A node hears nothing more from another one.
+  /// Drops the packets that one node sends to another, in that direction only.
   void dropIncoming(ServerProcess node, ServerProcess to) throws IOException {
     dropIncoming(node, to.host());
   }
 
-  /// A node hears nothing more from the clients.
+  /// Drops the packets that the clients send to a node.
   void dropFromClients(ServerProcess node) throws IOException {
     dropIncoming(node, subnet + "1");
   }
@@ -105,7 +105,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     in(homeOf(node), "iptables -w -A INPUT -s " + address + " -j DROP");
   }
 
-  /// Neither of two nodes says anything more to the other. [#heal] does not end it.
+  /// Cuts the link between two nodes in both directions, until [#unite] and despite [#heal].
   void part(ServerProcess node, ServerProcess other) throws IOException {
     dropOutgoing(node, other.host());
     dropOutgoing(other, node.host());
@@ -115,20 +115,20 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     in(homeOf(node), "iptables -w -A OUTPUT -d " + address + " -j DROP");
   }
 
-  /// All nodes that were parted talk again.
+  /// Restores all links that [#part] has cut.
   void unite() throws IOException {
     for (int node = 0; node < places.size(); node++) {
       in(node, "iptables -w -F OUTPUT");
     }
   }
 
-  /// A node loses this share of the packets that it is sent.
+  /// Drops this share of the packets that are sent to a node.
   void lose(ServerProcess node, double share) throws IOException {
     String match = String.format(Locale.ROOT, "statistic --mode random --probability %.2f", share);
     in(homeOf(node), "iptables -w -A INPUT -i eth0 -m " + match + " -j DROP");
   }
 
-  /// A node sends no faster than this.
+  /// Limits the rate at which a node sends.
   void slow(ServerProcess node, int kilobitsPerSecond) throws IOException {
     String limit = "rate " + kilobitsPerSecond + "kbit burst 16kb latency 400ms";
     in(homeOf(node), "tc qdisc replace dev eth0 root tbf " + limit);
@@ -153,7 +153,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return places.stream().map(Place::host).toList().indexOf(node.host());
   }
 
-  /// Undoes all harm but that of [#part].
+  /// Removes all network faults except those of [#part].
   void heal() throws IOException {
     for (int node = 0; node < places.size(); node++) {
       in(node, "iptables -w -F INPUT");

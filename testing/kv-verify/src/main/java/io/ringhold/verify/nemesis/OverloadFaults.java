@@ -19,18 +19,18 @@ import java.util.function.Consumer;
 
 /// A fault that adds three times the run's clients for some seconds, all writing at full speed.
 ///
-/// Each has a key of its own. That is cheap to judge, and it tells the checkers to which shard a
-/// write of unknown outcome has gone.
+/// Each added client has its own key. That is cheap to check, and it tells the checkers to which
+/// shard a write of unknown outcome has gone.
 final class OverloadFaults {
   private static final int TIMES_THE_CLIENTS = 3;
   private static final int MILLIS_MIN = 4_000;
   private static final int MILLIS_MAX = 8_000;
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-  /// Without it, clients that are refused at once would take the processors from the nodes.
+  /// A client's pause after a failure. Without it, refused clients would starve the nodes of CPU.
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
-  /// Below the numbers of [SessionFaults].
+  /// The first process number of these clients, which is below the numbers of [SessionFaults].
   private static final int FIRST_PROCESS = -100;
 
   private final ProcessCluster cluster;
@@ -38,10 +38,10 @@ final class OverloadFaults {
   private final Consumer<Operation> history;
   private final int clients;
 
-  /// No number is used again: the checkers take the writes of one process for one session.
+  /// The next process number. None is reused, as the checkers take one process for one session.
   private int nextProcess = FIRST_PROCESS;
 
-  /// @param usualClients how many the run has
+  /// @param usualClients the number of clients that the run has without this fault
   OverloadFaults(
       ProcessCluster cluster, FaultLog log, Consumer<Operation> history, int usualClients) {
     this.cluster = cluster;

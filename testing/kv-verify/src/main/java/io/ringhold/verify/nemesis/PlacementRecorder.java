@@ -15,17 +15,17 @@ import java.util.Set;
 public final class PlacementRecorder implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
-  /// The state of the cluster for a while.
+  /// A cluster state that consecutive polls have returned unchanged.
   ///
-  /// @param firstNanos when it was heard first
-  /// @param lastNanos when it was still so: the cluster was asked then, and this was its answer
+  /// @param firstNanos when a poll first returned it
+  /// @param lastNanos when the last poll that returned it was sent
   public record StateSample(ClusterState state, long firstNanos, long lastNanos) {}
 
-  /// What may have been true in a time. Where one placement follows another, both are there from
-  /// the last sample of the one to the first sample of the other.
+  /// The voters that each shard may have had in an interval. When a placement changes, both count
+  /// from the last sample of the old one to the first sample of the new one.
   ///
-  /// @param voters by shard; more than one set while a replica moves, of which nobody knows from
-  ///   outside in which moment the vote goes over
+  /// @param voters the possible voter sets of each shard. A moving shard has several, because the
+  ///     moment of the change cannot be seen from outside
   public record Placement(Map<Integer, Set<Set<String>>> voters, long beginNanos, long endNanos) {}
 
   private final RetryingAdmin admin;
@@ -98,7 +98,7 @@ public final class PlacementRecorder implements AutoCloseable {
     return voters;
   }
 
-  /// Which nodes voted when.
+  /// Derives from the samples which nodes may have voted in each interval.
   public static List<Placement> of(List<StateSample> samples) {
     List<Placement> placements = new ArrayList<>();
     for (int i = 0; i < samples.size(); i++) {

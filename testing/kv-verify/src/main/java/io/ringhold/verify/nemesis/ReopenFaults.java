@@ -22,7 +22,7 @@ record ReopenFaults(
     RetryingAdmin admin,
     VictimPicker victims,
     FaultLog log) {
-  /// Longer than the others need to elect a leader.
+  /// The shortest freeze of the leader, which is longer than the others need to elect a new one.
   private static final int FROZEN_MILLIS_MIN = 2_200;
 
   private static final int FROZEN_MILLIS_MAX = 4_000;

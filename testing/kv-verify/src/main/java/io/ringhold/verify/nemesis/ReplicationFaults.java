@@ -38,7 +38,7 @@ record ReplicationFaults(RetryingAdmin admin, FaultLog log, Lock newFaults, Opti
     }
   }
 
-  /// New faults wait, because the cluster refuses to plan replicas for a node that is down.
+  /// Orders the new replica count. New faults wait, as the cluster refuses it if a node is down.
   private void order(int replicas) throws InterruptedException {
     newFaults.lock();
     try {

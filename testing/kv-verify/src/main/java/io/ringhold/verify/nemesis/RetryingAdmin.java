@@ -26,8 +26,8 @@ final class RetryingAdmin {
   private static final Duration POLL = Duration.ofMillis(300);
   private static final Duration PROMPT_POLL = Duration.ofMillis(20);
 
-  /// Why a change is refused only for now. A node is removed when it has no place any more; then it
-  /// is not drained until it has deleted its last replicas.
+  /// The reasons of refusals that are worth a retry. For example, a node without assigned replicas
+  /// does not count as drained until it has deleted them.
   private static final Set<String> PASSING =
       Set.of(
           "EPOCH_OLD",
@@ -42,7 +42,7 @@ final class RetryingAdmin {
   private final KvAdmin forChanges;
   private final FaultWaiter waiter;
 
-  /// @param admin gives up soon, so that a look meets the next node
+  /// @param admin a client with a short deadline, so that the next poll tries another node
   /// @param forChanges waits as long as the command line: a change takes several rounds
   RetryingAdmin(KvAdmin admin, KvAdmin forChanges, FaultWaiter waiter) {
     this.forChanges = forChanges;
@@ -54,8 +54,7 @@ final class RetryingAdmin {
     return forChanges;
   }
 
-  /// For a fault that has not begun. Waits its turn: the other threads leave a node free for
-  /// moments only.
+  /// Waits for a victim for a fault that has not begun. Other threads free a node only briefly.
   ///
   /// @throws InterruptedException also when the time for faults is over
   VictimPicker.Claim pick(Supplier<Optional<VictimPicker.Claim>> ask) throws InterruptedException {
@@ -74,7 +73,7 @@ final class RetryingAdmin {
     return claim.orElseThrow(InterruptedException::new);
   }
 
-  /// For a fault that cannot end without this node.
+  /// Waits until it can reserve a specific node, which a running fault needs in order to end.
   VictimPicker.Claim claim(VictimPicker victims, ServerProcess node) throws InterruptedException {
     return waiter.until(
         node.name() + " to be free",
@@ -95,7 +94,6 @@ final class RetryingAdmin {
     return ask("the state of the cluster", POLL, () -> new Found<>(state()));
   }
 
-  /// What a node says of itself.
   NodeStatus status(ServerProcess node) {
     return admin.status(ProcessCluster.endpoint(node));
   }
@@ -104,8 +102,7 @@ final class RetryingAdmin {
     return ask("the status of " + node.name(), POLL, () -> new Found<>(status(node)));
   }
 
-  /// No move or split goes on any more: every shard has all the replicas that it should have,
-  /// caught up.
+  /// Waits until no move or split is running, and every shard has all its replicas, caught up.
   void awaitSettled() throws InterruptedException {
     until("the moves to end", _ -> admin.isSettled().known(), WaitReasons::moves);
   }
@@ -116,7 +113,7 @@ final class RetryingAdmin {
     ask(what, POLL, () -> look(holds, why));
   }
 
-  /// For a phase of a move, which does not last.
+  /// Waits for a condition with frequent polls, so as not to miss a short phase of a move.
   void soon(String what, Predicate<ClusterState> holds) throws InterruptedException {
     ask(what, PROMPT_POLL, () -> look(holds, WaitReasons::moves));
   }
@@ -153,8 +150,8 @@ final class RetryingAdmin {
         });
   }
 
-  /// Decides again whenever the cluster has changed meanwhile or cannot be asked. A refusal after a
-  /// try of unknown outcome means that the change was made by that one.
+  /// Makes an admin change, and retries if the epoch is old or the cluster does not respond. A
+  /// refusal after an attempt of unknown outcome means that this attempt made the change.
   ///
   /// @param what such as "the removal of node-1"
   void change(String what, LongFunction<Object> change) throws InterruptedException {
@@ -189,7 +186,7 @@ final class RetryingAdmin {
         });
   }
 
-  /// Every replica of a node is open again, or was made anew.
+  /// Waits until every replica of a node is open again, or has been rebuilt.
   void awaitWhole(ServerProcess node) throws InterruptedException {
     ask(
         "all replicas of " + node.name(),

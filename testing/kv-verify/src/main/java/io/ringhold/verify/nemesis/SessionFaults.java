@@ -20,13 +20,13 @@ import java.util.stream.IntStream;
 /// A fault whose clients never acknowledge responses, so each replica would have to keep all of
 /// them in memory to deduplicate retries. The responses are as large as they can be.
 ///
-/// Not with the client library, which acknowledges. They delete keys that never were, so that a
-/// history needs to know no more than how many versions that took.
+/// They do not use the client library, which acknowledges. They delete keys that never existed, so
+/// the history only needs to know how many versions that took.
 record SessionFaults(ProcessCluster cluster, FaultLog log, Consumer<Operation> history) {
   private static final int CLIENTS = 8;
   private static final int OPERATIONS_PER_BATCH = 1_000;
 
-  /// More would leave no processor time to the nodes of a small machine.
+  /// The pause between a client's requests, which leaves processor time to the nodes.
   private static final int PAUSE_MILLIS = 500;
 
   private static final int MILLIS_MIN = 10_000;
@@ -91,7 +91,7 @@ record SessionFaults(ProcessCluster cluster, FaultLog log, Consumer<Operation> h
     }
   }
 
-  /// All of one shard.
+  /// Builds a batch whose keys all have this tag, and so belong to one shard.
   private static BatchRequest.Builder batch(long tag) {
     return BatchRequest.newBuilder()
         .addAllOperations(

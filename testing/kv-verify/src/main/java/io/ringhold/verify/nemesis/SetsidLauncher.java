@@ -9,7 +9,7 @@ import java.util.List;
 public final class SetsidLauncher {
   private SetsidLauncher() {}
 
-  /// On a system without `setsid` it is the same network.
+  /// Wraps an environment, or returns it unchanged on a system without `setsid`.
   public static NodeEnvironment over(NodeEnvironment base) {
     try {
       Shell.run("setsid", "true");

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// It counts samples, not seconds. A sample needs answers from the same nodes that have to do the
 /// work, so a slow machine gives fewer samples and gets more time.
 final class StallChecker {
-  /// So many samples do not count after a fault or an election, while the nodes connect again.
+  /// The samples that are ignored after a fault or an election, while the nodes connect again.
   static final int GRACE = 10;
 
   /// A stall is a violation when so many samples have counted since the last progress.
   static final int LIMIT = 20;
 
   /// @param position changes with any progress
-  /// @param term of the shard's leader; 0 without one
+  /// @param term the term of the shard's leader; 0 without a leader
   /// @param sample the number of the last sample in which nothing hindered it
   /// @param unhindered how many samples in a row have been like that
   private record Wait(List<?> position, long term, long sample, int unhindered, int counted) {}
@@ -79,7 +79,7 @@ final class StallChecker {
                 && was.appliedIndex() < replica.getValue().appliedIndex());
   }
 
-  /// Compares with the sample before, because the nodes of one sample answer at different moments.
+  /// Whether a replica lags. It uses the previous sample, as nodes respond at different moments.
   private static boolean isBehind(StatusSample before, NodeStatus.Replica replica) {
     return before
         .leader(replica.shard())

@@ -94,13 +94,13 @@ public final class StallSampler implements AutoCloseable {
     return harmed;
   }
 
-  /// Such a node counts as down until it has its replicas back, but nothing hinders their moves.
+  /// Whether an outage is a lost disk. That node counts as down, but nothing hinders its moves.
   private boolean isLostDisk(FaultLog.OutageSpan span) {
     return faults.events().stream()
         .anyMatch(fault -> fault.beginNanos() == span.beginNanos() && fault.losesDisk());
   }
 
-  /// The thread closes the client, so that none of its calls meets a closed one.
+  /// Stops the sampling thread, which closes the client itself so that no call finds it closed.
   @Override
   public void close() {
     closed = true;

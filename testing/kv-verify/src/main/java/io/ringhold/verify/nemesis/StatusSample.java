@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster state and the node statuses from one poll of [StallSampler].
 ///
-/// @param nodes by name, those that answered and that no fault touched meanwhile
+/// @param nodes the status of each node that responded and that no fault touched, by name
 record StatusSample(ClusterState state, Map<String, NodeStatus> nodes) {
-  /// The replicas of a shard, by node.
   Map<String, NodeStatus.Replica> replicas(int shard) {
     Map<String, NodeStatus.Replica> replicas = new HashMap<>();
     nodes.forEach((name, node) ->
@@ -33,7 +32,7 @@ record StatusSample(ClusterState state, Map<String, NodeStatus> nodes) {
         .max(Comparator.comparingLong(NodeStatus.Replica::term));
   }
 
-  /// A node fetches only a few shards at once, so any of its copies may hold up another.
+  /// Sums the bytes of all copies to a node, since any of them may hold up another.
   long bytesCopiedTo(@Nullable String node) {
     return state.unfinishedMoves().stream()
         .filter(move -> Objects.equals(move.to(), node))

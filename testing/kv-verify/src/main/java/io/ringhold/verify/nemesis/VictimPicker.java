@@ -19,7 +19,7 @@ import java.util.Set;
 /// Picks and reserves the nodes that faults hit, each for one fault at a time. It spares a
 /// majority, or the run would show little but waiting. Killing all at once is the exception.
 final class VictimPicker {
-  /// A node that is somebody's until this is closed.
+  /// The reservation of a node for one fault, until it is closed.
   final class Claim implements AutoCloseable {
     private final ServerProcess node;
     private boolean closed;
@@ -32,12 +32,12 @@ final class VictimPicker {
       return node;
     }
 
-    /// The node counts as down for the rest of the run, but those who need this very one get it.
+    /// Counts the node as down for the rest of the run. A fault that needs it can still claim it.
     void lose() {
       keepAsLost(node);
     }
 
-    /// Once is enough; later it may be somebody else's.
+    /// Releases the node. Further calls do nothing, because another fault may have claimed it.
     @Override
     public void close() {
       if (!closed) {
@@ -66,17 +66,17 @@ final class VictimPicker {
     return (cluster.nodes().size() - 1) / 2;
   }
 
-  /// A running node of nobody's.
+  /// Reserves a random running node that no other fault has reserved.
   synchronized Optional<Claim> any(Random random) {
     return firstFree(shuffled(random));
   }
 
-  /// This one, which the others can do without.
+  /// Reserves this specific node, if it is free. The caller must know that it can be spared.
   synchronized Optional<Claim> of(ServerProcess node) {
     return claim(node);
   }
 
-  /// The free node that leads most shards, if any leads one.
+  /// Reserves the free node that leads the most shards, if any free node leads one.
   Optional<Claim> leader(Random random) {
     Map<String, Integer> led = led();
     List<ServerProcess> leaders = shuffled(random);
@@ -87,7 +87,7 @@ final class VictimPicker {
     return firstFree(leaders);
   }
 
-  /// All running nodes, if nobody else has one.
+  /// Reserves all running nodes, unless another fault has reserved one of them.
   synchronized List<Claim> all() {
     List<ServerProcess> running =
         cluster.nodes().stream().filter(ServerProcess::isRunning).toList();
@@ -103,7 +103,7 @@ final class VictimPicker {
         nodes, Comparator.comparingInt(node -> led.getOrDefault(node.name(), 0)));
   }
 
-  /// How many shards each node leads that leads one, as far as anybody answers.
+  /// Returns how many shards each leader leads, by node name, as far as any node responds.
   private Map<String, Integer> led() {
     Map<String, Integer> led = new HashMap<>();
     try {

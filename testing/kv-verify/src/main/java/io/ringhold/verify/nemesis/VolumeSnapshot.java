@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /// A copy of a running node's files from one moment, as a storage system makes it.
 public record VolumeSnapshot(ServerProcess node, Path copy) {
-  /// A stopped process still finishes the system calls that it has begun.
+  /// The wait after SIGSTOP, in which the process finishes the system calls that it has begun.
   private static final int FREEZE_MILLIS = 500;
 
   public static VolumeSnapshot of(ServerProcess node) throws IOException, InterruptedException {
@@ -26,7 +26,7 @@ public record VolumeSnapshot(ServerProcess node, Path copy) {
     return new VolumeSnapshot(node, copy);
   }
 
-  /// One of [PowerCutDisks] is mounted only for its own server.
+  /// Returns the path to a node's files. A [PowerCutDisks] disk is mounted only for its server.
   private static Path filesOf(ServerProcess node) {
     Path directory = node.dataDirectory();
     return Files.exists(directory.resolve("disk"))

@@ -18,7 +18,7 @@ final class WaitReasons {
     return "the last answer was %s (%s)".formatted(e.reason(), e.getMessage());
   }
 
-  /// Those that run first, since the planned ones wait for them.
+  /// Describes the unfinished moves, the running ones first, since planned moves wait for them.
   static String moves(ClusterState state) {
     List<Move> open = state.unfinishedMoves();
     if (open.isEmpty()) {
@@ -46,7 +46,7 @@ final class WaitReasons {
             move.note().isEmpty() ? "" : " (" + move.note() + ")");
   }
 
-  /// What the node still is and has.
+  /// Describes a node's membership state and the shards that it still holds.
   static String node(ClusterState state, String node) {
     List<Integer> shards =
         state.shards().stream()

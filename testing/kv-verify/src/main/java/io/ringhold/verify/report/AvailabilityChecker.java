@@ -34,19 +34,19 @@ import java.util.stream.Stream;
 /// nor a read that any replica may answer. A cluster that has just been founded has [#START] to
 /// give its first answers.
 final class AvailabilityChecker {
-  /// No longer than this, users are told.
+  /// The longest standstill that the documentation allows.
   static final Duration MAX = Duration.ofSeconds(10);
 
-  /// All its processes are cold, and all clients come at once.
+  /// The time allowed for a new cluster's first responses, with cold JVMs and all clients at once.
   static final Duration START = Duration.ofSeconds(30);
 
-  /// A client that was refused waits a moment before it asks again.
+  /// The longest gap between a client's requests that still counts as waiting, as after a refusal.
   private static final long REST_NANOS_MAX = 1_000_000_000;
 
-  /// Shorter ones are the usual gaps between answers.
+  /// The shortest standstill that is reported. Shorter ones are the usual gaps between responses.
   private static final Duration NOTABLE = Duration.ofMillis(100);
 
-  /// For so long after its end a fault is suspected: a node that is back is cold, and takes over
+  /// How long after its end a fault is still a suspect: a restarted node is cold, and takes over
   /// shards.
   private static final long AFTERMATH_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -78,8 +78,8 @@ final class AvailabilityChecker {
 
   private AvailabilityChecker() {}
 
-  /// Those that are worth a look: the longest of each shard that was asked for anything while it
-  /// had a majority, and all from [#NOTABLE] on.
+  /// Returns the standstills to report: the longest of each shard that got requests while it had a
+  /// majority, and all that last at least [#NOTABLE].
   static List<Standstill> of(
       List<Operation> history, List<Placement> placements, List<FaultLog.OutageSpan> outages) {
     List<Standstill> all = new ArrayList<>();
@@ -114,8 +114,8 @@ final class AvailabilityChecker {
                 TreeMap::new));
   }
 
-  /// For each kind of fault that took place, the longest notable one that it may have caused. One
-  /// that no fault explains is listed as `none`.
+  /// Returns, for each kind of fault, the longest notable standstill that it may have caused. A
+  /// standstill that no fault explains is listed under `none`.
   static Map<String, Duration> longestByFault(
       List<Standstill> standstills, List<FaultLog.Event> faults) {
     Map<String, Duration> longest = new TreeMap<>();
@@ -132,7 +132,7 @@ final class AvailabilityChecker {
     return longest;
   }
 
-  /// Those that are longer than they may be.
+  /// Returns a violation for each standstill that lasts longer than allowed.
   static List<Violation> violations(Collection<Standstill> standstills, RunEvidence evidence) {
     return standstills.stream()
         .filter(standstill -> standstill.length().compareTo(MAX) > 0)
@@ -199,8 +199,8 @@ final class AvailabilityChecker {
     };
   }
 
-  /// A verb for several keys may have waited for another shard. A success without a receipt has
-  /// written nothing.
+  /// Whether a verb is a write that depends on one shard only. A verb for several keys may have
+  /// waited for another shard, and a success without a receipt has written nothing.
   private static boolean isWriteOfOneShard(Verb verb, Outcome outcome) {
     return switch (verb.name()) {
       case SET, KEEP_TTL, SET_TTL, INCREMENT ->
@@ -229,7 +229,7 @@ final class AvailabilityChecker {
         .filter(span -> span.endNanos() > span.beginNanos());
   }
 
-  /// Times in which somebody waited and nobody got an answer.
+  /// Returns the intervals in which a client was waiting and no client got a response.
   private static List<Span> silences(List<Operation> operations, long[] answers) {
     List<Span> silences = new ArrayList<>();
     int next = 0;
@@ -244,7 +244,7 @@ final class AvailabilityChecker {
     return silences;
   }
 
-  /// Times in which somebody wanted something.
+  /// Returns the intervals in which at least one client was sending requests.
   private static List<Span> asked(List<Operation> operations) {
     List<Operation> sorted = new ArrayList<>(operations);
     Collections.sort(sorted, Comparator.comparingLong(Operation::startNanos));

@@ -13,11 +13,11 @@ import java.util.Set;
 
 /// Lists what a `kv verify` run did not check, so that nobody overrates its verdict.
 final class CoverageGaps {
-  /// As many as it takes to lose one and go on.
+  /// The fewest nodes with which a cluster survives the loss of one.
   private static final int NODES_MIN = 3;
 
-  /// Each of these may explain a version that a refused write has taken. In simulated histories
-  /// that hid 1 of 12 such writes at 0.3 %, half of them at 3 %, all at 11 %.
+  /// The highest tolerated share of writes of unknown outcome, each of which can hide a refused
+  /// write that was applied. In simulations, 0.3 % hid 1 of 12 such writes, 3 % half, and 11 % all.
   private static final double UNKNOWN_WRITES_MAX = 0.01;
 
   private CoverageGaps() {}

@@ -29,8 +29,8 @@ final class DataLossChecker {
                 List.of()));
   }
 
-  /// Of those that the scan read: all but what expires and what a delete of unknown outcome may yet
-  /// take away.
+  /// Counts the entries of the final scan that must remain: all except those that expire, or that a
+  /// delete of unknown outcome may still remove.
   private static long entriesLeft(List<Operation> history) {
     Set<String> left = new HashSet<>();
     for (Operation operation : history.reversed()) {

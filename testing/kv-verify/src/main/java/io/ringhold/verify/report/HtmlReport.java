@@ -43,7 +43,7 @@ public final class HtmlReport {
     this.summary = summary;
   }
 
-  /// @param transactions the figures of those workloads; empty if there were none
+  /// @param transactions the statistics of the transaction workloads; empty if none ran
   public static String of(RunSummary summary, Map<String, Long> transactions) {
     return new HtmlReport(summary).write(transactions);
   }

@@ -20,11 +20,11 @@ import java.util.TreeSet;
 /// Finds changes of members or voters that no fault of the run requested. A node that is silent,
 /// stopped or killed must stay a member and keep its votes until an administrator says otherwise.
 final class MembershipChecker {
-  /// For these faults replicas move.
+  /// The kinds of fault that legitimately move replicas.
   private static final Set<String> MOVING =
       Set.of("membership", "wipe", "setback", "disk", "split", "grow", "replicas");
 
-  /// A damaged replica is made anew by itself, on the same disk. Such moves say so.
+  /// The start of the reason of a move that rebuilds a damaged replica on the same disk.
   private static final String REBUILDING = "rebuild ";
 
   private record Disk(String node, String storeId) {}

@@ -40,7 +40,7 @@ public record Pause(int shard, boolean writes, Duration begin, List<Part> parts)
     }
   }
 
-  /// @param nodes those that the shard waited for, in the order of their names
+  /// @param nodes the nodes that the shard waited for, sorted by name
   record Part(Cause cause, List<String> nodes, Duration length) {
     /// Adds another part of the same cause.
     Part plus(Part other) {

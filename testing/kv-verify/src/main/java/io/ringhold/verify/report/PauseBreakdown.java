@@ -34,11 +34,11 @@ record PauseBreakdown(
   /// Longer standstills are broken down.
   static final Duration LONG = Duration.ofSeconds(3);
 
-  /// Reads wait for none of these.
+  /// The causes that delay only writes, and never reads.
   private static final Set<Cause> OF_WRITES_ONLY =
       Set.of(Cause.COMMIT, Cause.WRITE_QUEUE, Cause.HANDOVER);
 
-  /// A fault is logged before it strikes, so its victim can still log for a moment.
+  /// How long a victim can still log after its fault was logged, which happens before it strikes.
   private static final long STRIKING_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
   private record Slice(Wait waitsFor, long beginNanos, long endNanos) {}
@@ -47,7 +47,7 @@ record PauseBreakdown(
     events = events.stream().sorted(Comparator.comparingLong(ProcessEvent::nanos)).toList();
   }
 
-  /// The long ones among the standstills of a run, in the order of time.
+  /// Breaks down the long standstills of a run, in the order of time.
   static List<Pause> of(List<Standstill> standstills, RunEvidence evidence) {
     List<Standstill> longOnes =
         standstills.stream()
@@ -73,7 +73,7 @@ record PauseBreakdown(
         .toList();
   }
 
-  /// Each part is a whole number of milliseconds, and together they are as long as the standstill.
+  /// Splits a standstill into parts by cause, in whole milliseconds that add up to its length.
   ///
   /// @param operations the reads or writes of its shard
   List<Part> parts(Standstill standstill, List<Operation> operations) {
@@ -157,7 +157,8 @@ record PauseBreakdown(
                     && !one.voters().containsKey(shard)));
   }
 
-  /// A node counts as down during a whole fault, also while it is only slow or has recovered.
+  /// Whether a node has logged nothing since a fault took it down. The outage alone does not show
+  /// that, as it also covers a node that is only slow or has recovered.
   private boolean isSilenced(Changed last, long nanos) {
     return outages.stream()
         .filter(span -> span.beginNanos() <= nanos && span.endNanos() > nanos)
@@ -165,8 +166,8 @@ record PauseBreakdown(
         .anyMatch(span -> last.nanos() < span.beginNanos() + STRIKING_NANOS_MAX);
   }
 
-  /// A request that is refused, or finds no connection, never reaches a replica. Only the clients
-  /// know of it. Their errors count if most of those that ended in the slice have the same cause.
+  /// Returns the cause that most errors of the clients in a slice have. Only the clients know of a
+  /// request that is refused or finds no connection, because it never reaches a replica.
   private static Cause toldToClients(Slice slice, List<Operation> operations) {
     List<Cause> causes =
         operations.stream()

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// Computes the intervals in which a majority of a shard's voters was running, not frozen, and
 /// connected. It need not be the same majority throughout.
 final class QuorumIntervals {
-  /// A time without a break.
+  /// An uninterrupted interval of time.
   record Span(long beginNanos, long endNanos) {}
 
   private QuorumIntervals() {}
@@ -42,7 +42,7 @@ final class QuorumIntervals {
     return spans;
   }
 
-  /// All that was out of order from the first moment to the second, between which nothing changes.
+  /// Returns all that was out of order in an interval, during which no outage begins or ends.
   static Outage outage(List<FaultLog.OutageSpan> outages, long from, long to) {
     Set<String> down = new HashSet<>();
     Set<Set<String>> apart = new HashSet<>();
@@ -55,7 +55,7 @@ final class QuorumIntervals {
     return new Outage(down, apart);
   }
 
-  /// Each set of voters that the shard may have had from the first moment to the second.
+  /// Returns each set of voters that the shard may have had in an interval.
   static List<Set<String>> voters(int shard, List<Placement> placements, long from, long to) {
     return placements.stream()
         .filter(placement -> placement.beginNanos() < to && placement.endNanos() > from)
@@ -73,7 +73,7 @@ final class QuorumIntervals {
     return hasGroup(up, Set.of(), voters.size() / 2 + 1, outage);
   }
 
-  /// Whether so many of the nodes, with those chosen already, all hear each other.
+  /// Whether `chosen` can be extended from `nodes` to `size` nodes that all reach each other.
   private static boolean hasGroup(List<String> nodes, Set<String> chosen, int size, Outage outage) {
     if (chosen.size() >= size) {
       return true;

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /// The raw results of a `kv verify` run: its history, faults, replica comparison and violations.
 ///
-/// @param commit of the checkout that the servers were built from
-/// @param foreign whether the cluster was there already, and others may do things to it
+/// @param commit the commit that the servers were built from
+/// @param foreign whether the cluster existed before the run, and others may use or change it
 /// @param split whether shards were split meanwhile
 /// @param resolutions the attempts to resolve unknown outcomes, which are no part of the load in
 ///   `history`
 /// @param faultsAsked words of the kinds of faults that were asked for
 /// @param faultsLeftOut kinds that would have been asked for if they were possible, and why not
-/// @param faultsIntended those of the asked kinds that this run can make
+/// @param faultsIntended the requested kinds of fault that this run can inject
 /// @param outages what was out of order when
-/// @param samples what the cluster said of itself; empty when nobody looked
+/// @param samples what the cluster said of itself; empty if it was not polled
 /// @param events what the replicas waited for, and when a process stood still
 /// @param voidReasons why the run may not show what it was meant to show: faults that failed,
 ///   clients that ended early
-/// @param replicas null when they could not be compared
+/// @param replicas the comparison of the replicas; null if they could not be compared
 public record RunEvidence(
     String commit,
     long seed,
@@ -83,7 +83,7 @@ public record RunEvidence(
     return history.stream().mapToLong(Operation::endNanos).max().orElse(0);
   }
 
-  /// Between replicas, one line each.
+  /// Returns a line for each difference between the replicas of a shard.
   public List<String> differences() {
     return replicas == null ? List.of() : replicas.differences();
   }

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 
 /// The statistics and the verdict of a `kv verify` run, computed from its [RunEvidence].
 ///
-/// @param operations how many ended how (ok, fail, unknown), for each kind (get, put, ...)
-/// @param faults how many, for each kind, such as `kill`, and each of a kind, such as `kill leader`
+/// @param operations the count of each outcome (ok, fail, unknown) for each kind (get, put, ...)
+/// @param faults the count of each kind, such as `kill`, and each fault, such as `kill leader`
 /// @param writePauses the longest time in which no write to a shard was acknowledged
 /// @param standstills the longest time in which a shard answered nobody though it had a majority
 /// @param standstillsByFault the longest of them during or just after each kind of fault
 /// @param pauses the long ones among them, each split into what it waited for
-/// @param judgement of the checkers, and what else must not be: shards that stood still, changes of
-///   the cluster that nobody had asked for, entries that are lost
+/// @param judgement the checkers' findings, together with standstills, unrequested changes of the
+///     cluster, and lost entries
 /// @param reasons why the run would be VOID; empty if nothing is missing
 /// @param notLookedAt what the verdict says nothing about
 public record RunSummary(

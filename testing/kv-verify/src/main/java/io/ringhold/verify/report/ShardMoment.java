@@ -30,8 +30,8 @@ record ShardMoment(
     boolean isBeingSplitOff) {
   record Wait(Cause cause, List<String> nodes) {}
 
-  /// The tests go from the most basic need to the least: running processes, open replicas, a
-  /// leader, and then whatever that leader says that it lacks.
+  /// Returns what the shard waits for. It tests the most basic need first: running processes, open
+  /// replicas, a leader, and then whatever that leader says that it lacks.
   Wait waitsFor() {
     if (stalled.contains(ProcessStallRecorder.PROCESS)) {
       return new Wait(Cause.PROCESS_STALL, List.of(ProcessStallRecorder.PROCESS));
@@ -46,9 +46,9 @@ record ShardMoment(
         .orElseGet(this::election);
   }
 
-  /// A replica that still follows may be the one whose vote is missing, or a new leader may not
-  /// have logged its role yet. So only a replica that says that it hears no leader proves an
-  /// election. If none does and one is closed, the others still follow that one.
+  /// Returns what a shard without a working leader waits for. Only a replica that hears no leader
+  /// proves an election, because a new leader may not have logged its role yet. If no replica says
+  /// so and one is closed, the others still follow the closed one.
   private Wait election() {
     List<String> electing = running(Condition.ELECTING);
     if (electing.isEmpty() && !running(Condition.CLOSED).isEmpty()) {
@@ -63,7 +63,7 @@ record ShardMoment(
         .max(Comparator.comparingLong(Changed::term));
   }
 
-  /// Empty if the other replicas have given this leader up.
+  /// Returns what a leader waits for; empty if the other replicas no longer follow it.
   private Optional<Wait> waitFor(Changed leader) {
     String name = leader.process();
     List<String> deposing = running(node -> is(node, other -> other.term() > leader.term()));
@@ -101,8 +101,8 @@ record ShardMoment(
     return hasMajorityWithout(nodes) ? Optional.empty() : Optional.of(new Wait(cause, nodes));
   }
 
-  /// During a move nobody knows which set of voters is in force. So nodes count as missing only if
-  /// every set needs them.
+  /// Whether a majority remains without these nodes. During a move the voter set in force is
+  /// unknown, so a majority in any possible set counts.
   private boolean hasMajorityWithout(List<String> nodes) {
     Set<String> down = new HashSet<>(outage.down());
     down.addAll(nodes);

@@ -7,11 +7,11 @@ import java.util.List;
 /// A run's operation counts and latencies in equal slices of time, for the report's chart.
 ///
 /// @param nanosPerSlice how long a slice is
-/// @param ok operations that ended well in each slice
-/// @param failed operations that surely came to nothing
-/// @param unknown operations whose outcome nobody knows
-/// @param medianMillis of the operations that ended well; 0 when there was none
-/// @param p99Millis likewise
+/// @param ok the number of operations that succeeded in each slice
+/// @param failed the number of operations that certainly had no effect
+/// @param unknown the number of operations of unknown outcome
+/// @param medianMillis the median latency of the successful operations; 0 if there were none
+/// @param p99Millis the 99th percentile of the same latencies
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 record Timeline(
     long beginNanos,

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 
 /// Lists why a run is inconclusive (VOID), such as too few operations or a fault that never ran.
 final class VoidReasons {
-  /// Of each client. Slow is not wrong: a cluster that shares two processors with a Kubernetes does
-  /// three, one on a machine of its own some hundred. Below this the clients met hardly anything.
+  /// The lowest rate for each client that makes a run conclusive. It is low, because a slow cluster
+  /// is not wrong: one that shares two processors with Kubernetes reaches about three.
   private static final int OPERATIONS_PER_SECOND_MIN = 1;
 
   private VoidReasons() {}
@@ -80,7 +80,7 @@ final class VoidReasons {
         fault -> fault.kind().equals(intended.kind()) && fault.fault().equals(intended.fault()));
   }
 
-  /// One that began and failed is none.
+  /// Whether a matching fault took place. A fault that began and failed does not count.
   private static boolean took(RunEvidence evidence, Predicate<FaultLog.Event> which) {
     return evidence.faults().stream().anyMatch(fault -> !fault.failed() && which.test(fault));
   }

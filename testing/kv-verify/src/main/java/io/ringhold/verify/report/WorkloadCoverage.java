@@ -19,20 +19,20 @@ import java.util.stream.IntStream;
 /// The least numbers are what the smallest run that is worth it leaves: 32 clients, each with one
 /// operation a second, for half a minute, of which faults take half. These are 480.
 final class WorkloadCoverage {
-  /// By the first part of their keys. Others must have succeeded too, once they were tried.
+  /// The required workloads, by key prefix. Any other must succeed too, once it was tried.
   private static final List<String> WORKLOADS =
       List.of("register", "set", "counter", "bank", "retry");
 
-  /// An eighth of the clients is the least that a workload has, which is 60, and of writes under a
-  /// condition most are refused.
+  /// The fewest successes of a workload. Each has at least an eighth of the clients, so 60
+  /// operations, and most conditional writes are refused.
   private static final int OF_WORKLOAD_MIN = 25;
 
   private static final List<String> KINDS = List.of("get", "put", "delete", "batch", "scan");
 
-  /// The rarest are deletions: 1 of 40, so 12, and some are refused.
+  /// The fewest successes of a kind. Deletions are the rarest: 1 in 40, so 12, with some refused.
   private static final int OF_KIND_MIN = 5;
 
-  /// Elements of sets are scattered over all shards: 5 for each of 12. Other keys come on top.
+  /// The fewest successes on a shard. The elements of sets alone give each of 12 shards about 5.
   private static final int OF_SHARD_MIN = 3;
 
   private final Set<String> written = new HashSet<>();
@@ -44,7 +44,7 @@ final class WorkloadCoverage {
     WORKLOADS.forEach(workload -> ofWorkload.put(workload, 0));
   }
 
-  /// What there is too little of, a sentence each.
+  /// Returns a sentence for each workload, kind of operation and shard with too few successes.
   ///
   /// @param shards how many the cluster has
   static List<String> missing(List<Operation> history, int shards) {
@@ -102,7 +102,8 @@ final class WorkloadCoverage {
     }
   }
 
-  /// That nothing is found where nothing was written shows nothing.
+  /// Whether a success counts as coverage. A read that finds nothing where nothing was written does
+  /// not.
   private boolean showsSomething(Action action, Outcome.Ok ok) {
     return switch (action) {
       case Action.Put _, Action.Batch _ -> true;

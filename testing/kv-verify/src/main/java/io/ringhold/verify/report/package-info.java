@@ -1,5 +1,4 @@
-/// What became of a run: one [io.ringhold.verify.report.RunSummary] for programs, one page for
-/// people.
+/// The reports of a run: a [io.ringhold.verify.report.RunSummary], as JSON and as an HTML page.
 @NullMarked
 package io.ringhold.verify.report;
 

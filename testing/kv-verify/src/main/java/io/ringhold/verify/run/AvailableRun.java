@@ -43,7 +43,7 @@ final class AvailableRun {
   private static final Duration HEALING_MAX = Duration.ofSeconds(60);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /// Short, so that one shard without a quorum does not hold up all clients.
+  /// The clients' deadline. It is short, so one shard without a quorum does not hold them all up.
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private static final Duration ATTEMPT = Duration.ofMillis(1_500);
@@ -205,7 +205,7 @@ final class AvailableRun {
         .findFirst();
   }
 
-  /// Nobody reads meanwhile, so read repair does not help.
+  /// Waits until the replicas converge, without reads and their repairs, and returns the time.
   private Duration awaitEqualReplicas(KvAdmin admin) {
     long began = System.nanoTime();
     try {

@@ -16,7 +16,7 @@ final class EarlyStop {
 
   private final CompletableFuture<Long> askedAtNanos = new CompletableFuture<>();
 
-  /// Returns how long ago it was asked for first.
+  /// Requests the stop, and returns the time since the first request.
   Duration ask(long nowNanos) {
     askedAtNanos.complete(nowNanos);
     return Duration.ofNanos(nowNanos - askedAtNanos.join());
@@ -26,12 +26,12 @@ final class EarlyStop {
     return askedAtNanos.isDone();
   }
 
-  /// At once if it was asked for already.
+  /// Runs an action when the stop is requested, or at once if it already was.
   void whenAsked(Runnable action) {
     var _ = askedAtNanos.thenRun(action);
   }
 
-  /// Returns whether all the time has passed without an early stop.
+  /// Sleeps, and returns whether the whole time has passed without an early stop.
   boolean sleep(Duration time) throws InterruptedException {
     try {
       askedAtNanos.get(time.toNanos(), TimeUnit.NANOSECONDS);

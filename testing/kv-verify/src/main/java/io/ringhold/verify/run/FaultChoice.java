@@ -16,7 +16,7 @@ import java.util.Set;
 ///
 /// @param kinds each of these must take place, or the run is VOID
 /// @param leftOut the kinds that are not possible and that nobody insists on, with the reason
-/// @param inVain the same for those of `kinds` that are not possible
+/// @param unmet the kinds that are required but not possible, with the reason
 record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVain) {
   private static final Set<FaultKind> USUAL =
       Set.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.PARTITION, FaultKind.LOSS, FaultKind.SLOW);
@@ -25,7 +25,7 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVa
     return new FaultChoice(kinds, List.of(), List.of());
   }
 
-  /// @param words of `--nemesis`; none = the usual kinds
+  /// @param words the values of `--nemesis`; none selects the usual kinds
   static FaultChoice of(List<String> words, List<FaultPrerequisite> prerequisites) {
     Set<FaultKind> named = EnumSet.noneOf(FaultKind.class);
     Set<FaultKind> possible = EnumSet.noneOf(FaultKind.class);
@@ -72,7 +72,7 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVa
     }
   }
 
-  /// Such as `kill, pause`.
+  /// Returns the names of the selected kinds, such as `kill, pause`.
   String words() {
     return kinds.isEmpty() ? "none" : words(kinds);
   }

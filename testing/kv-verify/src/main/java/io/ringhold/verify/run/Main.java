@@ -15,7 +15,7 @@ import picocli.CommandLine;
 
 /// The entry point of `kv verify`. It handles signals and turns errors into exit codes.
 public final class Main {
-  /// `timeout` and others send one wish twice: to the process, and to its group.
+  /// Signals this close count as one, as `timeout` signals both the process and its group.
   private static final Duration SAME_SIGNAL = Duration.ofSeconds(1);
 
   private static final int INTERRUPTED = 128 + 2;
@@ -30,8 +30,8 @@ public final class Main {
     System.exit(run(console, new VerifyCommand(console, Main::bySignals), arguments));
   }
 
-  /// Not by a shutdown hook, beside which those run that kill the servers. A second signal leaves
-  /// it to them.
+  /// Returns a stop that the first signal requests. A shutdown hook would race with the hooks that
+  /// kill the servers, so only a second signal runs those.
   private static EarlyStop bySignals() {
     var stop = new EarlyStop();
     onSignal("INT", () -> signalled(stop, INTERRUPTED));
@@ -39,7 +39,7 @@ public final class Main {
     return stop;
   }
 
-  /// By reflection, because javac warns of `sun.misc.Signal` and no annotation silences that.
+  /// Installs a signal handler by reflection, as javac's `sun.misc.Signal` warning is unavoidable.
   static void onSignal(String name, Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");

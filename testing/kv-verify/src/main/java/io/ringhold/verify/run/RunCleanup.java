@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class RunCleanup {
   private RunCleanup() {}
 
-  /// The logs explain the pauses of a run that was OK, too.
+  /// Deletes the servers' data but keeps their logs, which explain pauses even in a passed run.
   static void keepOnlyLogs(Path servers) throws IOException {
     if (Files.exists(servers)) {
       try (Stream<Path> files = Files.list(servers)) {
@@ -21,7 +21,6 @@ final class RunCleanup {
     }
   }
 
-  /// Deletes a directory with all that is in it, if it is there.
   static void delete(Path directory) throws IOException {
     if (Files.exists(directory)) {
       try (Stream<Path> files = Files.walk(directory)) {

@@ -49,24 +49,24 @@ import org.jspecify.annotations.Nullable;
 final class StrongRun {
   private static final Duration CALM = Duration.ofSeconds(3);
 
-  /// Of a run's length, the part at its end in which all is healed and the load goes on.
+  /// The last 1/n of a run has load but no faults, where n is this number.
   private static final int PARTS_HEALED = 12;
 
   /// A run of this length must have committed across shards, and read a snapshot.
   private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
 
-  /// The load writes this many entries within seconds, and a copy at this rate takes as long.
+  /// The log length with `shortLogs`. The load writes this many entries within seconds.
   private static final int SHORT_LOG_ENTRIES = 200;
 
   private static final long SLOW_COPY_BYTES_PER_SECOND = 512 << 10;
 
-  /// In a run's directory.
+  /// The name of the backup repository within a run's directory.
   static final String BACKUP = "backup";
 
-  /// @param foreign a cluster that is there already and to which somebody else does things; null =
-  ///   a new one of `nodes` nodes is started and harmed
-  /// @param length of load and faults together
-  /// @param until ends the load of a foreign cluster when it exists; it has to within `length`
+  /// @param foreign an existing cluster whose faults somebody else injects; null to start a new
+  ///     cluster of `nodes` nodes and inject faults into it
+  /// @param length the duration of the load and the faults
+  /// @param until a file whose creation ends a foreign cluster's load; it must appear in `length`
   /// @param level what the clients' reads ask for, though they are judged as linearizable
   /// @param transactionClients 0 leaves the workloads of transactions out
   /// @param restores how many moments are rebuilt from a backup and the log; needs transactions
@@ -94,7 +94,7 @@ final class StrongRun {
     }
   }
 
-  /// What a run tells while it goes on; for many threads.
+  /// Receives the progress of a run, from many threads.
   interface Watcher {
     void phase(String what);
 
@@ -123,7 +123,7 @@ final class StrongRun {
     return plan.foreign == null ? Testbed.with(plan, this::on) : visit(plan.foreign);
   }
 
-  /// Of the transactions, after [#carryOut]. The summary has their violations too.
+  /// Returns the findings on transactions, after [#carryOut]. The summary has the violations too.
   TxnFindings findings() {
     return findings;
   }
@@ -168,7 +168,7 @@ final class StrongRun {
     }
   }
 
-  /// Started; null if the plan has none.
+  /// Starts the transaction workloads and returns their runner; null if the plan has none.
   private @Nullable TxnWorkloadRunner transactions(KvClientOptions cluster, String keyspace)
       throws IOException {
     if (plan.transactionClients == 0) {
@@ -187,7 +187,7 @@ final class StrongRun {
     }
   }
 
-  /// Servers end when somebody kills or stops them, whatever clients do.
+  /// Returns a violation for each server exit that no kill or stop has caused.
   private static List<Violation> deaths(ProcessCluster cluster) {
     return cluster.nodes().stream()
         .flatMap(node ->
@@ -196,7 +196,7 @@ final class StrongRun {
         .toList();
   }
 
-  /// Without it a run proves nothing; but what its clients saw is judged all the same.
+  /// Compares the replicas. If that fails, the run is inconclusive, but its history is checked.
   private @Nullable ReplicaComparison compare(Supplier<ReplicaComparison> comparison) {
     watcher.phase("comparing all replicas");
     try {
@@ -207,7 +207,7 @@ final class StrongRun {
     }
   }
 
-  /// In a keyspace of its own, since a history must know every write to its keys.
+  /// Runs on an existing cluster, in a new keyspace, as a history must have all writes to a key.
   private RunSummary visit(KvClientOptions cluster) throws IOException, InterruptedException {
 
     String keyspace =
@@ -301,8 +301,8 @@ final class StrongRun {
     }
   }
 
-  /// The changes of the cluster come one after the other, and amid other faults one of them can
-  /// take minutes. So a run may take up to twice its length, rather than end without some of them.
+  /// Waits until each kind of fault has occurred. Cluster changes run one at a time and can take
+  /// minutes, so a run may take up to twice its length.
   private void awaitEachKind(Nemesis nemesis) throws InterruptedException {
     if (nemesis.lacksAKind() && !stop.isAsked()) {
       watcher.phase("overtime for the kinds of faults that have not taken place");
@@ -314,7 +314,7 @@ final class StrongRun {
     }
   }
 
-  /// @param shards how many there were at first
+  /// @param shards the number of shards at the start of the run
   private RunSummary judge(
       int nodes,
       int shards,

@@ -183,7 +183,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private final CredentialOptions credentials;
 
-  /// Its runs take no notice of signals.
+  /// Creates a command whose runs ignore signals.
   VerifyCommand(Console console) {
     this(console, EarlyStop::new);
   }
@@ -336,7 +336,7 @@ final class VerifyCommand implements Callable<Integer> {
     faults.inVain().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
   }
 
-  /// Each further shard is another move when a node joins, and the later faults wait for those.
+  /// Returns the initial shard count. Each shard adds a move when a node joins, delaying faults.
   private int shardsAtFirst() {
     return requireNonNullElse(shards, nemesis.contains(FaultKind.SPLIT.word()) ? 3 : 6);
   }
@@ -395,7 +395,7 @@ final class VerifyCommand implements Callable<Integer> {
         directory.toAbsolutePath().normalize());
   }
 
-  /// Outside of a checkout nobody knows.
+  /// Returns the commit of the checkout, or `unknown` outside of a checkout.
   private String commit() throws InterruptedException {
     try {
       var git =

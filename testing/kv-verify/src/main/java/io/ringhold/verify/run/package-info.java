@@ -1,4 +1,4 @@
-/// `kv verify`: the command line in front of a run.
+/// The command `kv verify`, and the runs that it starts.
 @NullMarked
 package io.ringhold.verify.run;
 

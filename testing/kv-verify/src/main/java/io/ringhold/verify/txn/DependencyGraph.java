@@ -16,18 +16,18 @@ import java.util.stream.Stream;
 
 /// Finds cycles in the dependencies between transactions, which no serial order can explain.
 final class DependencyGraph {
-  /// A component is searched for a short cycle from so many edges, which keeps the time linear.
+  /// The most edges of a component from which a short cycle is sought, to keep the time linear.
   private static final int SEARCHES_MAX = 64;
 
-  /// Why one precedes another. A cycle is named by the last of these that it needs.
+  /// Why one transaction precedes another. A cycle is named after the last kind that it needs.
   enum Why {
-    /// The other appended next.
+    /// The later transaction appended the next element.
     WW,
-    /// The other read its append.
+    /// The later transaction read the earlier one's append.
     WR,
-    /// It did not see the other's append.
+    /// The earlier transaction did not see the later one's append.
     RW,
-    /// It was answered before the other began.
+    /// The earlier transaction was answered before the later one began.
     REAL_TIME
   }
 
@@ -36,8 +36,8 @@ final class DependencyGraph {
   private final int steps;
   private final List<List<Edge>> edges;
 
-  /// Nodes from `steps` on are moments. With them, real time needs three edges a step, and not one
-  /// for each pair.
+  /// Creates a graph of `steps` transactions. Higher nodes stand for points in time, so real-time
+  /// order needs three edges for each transaction instead of one for each pair.
   DependencyGraph(int steps) {
     this.steps = steps;
     edges = Stream.<List<Edge>>generate(ArrayList::new).limit(2L * steps).toList();
@@ -49,7 +49,7 @@ final class DependencyGraph {
     }
   }
 
-  /// One for each strongly connected component, of the plainest kind that it has.
+  /// Returns one cycle for each strongly connected component, of the simplest kind that it has.
   List<List<Edge>> cycles() {
     List<List<Edge>> cycles = new ArrayList<>();
     Set<Integer> explained = new HashSet<>();
@@ -86,7 +86,7 @@ final class DependencyGraph {
         .min(Comparator.comparingInt(cycle -> withoutMoments(cycle).size()));
   }
 
-  /// Breadth first. Moments cost nothing, so they go to the head of the queue.
+  /// Finds the shortest cycle through an edge, breadth first. Nodes for times add no length.
   private Optional<List<Edge>> closed(Edge first, Predicate<Edge> usable) {
     Map<Integer, Edge> reachedBy = new HashMap<>(Map.of(first.to, first));
     Deque<Integer> queue = new ArrayDeque<>(List.of(first.to));
@@ -123,7 +123,8 @@ final class DependencyGraph {
     return direct;
   }
 
-  /// Those of more than one node. Tarjan's algorithm, without recursion: paths are as long as runs.
+  /// Returns the strongly connected components of more than one node. It uses Tarjan's algorithm
+  /// without recursion, because a path can be as long as the run.
   private List<Set<Integer>> components(Set<Why> usable) {
     List<Set<Integer>> components = new ArrayList<>();
     int[] number = new int[edges.size()];

@@ -33,7 +33,7 @@ final class ListAppendChecker {
   private final Map<Element, Integer> writers = new HashMap<>();
   private final Map<String, Read> longest = new HashMap<>();
 
-  /// Acknowledged, or of unknown outcome and seen.
+  /// The committed transactions: those acknowledged, and those of unknown outcome that were read.
   private final Set<Integer> committed = new HashSet<>();
 
   /// Keys whose lists show no order of writers.
@@ -50,7 +50,7 @@ final class ListAppendChecker {
             .toList();
   }
 
-  /// The subject of a violation is its anomaly. Each is reported once for a key.
+  /// Checks a history. Each violation names its anomaly, and is reported once for each key.
   static List<Violation> of(List<TxnRecord> history) {
     var check = new ListAppendChecker(history);
     check.steps.forEach(check::note);
@@ -106,7 +106,7 @@ final class ListAppendChecker {
         "%s read %s = %s, %s".formatted(line(read.step), read.key, read.list, contradiction));
   }
 
-  /// The final read begins after all other steps, and has all keys that exist.
+  /// Checks the final read, which begins after all other steps and has all keys that exist.
   private void checkFinal(int index) {
     TxnRecord last = history.get(index);
     if (last.kind() != TxnRecord.Kind.FINAL_LISTS || !last.isAcknowledged()) {
@@ -153,7 +153,7 @@ final class ListAppendChecker {
     return graph;
   }
 
-  /// A step of unknown outcome may take effect after its end, so it precedes nothing.
+  /// Adds the real-time edges. A step of unknown outcome may take effect late, so precedes none.
   private void addRealTime(DependencyGraph graph) {
     TreeMap<Long, Integer> moments = new TreeMap<>();
     for (int index :

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 final class ListAppendWorkload {
   static final String PREFIX = "list/";
 
-  /// Few, so that transactions meet.
+  /// The number of lists in use at a time. It is small, so that transactions conflict.
   private static final int LISTS_IN_USE = 12;
 
   private static final int KEYS_MAX = 4;
 
-  /// Then a new key takes its place, so that a history grows only with the length of its run.
+  /// The length at which a new key replaces a list, so that the history grows only linearly.
   private static final int ELEMENTS_MAX = 24;
 
   private static final int STEPS_PER_PLAIN = 4;

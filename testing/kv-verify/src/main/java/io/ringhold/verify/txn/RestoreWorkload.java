@@ -27,14 +27,14 @@ import java.util.function.Consumer;
 
 /// Backs up and ships the log during the faults, then restores the accounts at random times.
 final class RestoreWorkload implements AutoCloseable {
-  /// No secret: with it, `kv backup` can look into the repository of a run that went wrong.
+  /// The repository's key. It is public, so that `kv backup` can inspect a failed run's backup.
   private static final String KEY = "the-key-of-every-repository-of-kv-verify";
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CATCH_UP_TIME_MAX = Duration.ofMinutes(1);
   private static final int TRIES_PER_RESTORE = 5;
 
-  /// Only its words tell a gap from a damaged repository.
+  /// The error text of a gap in the log. Nothing else tells a gap from a damaged repository.
   private static final String GAP = "ends earlier or has a gap";
 
   /// @param steps one for each moment that was tried; those in gaps have failed
@@ -59,7 +59,7 @@ final class RestoreWorkload implements AutoCloseable {
         new Repository(Bucket.at(directory.resolve("repository").toString(), Map.of()), KEY);
   }
 
-  /// Returns after the first try of a backup.
+  /// Starts the backup and the log shipping, and returns after the first attempt at a backup.
   void start() throws InterruptedException {
     threads.add(Thread.ofVirtual().name("log").start(() -> repeat(this::ship)));
     if (!succeeds(this::backUp)) {
@@ -106,7 +106,7 @@ final class RestoreWorkload implements AutoCloseable {
     }
   }
 
-  /// One shipper for the whole run: it learns of nodes that join.
+  /// Ships the log with one shipper for the whole run, which learns of nodes that join.
   private void ship() throws IOException, InterruptedException {
     try (var shipper = new LogShipper(cluster, repository, this::gap)) {
       repeat(() -> {

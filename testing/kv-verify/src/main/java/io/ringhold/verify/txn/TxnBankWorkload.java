@@ -16,7 +16,7 @@ final class TxnBankWorkload {
 
   private TxnBankWorkload() {}
 
-  /// Returns whether the accounts exist now.
+  /// Tries to create the accounts, and returns whether they exist.
   static boolean open(TxnWorkloadClient client) {
     TxnRecord opening =
         client.step(

@@ -12,11 +12,11 @@ import java.util.function.Predicate;
 
 /// Checks a history of transactions, and holds the resulting violations and statistics.
 ///
-/// @param figures by the names of `summary.json`; empty for a run without transactions
+/// @param figures the statistics, by their names in `summary.json`; empty without transactions
 /// @param lacking what never succeeded, in a few words each
 public record TxnFindings(
     List<Violation> violations, Map<String, Long> figures, List<String> lacking) {
-  /// In a run's directory.
+  /// The name of the transaction history's file within a run's directory.
   public static final String FILE = "transactions.jsonl";
 
   public static final TxnFindings NONE =

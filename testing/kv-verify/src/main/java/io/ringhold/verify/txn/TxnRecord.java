@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// @param note the reason of an error, or the moment of a restore
 /// @param reads what the keys held before its own writes
 /// @param writes the elements that it appends to a list, or the new balance of an account
-/// @param shards how many its keys are in at least; 0 unless it is a `Txn` that was answered
+/// @param shards the least number of shards that its keys span; 0 unless it is an answered `Txn`
 record TxnRecord(
     Kind kind,
     long startNanos,
@@ -27,7 +27,7 @@ record TxnRecord(
     int shards) {
   enum Kind {
     TRANSFER,
-    /// All accounts, by one `Txn`.
+    /// A read of all accounts in one `Txn`.
     AUDIT,
     SNAPSHOT,
     RESTORE,
@@ -48,7 +48,7 @@ record TxnRecord(
 
   enum Outcome {
     OK,
-    /// Certainly not applied.
+    /// The transaction was certainly not applied.
     FAILED,
     UNKNOWN,
     /// Committed, and answered differently when it was sent again under its identity.
@@ -71,7 +71,7 @@ record TxnRecord(
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  /// @param index in the history; its file has one step a line
+  /// @param index the record's position in the history, whose file has one record on each line
   static String line(int index) {
     return "line " + (index + 1);
   }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// Sends one test client's reads, snapshot scans and transactions to the cluster, one at a time,
 /// and records their results for the consistency check.
 final class TxnWorkloadClient {
-  /// One in so many transactions goes to any nodes, and not through the client library.
+  /// One transaction in this many goes to random nodes, and not through the client library.
   private static final int TXNS_PER_ANY_NODE = 4;
 
   private static final int TRIES_MAX = 5;
@@ -73,7 +73,7 @@ final class TxnWorkloadClient {
     return e.kind() == KvException.Kind.INDETERMINATE;
   }
 
-  /// The draft commits only if the key is still the same then.
+  /// Reads a key, and makes the draft commit only if the key is unchanged by then.
   List<Long> get(TxnRecordBuilder draft, String key) {
     Optional<Entry> entry = kv.get(keyspace, key.getBytes(UTF_8), ReadLevel.LINEARIZABLE).entry();
     draft.checks.put(key, entry.map(Entry::version).orElse(TxnRecordBuilder.ABSENT));
@@ -167,8 +167,8 @@ final class TxnWorkloadClient {
     }
   }
 
-  /// A failed check is final also after a try of unknown outcome: had that one committed, the
-  /// cluster would remember it.
+  /// Sends a transaction, with retries. A failed check is final even after an attempt of unknown
+  /// outcome, because the cluster would remember it if that attempt had committed.
   private TxnResponse answer(TxnRequest request) {
     boolean open = false;
     for (int tries = 1; ; tries++) {
@@ -199,7 +199,7 @@ final class TxnWorkloadClient {
     }
   }
 
-  /// The map knows nothing of splits, and an answer need not have a receipt of each shard.
+  /// Records a lower bound of the shards involved, as neither the map nor the receipts show all.
   private void countShards(TxnRecordBuilder draft, Stream<Integer> answered) {
     long atFirst =
         Stream.concat(draft.checks.keySet().stream(), draft.asks.stream())

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class TxnWorkloadRunner implements AutoCloseable {
   private static final int FEATURE_LEVEL = 11;
 
-  /// More clients would only lose conflicts among the few accounts.
+  /// The most bank clients. More would only lose conflicts over the few accounts.
   private static final int BANK_CLIENTS_MAX = 8;
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -49,7 +49,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration PAUSE_AT_FULL_RATE = Duration.ofMillis(10);
 
-  /// An audit holds all accounts, and a snapshot pauses all writes.
+  /// The pause between audits, because an audit locks all accounts and a snapshot pauses writes.
   private static final Duration AUDIT_PAUSE = Duration.ofMillis(500);
 
   private static final Duration SNAPSHOT_PAUSE = Duration.ofSeconds(1);
@@ -72,12 +72,12 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   private @Nullable RestoreWorkload backups;
   private Instant end = Instant.EPOCH;
 
-  /// @param options with a keyspace that does not exist yet
+  /// @param options the load's settings, with a keyspace that does not exist yet
   /// @param out the run's directory
   public TxnWorkloadRunner(
       KvClientOptions cluster, WorkloadRunner.Options options, Path out, Consumer<String> progress)
       throws IOException {
-    // Already now: it tells `--check` that the shards had other writers.
+    // The file is created at once, because it tells `--check` that the shards had other writers.
     Files.writeString(out.resolve(TxnFindings.FILE), "");
     this.cluster = cluster;
     this.options = options;
@@ -162,7 +162,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
         }));
   }
 
-  /// The other clients of the run take the seeds above its own.
+  /// Creates a client. Its seed lies below the run's, as the other clients take those above.
   private TxnWorkloadClient client(int number) {
     return new TxnWorkloadClient(kv, nodes, map, options.keyspace(), options.seed() - 1 - number);
   }
@@ -192,7 +192,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// From a snapshot, since a transaction of unknown outcome may still commit meanwhile.
+  /// Reads all keys from a snapshot, since a transaction of unknown outcome may still commit.
   private void readAll(Kind kind, String prefix) throws InterruptedException {
     TxnWorkloadClient client = client(0);
     for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {
@@ -209,7 +209,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// After [#stop]. It needs no cluster.
+  /// Restores and checks random points in time. Call it after [#stop]; it needs no cluster.
   public void restore(int moments, BooleanSupplier goesOn)
       throws IOException, InterruptedException {
     if (backups != null) {

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 final class BatchWorkload implements Workload {
   private static final int KEYS = 6;
 
-  /// One in so many has a key that is written only if it is absent. Mostly that is refused, and
-  /// then nobody is told what became of the other parts.
+  /// One batch in this many has a put-if-absent. That is usually refused, and the outcome of the
+  /// other parts then stays unknown.
   private static final int BATCHES_PER_CONDITION = 30;
 
   private final String prefix;

@@ -7,15 +7,15 @@ import java.util.stream.IntStream;
 /// A group of clients that contend for one key, and move to a new one after some hundred steps,
 /// because the cost of a linearizability check grows faster than the number of operations on a key.
 ///
-/// They stay with one key as long as it lasts: else a single shard that does not answer would soon
-/// hold up all clients, and the others would be tested no more.
+/// The clients stay with their key until then. Otherwise one unresponsive shard would soon hold up
+/// all clients, and the other shards would go untested.
 final class ClientGroup {
-  /// Fewer would seldom be in each other's way.
+  /// The smallest group. Fewer clients would seldom contend.
   static final int CLIENTS_MIN = 4;
 
   private static final int STEPS = 600;
 
-  /// What the key with number n is used for: the n-th of these, and then all again.
+  /// The workloads that successive keys are used for, in rotation.
   private static final List<IntFunction<Workload>> WORKLOADS =
       List.of(
           RegisterWorkload::new,
@@ -32,8 +32,8 @@ final class ClientGroup {
   private Workload workload;
   private int stepsLeft = STEPS;
 
-  /// @param number of this one, from 0
-  /// @param groups how many there are
+  /// @param number the number of this group, from 0
+  /// @param groups the number of groups
   private ClientGroup(int number, int groups) {
     this.groups = groups;
     this.key = number;
@@ -45,8 +45,8 @@ final class ClientGroup {
     return IntStream.range(0, groups).mapToObj(number -> new ClientGroup(number, groups)).toList();
   }
 
-  /// What the next step of one of the clients belongs to. With few groups, each comes to every
-  /// workload in turn, since their keys are numbered together.
+  /// Returns the workload of a client's next step. The groups number their keys together, so even
+  /// with few groups each comes to every workload in turn.
   synchronized Workload next() {
     if (stepsLeft == 0) {
       key += groups;

@@ -41,9 +41,8 @@ record CrossShardBatch(List<Action.Put> puts, SortedMap<Integer, List<Action.Put
     return outcomes;
   }
 
-  /// Unless all parts were surely not applied, nobody is told which of them were. A condition that
-  /// did not hold belongs to the part of the shard that is named. The error counts the operations
-  /// of the whole batch.
+  /// Returns each part's outcome after an error, which is unknown unless no part was applied. A
+  /// failed condition belongs to the named shard, and its index counts the whole batch.
   Map<Action.Batch, Outcome> failed(KvException e) {
     Outcome whole = OperationRecorder.failure(e);
     Map<Action.Batch, Outcome> outcomes = new LinkedHashMap<>();

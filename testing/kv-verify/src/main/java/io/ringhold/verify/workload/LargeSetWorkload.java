@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /// A workload that grows and scans a set of keys that spans all shards and several scan pages. It
 /// adds the first keys in large batches, to reach that size at once, and the others one by one.
 final class LargeSetWorkload implements Workload {
-  /// A page has 1,000 entries at most.
+  /// The number of initial batches, which make the set larger than a page of 1,000 entries.
   private static final int BATCHES = 12;
 
   private static final int BATCH = 100;

@@ -38,7 +38,7 @@ public final class OperationRecorder {
     return outcome;
   }
 
-  /// Returns the outcome of the first part, which is of the same kind as all others.
+  /// Records a cross-shard batch, and returns its first part's outcome, whose kind all share.
   Outcome record(CrossShardBatch parts, boolean mayBeRepeated, Supplier<BatchResult> act) {
     long start = System.nanoTime();
     Map<Action.Batch, Outcome> outcomes;
@@ -55,7 +55,7 @@ public final class OperationRecorder {
     return outcomes.values().iterator().next();
   }
 
-  /// What is to be concluded for a write.
+  /// Converts the error of a write into its outcome: failed or unknown.
   static Outcome failure(KvException e) {
     return switch (e.kind()) {
       case REFUSED, UNAVAILABLE ->

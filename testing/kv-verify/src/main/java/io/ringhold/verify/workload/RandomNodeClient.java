@@ -33,7 +33,7 @@ public final class RandomNodeClient implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 1_000;
   private static final int PAUSE_MILLIS = 100;
 
-  /// Nodes come and go, and those that went a moment ago are worth asking too.
+  /// The addresses are refreshed once in this many calls, so removed nodes still get some calls.
   private static final int CALLS_PER_LOOK = 200;
 
   private final Function<String, ManagedChannelBuilder<?>> connecting;
@@ -41,7 +41,7 @@ public final class RandomNodeClient implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   /// @param known host:port of all nodes
-  /// @param addresses the same later on; may throw [KvException]
+  /// @param addresses supplies the current addresses later on; it may throw [KvException]
   public RandomNodeClient(
       KvClientOptions options, List<String> known, Supplier<List<String>> addresses) {
     this.connecting = KvClient.channels(options);
@@ -82,7 +82,7 @@ public final class RandomNodeClient implements AutoCloseable {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
-  /// Asks one of them, which answers itself or passes the request on.
+  /// Sends a request to a random node, which serves it or forwards it.
   ///
   /// @throws KvException of the kind `INDETERMINATE` unless it is certain that nothing was changed
   public <Q, R> R ask(MethodDescriptor<Q, R> method, Q request, Random random) {
@@ -107,8 +107,8 @@ public final class RandomNodeClient implements AutoCloseable {
     }
   }
 
-  /// A node's own errors say themselves when a write may have been applied. Any other error leaves
-  /// that open, unless nothing had been sent.
+  /// Classifies an error. A node's own errors say whether a write may have been applied. Any other
+  /// error leaves that open, unless nothing was sent.
   static KvException failure(StatusRuntimeException e, boolean sent) {
     String message = String.valueOf(e.getMessage());
     ErrorInfo info = info(e);
@@ -131,7 +131,7 @@ public final class RandomNodeClient implements AutoCloseable {
         }
       }
     } catch (InvalidProtocolBufferException _) {
-      // Then it says nothing.
+      // An error without readable details says nothing about the write.
     }
     return null;
   }

@@ -14,7 +14,7 @@ final class RegisterWorkload implements Workload {
 
   private final String key;
 
-  /// The version in which anybody saw the key last; mostly right, and wrong often enough.
+  /// The last version of the key that any client saw. It is often enough stale to fail conditions.
   private volatile long lastSeen;
 
   private volatile @Nullable Receipt lastReceipt;

@@ -15,7 +15,7 @@ import java.util.function.Function;
 final class Resolver {
   private static final int AT_ONCE = 64;
 
-  /// Each attempt goes to a random node, which may have left the cluster.
+  /// The attempts for each write. Each goes to a random node, which may have left the cluster.
   private static final int ATTEMPTS = 4;
 
   private final Queue<Write> onceUnknown = new ConcurrentLinkedQueue<>();
@@ -40,7 +40,8 @@ final class Resolver {
       }
     }
 
-    /// While this holds, its client must not acknowledge it, or the shard forgets the answer.
+    /// Whether the write's outcome is still unknown. Its client must not acknowledge it meanwhile,
+    /// or the shard forgets the response.
     boolean isUnknown() {
       return wasUnknown && !wasAnswered;
     }
@@ -55,7 +56,7 @@ final class Resolver {
     return onceUnknown.stream().anyMatch(Write::isUnknown);
   }
 
-  /// The clients must have stopped. Returns when each attempt that has begun is in the history.
+  /// Sends the unknown writes again, and records each attempt. The clients must have stopped.
   void resolve(Consumer<Operation> history, BooleanSupplier hasTime) {
     var recorder = new OperationRecorder(Operation.RESOLVER, history);
     try (var threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {

@@ -40,7 +40,7 @@ final class RetryWorkload implements Workload {
       client.get(key);
     } else if (dice < 7 || session.sent.isEmpty()) {
       if (session.sent.size() == REMEMBERED && session.sent.removeFirst().isUnknown()) {
-        // Under the old id, the next requests would acknowledge that one.
+        // Under the old id, the next requests would acknowledge the unresolved one.
         session.clientId = WorkloadProtos.newClientId();
         session.number++;
       }

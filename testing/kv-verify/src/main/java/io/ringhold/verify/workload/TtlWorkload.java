@@ -12,12 +12,12 @@ final class TtlWorkload implements Workload {
   private static final int TTL_MILLIS_MIN = 1_000;
   private static final int TTL_MILLIS_MAX = 5_000;
 
-  /// So that a value is read some hundred times, and the key lasts for several values.
+  /// The longest pause of a client, such that each value is read some hundred times.
   private static final int PAUSE_MILLIS_MAX = 100;
 
   private final String key;
 
-  /// Of the newest value that anybody wrote.
+  /// The version of the newest value that any client has written.
   private volatile long lastVersion;
 
   TtlWorkload(int number) {

@@ -73,7 +73,7 @@ record VerbCalls(KvClient kv, RandomNodeClient nodes, String keyspace, Random ra
         sum.getNumber(), WorkloadProtos.receipt(sum.getReceipt()), sum.getVersion());
   }
 
-  /// The client library deletes a range by other calls. A folder fits into one step.
+  /// Deletes a range with one `DeleteRange` call, which the client library does not use.
   private long deleteAtAnyNode(ScanRange range) {
     var request =
         DeleteRangeRequest.newBuilder()
@@ -91,7 +91,7 @@ record VerbCalls(KvClient kv, RandomNodeClient nodes, String keyspace, Random ra
     return keys;
   }
 
-  /// To a thousand hours, on which the client's clock and the shard's time agree.
+  /// Formats an entry with its time to live rounded to 1,000 hours, which hides any clock skew.
   private static String shown(Entry entry) {
     long hours =
         entry.expiresAt() instanceof Instant end

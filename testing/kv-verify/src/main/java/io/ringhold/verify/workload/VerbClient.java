@@ -21,7 +21,7 @@ final class VerbClient {
   private static final int FEATURE_LEVEL = 9;
   private static final int STEPS_PER_FOLDER = 40;
 
-  /// An increment of unknown outcome could hide one that is applied twice, but only on its key.
+  /// The increments before a new key is used, as one of unknown outcome can hide a double apply.
   private static final int INCREMENTS_PER_KEY = 30;
 
   private final int process;
@@ -36,7 +36,7 @@ final class VerbClient {
   private int folders;
   private int steps;
 
-  /// @param increments counts those of all clients
+  /// @param increments the counter of increments that all clients share
   VerbClient(
       int process,
       KvClient kv,

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 
 /// One client of `kv verify`. It sends requests one at a time, and records each in the history.
 final class WorkloadClient {
-  /// One in so many reads goes to any node: it may have been deposed without knowing it.
+  /// One read in this many goes to a random node, which may be a deposed leader.
   private static final int READS_PER_ANY_NODE = 4;
 
   private final int process;
@@ -66,7 +66,6 @@ final class WorkloadClient {
     return process;
   }
 
-  /// Decides what it does next.
   Random random() {
     return random;
   }
@@ -89,9 +88,9 @@ final class WorkloadClient {
         });
   }
 
-  /// Asks any node, which for the weaker levels need not lead.
+  /// Reads a key through a random node, which need not be the leader.
   Outcome get(String key, ReadLevel level) {
-    // A run may ask for less than it records, to see that it is found out.
+    // A run may read at a weaker level than it records, to prove that the checkers notice.
     ReadLevel asked = level instanceof ReadLevel.Linearizable ? options.level() : level;
     var request =
         GetRequest.newBuilder()
@@ -158,7 +157,7 @@ final class WorkloadClient {
         });
   }
 
-  /// Puts of one shard.
+  /// Sends and records an atomic batch of puts whose keys belong to one shard.
   Outcome batch(List<Action.Put> puts) {
     return recorder.record(
         null,
@@ -169,7 +168,7 @@ final class WorkloadClient {
         });
   }
 
-  /// Puts of any shards. The client library splits them, or the node that is asked.
+  /// Sends and records a batch across shards, which the client library or the node splits.
   void split(List<Action.Put> puts) {
     var parts = CrossShardBatch.of(puts, key -> map.shardOf(bytes(key)));
     if (random.nextBoolean()) {

@@ -67,8 +67,8 @@ public final class WorkloadProtos {
         wire.getKey().toStringUtf8(), wire.getValue().toStringUtf8(), wire.getVersion());
   }
 
-  /// Of no seed: the cluster remembers the requests of an earlier run, whose seed may lead to the
-  /// same numbers, and answers them again.
+  /// Returns a client id that does not depend on the seed. The cluster remembers an earlier run's
+  /// requests, and would repeat its responses if that run had the same seed.
   public static ByteString newClientId() {
     byte[] id = new byte[16];
     new SecureRandom().nextBytes(id);

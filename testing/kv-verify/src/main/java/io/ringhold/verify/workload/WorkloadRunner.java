@@ -26,23 +26,21 @@ public final class WorkloadRunner implements AutoCloseable {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration RESOLVING_MAX = Duration.ofSeconds(10);
 
-  /// Of what a run cannot do without: the first look at a cluster that is cold, and the last scan.
+  /// The timeout of the calls that a run depends on: its first call and its final scan.
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /// Each learns by itself who leads, so that now and then one of them asks a node that was
-  /// deposed.
+  /// The number of clients with separate cluster maps, so that some ask a deposed leader.
   private static final int MAPS = ClientGroup.CLIENTS_MIN;
 
-  /// Beside the others. Few and slow, since their deletions could explain versions that are
-  /// missing.
+  /// The number of extra [VerbClient]s. It is low, as their deletions can explain missing versions.
   private static final int VERB_CLIENTS = 3;
 
   private static final Duration VERB_INTERVAL = Duration.ofMillis(100);
 
-  /// @param keyspace that nothing else writes to; empty = the default one
-  /// @param clients how many there are
-  /// @param operationsPerSecond of all of them together at most; 0 = as many as they can
-  /// @param level what the reads ask for; anything but linearizable must be found out
+  /// @param keyspace a keyspace that nothing else writes to; empty for the default keyspace
+  /// @param clients the number of clients
+  /// @param operationsPerSecond the rate limit of all clients together; 0 = no limit
+  /// @param level the level of the reads; the checkers must detect any below linearizable
   public record Options(
       String keyspace, int clients, int operationsPerSecond, ReadLevel level, long seed) {}
 

@@ -1,4 +1,4 @@
-/// Clients that keep a cluster busy and write down what they do and are told.
+/// The clients that put load on a cluster, and record their requests and the responses.
 ///
 /// [io.ringhold.verify.workload.WorkloadRunner] runs many of them, each with one operation
 /// outstanding. What a client does next is decided by its [io.ringhold.verify.workload.Workload]
