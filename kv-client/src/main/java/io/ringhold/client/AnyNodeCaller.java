@@ -69,7 +69,7 @@ record AnyNodeCaller(
     AttemptFailure told = null; // says more than the silence in which the time ran out
     String avoid = null;
     while (true) {
-      RpcTarget target = staysWithOneNode ? mapCache.favourite(avoid) : mapCache.anyone(avoid);
+      RpcTarget target = staysWithOneNode ? mapCache.sticky(avoid) : mapCache.anyone(avoid);
       try {
         R answer =
             connection.channels().call(target, method, request, end.remaining(attemptTimeout));
@@ -106,8 +106,8 @@ record AnyNodeCaller(
                 && !failure.reason().equals(AttemptFailure.WRONG_CLUSTER)
                 && end.remaining().compareTo(attemptTimeout) < 0;
         AttemptFailure last = history.add(failure);
-        boolean inVain = mapCache.isInVain(target.address(), failure);
-        if (inVain || tooLate || !paused(end, backoff.next(failure.retryAfter()))) {
+        boolean giveUp = mapCache.shouldGiveUp(target.address(), failure);
+        if (giveUp || tooLate || !paused(end, backoff.next(failure.retryAfter()))) {
           throw givenUp(told == null ? last : told, doubt);
         }
       }

@@ -30,7 +30,7 @@ final class ClusterMapCache {
   private final NodeReachability reachability;
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
   private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
-  private final Set<String> deserted = ConcurrentHashMap.newKeySet();
+  private final Set<String> withoutNode = ConcurrentHashMap.newKeySet();
   private final Set<String> formerMembers = new HashSet<>();
   private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
 
@@ -39,7 +39,7 @@ final class ClusterMapCache {
   private final Map<String, FailureHistory> histories = new ConcurrentHashMap<>();
 
   private volatile boolean reached;
-  private volatile @Nullable String favourite;
+  private volatile @Nullable String stickyAddress;
   private volatile @Nullable ClusterMap known;
 
   ClusterMapCache(ChannelPool channels, EpochInterceptor epochs, List<String> endpoints) {
@@ -74,7 +74,7 @@ final class ClusterMapCache {
     var backoff = new Backoff();
     while (true) {
       var failures = new ArrayList<AttemptFailure>();
-      boolean inVain = false;
+      boolean giveUp = false;
       for (String address : addresses()) {
         try {
           return ask(address, deadline.remaining(MAP_TIMEOUT));
@@ -88,10 +88,10 @@ final class ClusterMapCache {
           var history = histories.computeIfAbsent(address, unused -> new FailureHistory());
           failures.add(history.add(e.failure()));
           reachability.failed(address);
-          inVain = isInVain(address, e.failure());
+          giveUp = shouldGiveUp(address, e.failure());
         }
       }
-      if (inVain || !deadline.sleep(backoff.next(Duration.ZERO))) {
+      if (giveUp || !deadline.sleep(backoff.next(Duration.ZERO))) {
         throw failures.get(0).as(KvException.Kind.UNAVAILABLE, describe(failures));
       }
     }
@@ -99,13 +99,13 @@ final class ClusterMapCache {
 
   /// Whether to stop retrying after this failure: its verdict is `UNABLE`, or no node has ever
   /// responded and none is at any endpoint. A cluster that has responded before is waited for.
-  boolean isInVain(String address, AttemptFailure failure) {
+  boolean shouldGiveUp(String address, AttemptFailure failure) {
     if (failure.isNobodyThere()) {
-      deserted.add(address);
+      withoutNode.add(address);
     } else {
-      deserted.remove(address);
+      withoutNode.remove(address);
     }
-    return failure.verdict() == Verdict.UNABLE || (!reached && deserted.containsAll(endpoints));
+    return failure.verdict() == Verdict.UNABLE || (!reached && withoutNode.containsAll(endpoints));
   }
 
   private static String describe(List<AttemptFailure> failures) {
@@ -274,8 +274,8 @@ final class ClusterMapCache {
   }
 
   /// Picks the same node as the last time, unless that node has failed.
-  RpcTarget favourite(@Nullable String avoid) {
-    String chosen = favourite;
+  RpcTarget sticky(@Nullable String avoid) {
+    String chosen = stickyAddress;
     if (chosen == null || chosen.equals(avoid) || reachability.hasFailed(chosen)) {
       // Untried nodes take part, or all clients would stay with their common endpoint.
       chosen =
@@ -283,7 +283,7 @@ final class ClusterMapCache {
               .filter(address -> !address.equals(avoid) && !reachability.hasFailed(address))
               .findFirst()
               .orElse(null);
-      favourite = chosen;
+      stickyAddress = chosen;
     }
     return chosen != null && useOrProbe(chosen) ? new RpcTarget(chosen, false) : anyone(avoid);
   }

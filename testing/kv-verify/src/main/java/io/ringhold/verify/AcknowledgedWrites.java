@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// It does not look at the order of operations of several clients on one key.
 public final class AcknowledgedWrites {
   /// The outcome of a write.
-  public sealed interface Fate {
+  public sealed interface WriteOutcome {
     /// The write was acknowledged as applied, with this version.
-    record Acknowledged(long version) implements Fate {}
+    record Acknowledged(long version) implements WriteOutcome {}
 
     /// The write was certainly not applied.
-    record Refused() implements Fate {}
+    record Refused() implements WriteOutcome {}
 
     /// The write may have been applied, or may still be.
-    record Unknown() implements Fate {}
+    record Unknown() implements WriteOutcome {}
   }
 
   /// The value and version of a key at one moment.
@@ -45,12 +45,12 @@ public final class AcknowledgedWrites {
   private static final class History {
     State newest = State.NEVER_WRITTEN;
     boolean perhapsDeleted;
-    final Map<String, Fate> values = new HashMap<>();
+    final Map<String, WriteOutcome> values = new HashMap<>();
   }
 
   private final Map<String, History> histories = new HashMap<>();
   private final Map<Integer, Set<Long>> versions = new HashMap<>();
-  private final List<String> surprises = new ArrayList<>();
+  private final List<String> unexpectedResponses = new ArrayList<>();
   private final WritePauseTracker pauses = new WritePauseTracker();
   private long acknowledged;
   private long refused;
@@ -63,13 +63,13 @@ public final class AcknowledgedWrites {
       String key, @Nullable String value, Receipt receipt, long version) {
     History history = history(key);
     if (version <= history.newest.version()) {
-      surprise(
+      unexpected(
           "%s got version %d after version %d".formatted(key, version, history.newest.version()));
     }
     if (!versions.computeIfAbsent(receipt.shard(), _ -> new HashSet<>()).add(version)) {
-      surprise("two writes to shard %d got version %d".formatted(receipt.shard(), version));
+      unexpected("two writes to shard %d got version %d".formatted(receipt.shard(), version));
     }
-    note(history, value, new Fate.Acknowledged(version));
+    note(history, value, new WriteOutcome.Acknowledged(version));
     history.newest = new State(value, version);
     pauses.acknowledged(receipt.shard(), System.nanoTime());
     acknowledged++;
@@ -77,29 +77,29 @@ public final class AcknowledgedWrites {
 
   /// Records a write that was refused, or abandoned before it could have been applied.
   public synchronized void refused(String key, @Nullable String value) {
-    note(history(key), value, new Fate.Refused());
+    note(history(key), value, new WriteOutcome.Refused());
     refused++;
   }
 
   /// Records a write whose outcome is unknown.
   public synchronized void unknown(String key, @Nullable String value) {
     History history = history(key);
-    note(history, value, new Fate.Unknown());
+    note(history, value, new WriteOutcome.Unknown());
     history.perhapsDeleted |= value == null;
     unknown++;
   }
 
   /// Records a response that contradicts an earlier acknowledgement.
-  public synchronized void surprise(String what) {
-    surprises.add(what);
+  public synchronized void unexpected(String what) {
+    unexpectedResponses.add(what);
   }
 
   private History history(String key) {
     return histories.computeIfAbsent(key, _ -> new History());
   }
 
-  private static void note(History history, @Nullable String value, Fate fate) {
-    if (value != null && history.values.putIfAbsent(value, fate) != null) {
+  private static void note(History history, @Nullable String value, WriteOutcome outcome) {
+    if (value != null && history.values.putIfAbsent(value, outcome) != null) {
       throw new IllegalArgumentException("the value " + value + " was written to its key before");
     }
   }
@@ -130,7 +130,7 @@ public final class AcknowledgedWrites {
   /// Compares the recorded writes with the cluster's contents, and returns a line for each
   /// contradiction.
   public synchronized List<String> contradictions(Iterable<Found> all) {
-    var lines = new ArrayList<>(surprises);
+    var lines = new ArrayList<>(unexpectedResponses);
     var missing = new HashSet<>(histories.keySet());
     for (Found found : all) {
       History history = histories.get(found.key());
@@ -152,11 +152,11 @@ public final class AcknowledgedWrites {
 
   private static Optional<String> judge(Found found, History history) {
     State newest = history.newest;
-    Fate fate = history.values.get(found.value());
+    WriteOutcome outcome = history.values.get(found.value());
     if (found.version() == newest.version() && found.value().equals(newest.value())) {
       return Optional.empty();
     }
-    if (found.version() > newest.version() && fate instanceof Fate.Unknown) {
+    if (found.version() > newest.version() && outcome instanceof WriteOutcome.Unknown) {
       return Optional.empty();
     }
     return Optional.of(
@@ -164,11 +164,11 @@ public final class AcknowledgedWrites {
             .formatted(
                 found,
                 newest,
-                switch (fate) {
+                switch (outcome) {
                   case null -> "never written to this key";
-                  case Fate.Acknowledged(long version) -> "acknowledged as version " + version;
-                  case Fate.Refused() -> "refused";
-                  case Fate.Unknown() -> "left unknown";
+                  case WriteOutcome.Acknowledged(long version) -> "acknowledged as version " + version;
+                  case WriteOutcome.Refused() -> "refused";
+                  case WriteOutcome.Unknown() -> "left unknown";
                 }));
   }
 }

@@ -149,7 +149,7 @@ public final class CheckingWriters implements AutoCloseable {
         return failed(key, value, mustFail, e);
       }
       if (mustFail) {
-        log.surprise("%s was put under %s, which does not hold".formatted(key, condition));
+        log.unexpected("%s was put under %s, which does not hold".formatted(key, condition));
       }
       return true;
     }
@@ -170,7 +170,7 @@ public final class CheckingWriters implements AutoCloseable {
       return switch (e.kind()) {
         case REFUSED -> {
           if (!expected || !e.reason().equals("CONDITION_FAILED")) {
-            log.surprise("%s: %s %s".formatted(key, e.reason(), e.getMessage()));
+            log.unexpected("%s: %s %s".formatted(key, e.reason(), e.getMessage()));
           }
           log.refused(key, value);
           yield true;
@@ -195,11 +195,11 @@ public final class CheckingWriters implements AutoCloseable {
                 ? state.value() == null
                 : value.equals(state.value()) && entry.get().version() == state.version();
         if (!same) {
-          log.surprise("%s was read as %s, and holds %s".formatted(key, entry, state));
+          log.unexpected("%s was read as %s, and holds %s".formatted(key, entry, state));
         }
       } catch (KvException e) {
         if (e.kind() != KvException.Kind.UNAVAILABLE) {
-          log.surprise("read of %s: %s".formatted(key, e));
+          log.unexpected("read of %s: %s".formatted(key, e));
         }
       }
       return true;

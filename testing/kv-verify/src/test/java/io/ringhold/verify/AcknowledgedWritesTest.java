@@ -105,7 +105,7 @@ class AcknowledgedWritesTest {
 
   @Test
   void aSurpriseIsAContradiction() {
-    log.surprise("a read that was wrong");
+    log.unexpected("a read that was wrong");
     assertThat(contradictions()).containsExactly("a read that was wrong");
   }
 

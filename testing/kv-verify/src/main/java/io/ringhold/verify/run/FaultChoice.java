@@ -17,7 +17,7 @@ import java.util.Set;
 /// @param kinds each of these must take place, or the run is VOID
 /// @param leftOut the kinds that are not possible and that nobody insists on, with the reason
 /// @param unmet the kinds that are required but not possible, with the reason
-record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVain) {
+record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> unmet) {
   private static final Set<FaultKind> USUAL =
       Set.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.PARTITION, FaultKind.LOSS, FaultKind.SLOW);
 
@@ -44,17 +44,17 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> inVa
     }
     possible.addAll(named);
     List<String> leftOut = new ArrayList<>();
-    List<String> inVain = new ArrayList<>();
+    List<String> unmet = new ArrayList<>();
     for (FaultPrerequisite prerequisite : prerequisites) {
       List<FaultKind> hit = possible.stream().filter(prerequisite.of()::contains).toList();
       if (!hit.isEmpty() && !prerequisite.met().getAsBoolean()) {
         possible.removeAll(hit);
         note(hit.stream().filter(kind -> !named.contains(kind)).toList(), prerequisite, leftOut);
-        note(hit.stream().filter(named::contains).toList(), prerequisite, inVain);
+        note(hit.stream().filter(named::contains).toList(), prerequisite, unmet);
       }
     }
     possible.addAll(named);
-    return new FaultChoice(possible, leftOut, inVain);
+    return new FaultChoice(possible, leftOut, unmet);
   }
 
   private static FaultKind kind(String word) {

@@ -333,7 +333,7 @@ final class VerifyCommand implements Callable<Integer> {
         "seed %d; %s minutes; faults: %s; everything goes to %s"
             .formatted(plan.seed(), minutes, faults.words(), plan.out()));
     faults.leftOut().forEach(kinds -> progress.phase("left out: " + kinds));
-    faults.inVain().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
+    faults.unmet().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
   }
 
   /// Returns the initial shard count. Each shard adds a move when a node joins, delaying faults.

@@ -34,7 +34,7 @@ public final class RandomNodeClient implements AutoCloseable {
   private static final int PAUSE_MILLIS = 100;
 
   /// The addresses are refreshed once in this many calls, so removed nodes still get some calls.
-  private static final int CALLS_PER_LOOK = 200;
+  private static final int CALLS_PER_REFRESH = 200;
 
   private final Function<String, ManagedChannelBuilder<?>> connecting;
   private final Supplier<List<String>> addresses;
@@ -71,7 +71,7 @@ public final class RandomNodeClient implements AutoCloseable {
   }
 
   private ManagedChannel any(Random random) {
-    if (random.nextInt(CALLS_PER_LOOK) == 0) {
+    if (random.nextInt(CALLS_PER_REFRESH) == 0) {
       try {
         connect(addresses.get());
       } catch (KvException _) {
