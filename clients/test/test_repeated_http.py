@@ -1,4 +1,4 @@
-"""What it means that nginx repeats a PUT or DELETE whose answer is lost. docs/operate/proxies.md has the same table."""
+"""What it means that nginx repeats a PUT or DELETE whose answer is lost, as docs/reference/proxy-rules.md lists it."""
 
 import json
 from collections.abc import Callable, Iterator
