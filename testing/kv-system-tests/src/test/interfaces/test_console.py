@@ -17,7 +17,8 @@ def review(page, picture=None, height_max=1400):
     for scheme in ("light", "dark"):
         page.emulate_media(color_scheme=scheme)
         assert serious_findings(page) == []
-        if REWRITE and picture:
+        # The manual shows only the cluster page in both colour schemes.
+        if REWRITE and picture and (scheme == "light" or picture == "cluster"):
             body = page.locator("body").bounding_box()
             page.screenshot(path=ROOT / f"docs/pictures/{picture}-{scheme}.png", full_page=True, clip=body | {"height": min(body["height"], height_max)})
     wide = page.viewport_size
