@@ -43,22 +43,8 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
+            <id>drop-copied-libraries</id>
             <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}</directory>
-                  <includes>
-                    <include>lib/*</include>
-                    <include>kv-built</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -57,7 +57,7 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
   /// The result of a change to the users or roles.
   ///
   /// @param notTold the nodes that did not respond. They may enforce the old users and roles until
-  ///     the other nodes can reach them
+  ///   the other nodes can reach them
   public record Change(long epoch, List<String> notTold) {
     public Change {
       notTold = List.copyOf(notTold);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param attemptTimeout how long one node may take
 /// @param staysWithOneNode whether all calls use one node until it fails. Requests then share RPCs,
-///     and a silent node delays only the requests in flight
+///   and a silent node delays only the requests in flight
 record AnyNodeCaller(
     ClusterBinding binding, Duration deadline, Duration attemptTimeout, boolean staysWithOneNode) {
   private static final Set<String> MADE_BY_ITSELF =

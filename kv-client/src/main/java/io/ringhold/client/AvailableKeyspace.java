@@ -40,7 +40,7 @@ public final class AvailableKeyspace {
   }
 
   /// @param context from the last answer for this key; if it is empty, the value becomes a sibling
-  ///     of the existing values
+  ///   of the existing values
   public Siblings put(byte[] key, byte[] value, String context) {
     return send(update(key).setPut(ProtoMapper.bytes(value)).setContext(context));
   }

@@ -6,7 +6,7 @@ import java.util.List;
 /// The health report of a cluster, made by asking all its nodes.
 ///
 /// @param mapConfirmed false if the meta group could not be asked, so that the report rests on the
-///     responding node's last map
+///   responding node's last map
 /// @param shards the health of each shard, with the meta group first
 /// @param advice what to do, most urgent first
 public record ClusterHealth(

@@ -10,11 +10,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.ringhold.api.v1.KvGrpc;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the epoch of the client's cluster map with each request, and compares it with the node's
 /// epoch in each response, so that any call reveals a stale map.
 final class EpochInterceptor implements ClientInterceptor {
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
   static final Metadata.Key<String> HEADER =
       Metadata.Key.of("ringhold-epoch", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -39,7 +41,7 @@ final class EpochInterceptor implements ClientInterceptor {
 
   /// Parses an epoch header, and returns 0 if it is not a number.
   static long parse(String epoch) {
-    return epoch.matches("\\d{1,18}") ? Long.parseLong(epoch) : 0;
+    return NUMBER.matcher(epoch).matches() ? Long.parseLong(epoch) : 0;
   }
 
   @Override

@@ -88,7 +88,7 @@ public record NodeStatus(
   /// @param leader the node that leads the shard, as far as this replica knows; empty if it knows
   ///   none
   /// @param flushedIndex the log index up to which the state is in tables on disk; only later log
-  ///     entries are still needed
+  ///   entries are still needed
   /// @param problem what is wrong with the replica; empty if nothing is
   /// @param peers the progress of each follower, if this replica leads
   /// @param voters who votes in the shard's group, as far as this replica knows: node@storeId

@@ -134,8 +134,7 @@ final class ShardCaller {
 
   /// Returns the shard's time from the error, or 0 if the node is older and does not report it.
   private static long shardTimeMs(KvException expired) {
-    String told = expired.metadata().getOrDefault("shard_time_ms", "");
-    return told.matches("[0-9]{1,18}") ? Long.parseLong(told) : 0;
+    return EpochInterceptor.parse(expired.metadata().getOrDefault("shard_time_ms", ""));
   }
 
   private <Q, R> R writeWithOneIdentity(

@@ -83,7 +83,7 @@ final class TxnQueueClient {
   /// Gets ready for the next run after a conflict. Older nodes have no queues, and give no ticket.
   ///
   /// @param checked for each check of the commit, the key at which the transaction queues if that
-  ///     check fails
+  ///   check fails
   void lost(ConditionFailedException conflict, List<QualifiedKey> checked) {
     String position = conflict.metadata().getOrDefault("operation", "");
     if (position.matches("\\d{1,9}") && Integer.parseInt(position) < checked.size()) {

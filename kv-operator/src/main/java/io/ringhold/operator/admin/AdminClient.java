@@ -33,7 +33,7 @@ public final class AdminClient {
 
   /// @throws AdminCallException with a refusal, or with the first member's error if none answers
   /// @throws CancellationException if the operator is being stopped, which says nothing about the
-  ///     cluster
+  ///   cluster
   public <T> T call(Function<AdminBlockingStub, T> rpc) throws AdminCallException {
     AdminCallException first = null;
     for (Endpoint endpoint : endpoints) {

@@ -107,7 +107,7 @@ public record KubeView(
       Instant createdAt) {}
 
   /// @param boundTo the hostname of the only machine that can reach the volume; null if there is no
-  ///     such machine, or if it was not looked up because the pod runs
+  ///   such machine, or if it was not looked up because the pod runs
   /// @param storeId the id of the disk that was last seen on the volume; null before one was seen
   /// @param lost whether Kubernetes reports that the claim's volume is gone
   /// @param unprotected see [ArgoCd#mayDelete]

@@ -116,7 +116,7 @@ public sealed interface KvView {
   /// @param answers whether the member has answered in this round
   /// @param replicas the number of replicas that are placed on it, or that its disk still holds
   /// @param copies whether it fetches shards from other members, or is going to. False if a copy
-  ///     has failed or moves are paused
+  ///   has failed or moves are paused
   record Member(
       String name,
       String storeId,

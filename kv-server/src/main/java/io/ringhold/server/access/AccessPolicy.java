@@ -22,7 +22,7 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
 
   /// @param roles the names of the user's roles
   /// @param passwords hashes from [#hash], newest first. Passwords are generated and long, so a
-  ///     fast hash function is safe
+  ///   fast hash function is safe
   public record User(List<String> roles, List<String> passwords, Quota quota) {
     public User {
       roles = List.copyOf(roles);

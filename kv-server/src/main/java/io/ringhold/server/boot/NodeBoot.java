@@ -326,13 +326,13 @@ final class NodeBoot {
     PeriodicRunner searching =
         started(new PeriodicRunner(Thread.ofVirtual().name("document-search")));
     searching.every(timing.replicaPeriod(), () -> search.askUnknown(node.raft().voters()));
-    searching.every(timing.mendPeriod(), search::askNextSeed);
+    searching.every(timing.repairPeriod(), search::askNextSeed);
     Path root = settings.dataDirectory();
     PeriodicRunner recovery =
         started(new PeriodicRunner(Thread.ofVirtual().name("after-recovery")));
-    recovery.every(timing.mendPeriod(), () -> superseded.askNext().ifPresent(refused));
+    recovery.every(timing.repairPeriod(), () -> superseded.askNext().ifPresent(refused));
     recovery.every(
-        timing.mendPeriod(), () -> DiskRewrite.deleteOldReplicas(root, node.view().state()));
+        timing.repairPeriod(), () -> DiskRewrite.deleteOldReplicas(root, node.view().state()));
   }
 
   private Requests requests(Member self, Parts parts, MetaGroup meta, AvailableNode available) {

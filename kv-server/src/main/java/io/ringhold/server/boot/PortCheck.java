@@ -1,6 +1,7 @@
 package io.ringhold.server.boot;
 
 import io.quarkus.runtime.LaunchMode;
+import io.ringhold.server.failure.Causes;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
@@ -32,9 +33,7 @@ public class PortCheck {
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress(config.host(), port));
     } catch (IOException e) {
-      throw ProcessExit.refuseStart(
-          "cannot listen on %s:%d (%s): %s. Stop the program that uses this port, or set another one"
-              .formatted(config.host(), port, setting, e.getMessage()));
+      throw ProcessExit.refuseStart(Causes.cannotListen(config.host(), port, setting, e));
     }
   }
 }

@@ -407,7 +407,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
     }
     return ofMember(
         from,
-        source -> ofMember(to, target -> new ManualMove(state, shard, source, target).decide(nowMs)));
+        source ->
+            ofMember(to, target -> new ManualMove(state, shard, source, target).decide(nowMs)));
   }
 
   public ClusterDecision split(int shard) {

@@ -20,7 +20,7 @@ public record AvailableHealth(List<Shard> shards, List<String> advice) {
   /// @param complete the store ids of the open replicas that are not still being filled
   /// @param behind the store ids of the complete replicas that are catching up
   /// @param catchingUp whether any replica has not compared itself with all others since it was
-  ///     opened or cut off
+  ///   opened or cut off
   public record Shard(
       String keyspace,
       int shard,

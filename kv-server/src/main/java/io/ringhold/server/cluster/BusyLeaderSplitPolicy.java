@@ -1,12 +1,13 @@
 package io.ringhold.server.cluster;
 
+import static io.ringhold.server.cluster.LeaderPlacement.leaders;
+
 import com.google.common.collect.Sets;
 import io.ringhold.ring.Arc;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,8 +15,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a shard is split because its leader lacks processor time. One of its followers
@@ -128,30 +127,10 @@ public final class BusyLeaderSplitPolicy {
         : Optional.empty();
   }
 
-  /// Lets a replica that leads nothing lead the new shard of a split; empty if there is none, or if
-  /// moves are open. [LeaderPlacement#spread] may fail to, because it plans as if replicas moved,
-  /// too.
-  static Optional<ClusterState> withOwnLeader(ClusterState state, int shard) {
-    if (!state.moves().open().isEmpty()) {
-      return Optional.empty();
-    }
-    List<String> stores = state.storesOf(shard);
-    return stores.stream()
-        .filter(store -> !leaders(state).contains(store) && state.has(store, Member.State.ACTIVE))
-        .findFirst()
-        .map(leader ->
-            state.withStoresOf(
-                shard, Stream.concat(Stream.of(leader), stores.stream()).distinct().toList()));
-  }
-
   private boolean addsASpareLeader(ClusterState before, ClusterState after) {
     return leaders(after).size() > leaders(before).size()
         && Sets.difference(leaders(after), leaders(before)).stream()
             .allMatch(
                 store -> spareNodes.contains(store) && before.has(store, Member.State.ACTIVE));
-  }
-
-  private static Set<String> leaders(ClusterState state) {
-    return state.placement().stream().map(List::getFirst).collect(Collectors.toSet());
   }
 }

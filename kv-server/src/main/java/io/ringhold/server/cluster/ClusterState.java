@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param featureLevel the level that every member's build supports; features above it stay off
 /// @param replication how many replicas each shard should have, given enough nodes
 /// @param placement the disks that hold each shard (the index is the shard); the first one is
-///     preferred as its leader
+///   preferred as its leader
 /// @param sharding which keys belong to which shard
 /// @param metaVoters the disks that hold the meta group
 /// @param split the split in progress, if there is one

@@ -1,8 +1,8 @@
 package io.ringhold.server.cluster;
 
 import io.ringhold.ring.Arc;
-import io.ringhold.ring.Burden;
 import io.ringhold.ring.Node;
+import io.ringhold.ring.NodeWeight;
 import io.ringhold.ring.ShardWeight;
 import io.ringhold.ring.Zones;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class HotShardSplitPolicy {
   /// @param splitting the document in which the shard is being split; null if it is not split
   public record Verdict(int shard, String words, @Nullable ClusterState splitting) {}
 
-  private record Disk(Node node, Burden burden) {}
+  private record Disk(Node node, NodeWeight weight) {}
 
   private final ShardLoads loads;
   private final ClusterState state;
@@ -44,7 +44,7 @@ public final class HotShardSplitPolicy {
     this.weights = loads.weights();
     this.disks =
         state.activeDisks().stream()
-            .map(node -> new Disk(node, Burden.on(node.name(), state.placement(), weights)))
+            .map(node -> new Disk(node, NodeWeight.on(node.name(), state.placement(), weights)))
             .toList();
     this.obstacle = loads.obstacle().orElse(null);
   }
@@ -104,7 +104,7 @@ public final class HotShardSplitPolicy {
       return "this load has not lasted for %d minutes".formatted(RequestRates.MINUTES);
     }
     // A shard that a node of about the mean load could lead needs moves at most.
-    long mean = disks.stream().mapToLong(disk -> disk.burden().load()).sum() / disks.size();
+    long mean = disks.stream().mapToLong(disk -> disk.weight().load()).sum() / disks.size();
     if (requests(shard) <= mean * 3 / 2 || idle(shard).isEmpty()) {
       return "the other nodes are busy too";
     }
@@ -169,13 +169,13 @@ public final class HotShardSplitPolicy {
   private List<Node> idle(int shard) {
     return disks.stream()
         .filter(disk -> !state.isPlaced(shard, disk.node().name()))
-        .filter(disk -> disk.burden().load() * IDLE <= requests(shard))
+        .filter(disk -> disk.weight().load() * IDLE <= requests(shard))
         .sorted(
             Comparator.comparing(
-                Disk::burden,
-                Comparator.comparingInt(Burden::replicas)
-                    .thenComparingInt(Burden::leaders)
-                    .thenComparingLong(Burden::load)))
+                Disk::weight,
+                Comparator.comparingInt(NodeWeight::replicas)
+                    .thenComparingInt(NodeWeight::leaders)
+                    .thenComparingLong(NodeWeight::load)))
         .map(Disk::node)
         .toList();
   }

@@ -5,6 +5,10 @@ import io.ringhold.ring.Placement;
 import io.ringhold.ring.PlacementPlanner;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Reorders each shard's replicas in the placement so that preferred leaders are spread evenly.
 final class LeaderPlacement {
@@ -28,5 +32,24 @@ final class LeaderPlacement {
       }
     }
     return next;
+  }
+
+  /// Lets a replica that leads nothing lead the new shard of a split; empty if there is none, or if
+  /// moves are open. [#spread] may fail to, because it plans as if replicas moved, too.
+  static Optional<ClusterState> withOwnLeader(ClusterState state, int shard) {
+    if (!state.moves().open().isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> stores = state.storesOf(shard);
+    return stores.stream()
+        .filter(store -> !leaders(state).contains(store) && state.has(store, Member.State.ACTIVE))
+        .findFirst()
+        .map(leader ->
+            state.withStoresOf(
+                shard, Stream.concat(Stream.of(leader), stores.stream()).distinct().toList()));
+  }
+
+  static Set<String> leaders(ClusterState state) {
+    return state.placement().stream().map(List::getFirst).collect(Collectors.toSet());
   }
 }

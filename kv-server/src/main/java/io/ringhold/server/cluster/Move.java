@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param from the source disk; null if a replica is only added
 /// @param to the target disk; null if a replica is only removed
 /// @param fence the epoch in which the swap of voters began, or 0 before that. Requests from older
-///     epochs may no longer change the shard's group
+///   epochs may no longer change the shard's group
 public record Move(
     long id,
     int shard,

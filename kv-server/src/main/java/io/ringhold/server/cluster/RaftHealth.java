@@ -59,7 +59,7 @@ public record RaftHealth(Level level, List<Shard> shards, List<String> advice) {
   /// What is known of one replica, or of a disk that should hold one.
   ///
   /// @param lag entries that the leader has committed and the replica has not applied; -1 if
-  ///     unknown
+  ///   unknown
   /// @param behind describes the replica's lag, or the progress of its copy; empty if it is current
   /// @param copies whether it takes no entries, because it must copy the shard first
   public record ReplicaHealth(

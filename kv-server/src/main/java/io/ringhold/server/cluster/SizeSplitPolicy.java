@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /// so a shard must stay small enough for that.
 ///
 /// @param bytes the size of each shard; empty while it is unknown, or while the shard has keys that
-///     a split gave away, which would make it look too large again and again
+///   a split gave away, which would make it look too large again and again
 /// @param max the size above which a shard is split
 public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
   /// The size in bytes above which a shard is split (ADR 14).
@@ -32,7 +32,7 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
   /// if other work has to end first.
   ///
   /// @param isFit whether no replica of a shard is away, which would have to copy the new shard
-  ///     later, and each disk has [#roomToSplit]
+  ///   later, and each disk has [#roomToSplit]
   public Optional<ClusterState> split(ClusterState state, IntPredicate isFit) {
     return state.moves().paused() || !areKnown()
         ? Optional.empty()

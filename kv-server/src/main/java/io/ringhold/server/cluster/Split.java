@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 ///
 /// @param border the first hash of the new shard
 /// @param spreads whether more splits follow until no shard is [#missing], and then all replicas
-///     are spread over the nodes
+///   are spread over the nodes
 public record Split(int shard, long border, boolean spreads) {
   private static final double ROUNDING_ERROR = 1e-6;
 
@@ -108,7 +108,7 @@ public record Split(int shard, long border, boolean spreads) {
     placement.add(state.storesOf(shard));
     ClusterState done = state.withShards(placement, state.sharding().split(shard, border));
     if (!spreads) {
-      return BusyLeaderSplitPolicy.withOwnLeader(done, child(state))
+      return LeaderPlacement.withOwnLeader(done, child(state))
           .orElseGet(() -> LeaderPlacement.spread(done))
           .asOneChangeOf(state);
     }

@@ -59,4 +59,10 @@ public final class Causes {
       default -> "an internal error";
     };
   }
+
+  /// Returns the message for a port that could not be bound.
+  public static String cannotListen(String host, int port, String setting, Throwable cause) {
+    return "cannot listen on %s:%d (%s): %s. Stop the program that uses this port, or set another one"
+        .formatted(host, port, setting, message(cause));
+  }
 }

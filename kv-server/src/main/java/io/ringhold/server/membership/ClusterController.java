@@ -72,19 +72,19 @@ public final class ClusterController implements AutoCloseable {
     this.peerCalls = peerCalls;
     this.clock = clock;
     this.busyLeaders = new BusyLeaderSplitPolicy(timing.loadPeriod());
-    var catchUps = new CatchUpTimeouts(timing.mendPeriod());
+    var catchUps = new CatchUpTimeouts(timing.repairPeriod());
     this.prober = new ReplicaStatusProber(peerCalls, Thread::startVirtualThread, System::nanoTime);
     this.voters = new VoterReconciler(peerCalls, prober);
     this.splitter = new ShardSplitter(meta, peerCalls, busyLeaders, waits, clock, seam);
     this.moves =
         new MoveExecutor(
-            meta, peerCalls, voters, prober, catchUps, timing.mendPeriod(), waits, clock, seam);
+            meta, peerCalls, voters, prober, catchUps, timing.repairPeriod(), waits, clock, seam);
     this.quotas = new KeyspaceQuotas(meta, peerCalls, Time.SYSTEM);
     this.threads =
         List.of(
             thread("quotas", quotas::check, timing.quotaPeriod(), KeyspaceQuotas::areSet),
             thread("mover", this::move, timing.clusterPeriod(), ClusterController::isDue),
-            thread("mender", this::repair, timing.mendPeriod(), _ -> true));
+            thread("mender", this::repair, timing.repairPeriod(), _ -> true));
   }
 
   public void start() {

@@ -24,7 +24,7 @@ public record ClusterInfo(@Nullable Path directory) {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
   /// @throws StartRefused if the directory does not exist, because nothing would then keep the
-  ///     cluster from being founded twice
+  ///   cluster from being founded twice
   public static ClusterInfo in(Path directory) throws StartRefused {
     if (!Files.isDirectory(directory)) {
       throw new StartRefused(

@@ -109,7 +109,8 @@ public final class MetaGroup {
   }
 
   /// Reads the document, but refuses on a follower, so that only one node at a time acts on it.
-  private Read readAsLeader(@Nullable Replica replica, Deadline deadline) throws InterruptedException {
+  private Read readAsLeader(@Nullable Replica replica, Deadline deadline)
+      throws InterruptedException {
     return replica == null || !replica.leads()
         ? new Read.Refused("this node does not lead the meta group")
         : read(replica, new ReadLevel.Linearizable(), deadline);
@@ -126,7 +127,7 @@ public final class MetaGroup {
   /// Applies `decide` to the confirmed document, and writes the result.
   ///
   /// @param decidedOn the epoch that the caller has seen; at any other epoch nothing is done. Empty
-  ///     if the decision is valid at every epoch
+  ///   if the decision is valid at every epoch
   public Result change(
       Optional<Long> decidedOn, Function<ClusterState, ClusterDecision> decide, Deadline deadline)
       throws InterruptedException {

@@ -80,7 +80,7 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   /// Starts the next round at once, because another node has a newer cluster document.
-  public void lookNow() {
+  public void reconcileNow() {
     wakeups.release();
   }
 

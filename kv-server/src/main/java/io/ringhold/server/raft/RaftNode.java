@@ -254,9 +254,9 @@ public final class RaftNode implements AutoCloseable {
     balancing.every(timing().replicaPeriod(), () -> replicas().forEach(balancer::check));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::poll));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(this.transfers::poll));
-    supervising.every(timing().mendPeriod(), () -> replicas().forEach(flusher::flushDeletes));
+    supervising.every(timing().repairPeriod(), () -> replicas().forEach(flusher::flushDeletes));
     supervising.every(
-        timing().mendPeriod(),
+        timing().repairPeriod(),
         () -> replicas().forEach(replica -> replica.counts().forgetUnused()));
   }
 

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 ///
 /// @param storedAt the time by this node's clock; the epoch if an older version has stored none
 /// @param survivors the store ids of the plan's survivors, beginning with the one that decides;
-///     empty if an older version has not named them
+///   empty if an older version has not named them
 /// @param isReported whether another node may have this disk's final report, without which it
-///     cannot decide
+///   cannot decide
 /// @param replaced the earlier plans that another node may have decided with this disk's report
 record Confirmation(
     String planId,

@@ -32,10 +32,7 @@ record ForwardTracing(RequestSpan parent, String address) implements ClientInter
     return new SimpleForwardingClientCallListener<>(listener) {
       @Override
       public void onClose(Status status, Metadata trailers) {
-        span.end(
-            status.isOk()
-                ? RequestSpan.OK
-                : ErrorReader.reason(status.asRuntimeException(trailers)));
+        span.end(ErrorReader.outcomeName(status, trailers));
         super.onClose(status, trailers);
       }
     };

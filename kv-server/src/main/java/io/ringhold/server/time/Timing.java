@@ -107,7 +107,7 @@ public record Timing(double scale) {
 
   /// How often damaged replicas are tried again, and shards are checked for rebuilds and splits.
   /// Large deletes are flushed as often.
-  public Duration mendPeriod() {
+  public Duration repairPeriod() {
     return millis(10_000);
   }
 

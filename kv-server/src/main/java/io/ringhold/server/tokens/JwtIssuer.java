@@ -90,7 +90,7 @@ final class JwtIssuer {
   record Verified(String user, long expiresAtMs) {}
 
   /// @throws BadJOSEException if the token is from another issuer, is for another cluster, or has
-  ///     expired
+  ///   expired
   Verified verify(String token) throws ParseException, BadJOSEException, JOSEException {
     JWTClaimsSet claims = verifier.process(token, null);
     return new Verified(

@@ -11,6 +11,7 @@ import com.google.protobuf.util.Durations;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.ringhold.server.failure.Errors;
@@ -162,5 +163,10 @@ public final class ErrorReader {
     return info(error)
         .map(ErrorInfo::getReason)
         .orElseGet(() -> io.grpc.Status.fromThrowable(error).getCode().name());
+  }
+
+  /// Returns `OK`, or the [#reason] with which a call has ended.
+  public static String outcomeName(io.grpc.Status status, Metadata trailers) {
+    return status.isOk() ? status.getCode().name() : reason(status.asRuntimeException(trailers));
   }
 }

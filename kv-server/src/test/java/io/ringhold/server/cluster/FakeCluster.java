@@ -131,7 +131,8 @@ final class FakeCluster {
   /// Looks whether those vote in a shard that should.
   void repair(ClusterState read, int shard) {
     take(
-        read, NextMoveStep.repair(read, shard, observe(shard), store -> observe(read, store, shard)));
+        read,
+        NextMoveStep.repair(read, shard, observe(shard), store -> observe(read, store, shard)));
   }
 
   private void take(ClusterState read, NextMoveStep step) {

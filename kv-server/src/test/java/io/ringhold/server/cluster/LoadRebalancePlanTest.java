@@ -3,8 +3,8 @@ package io.ringhold.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.ring.Arc;
-import io.ringhold.ring.Burden;
 import io.ringhold.ring.Node;
+import io.ringhold.ring.NodeWeight;
 import io.ringhold.ring.PlacementPlanner;
 import io.ringhold.ring.Zones;
 import java.util.ArrayList;
@@ -235,7 +235,7 @@ class LoadRebalancePlanTest {
   private static long mostLoad(ClusterState state, List<Long> tags) {
     var weights = loads(state, tags).weights();
     return state.members().stream()
-        .mapToLong(member -> Burden.on(member.storeId(), state.placement(), weights).load())
+        .mapToLong(member -> NodeWeight.on(member.storeId(), state.placement(), weights).load())
         .max()
         .orElseThrow();
   }

@@ -47,7 +47,7 @@ class NodeReconcilerTest {
       view.offer(five);
       Asked asked = new Asked();
       try (NodeReconciler reconciler = reconciler(node, view, asked, _ -> {})) {
-        asked.then = reconciler::lookNow;
+        asked.then = reconciler::reconcileNow;
         reconciler.start();
         await()
             .atMost(Duration.ofSeconds(30))

@@ -336,8 +336,8 @@ class GrpcForwardingTest {
     try (PeerClients nobody = new PeerClients(new UnreachableNodes(), Optional.empty())) {
       GrpcForwarding lost = new GrpcForwarding(nobody);
       assertThatExceptionOfType(Forwarding.NoAnswer.class)
-          .isThrownBy(
-              () -> await(lost.get("b", KEYSPACE, Bytes.utf8("k"), new ReadLevel.Linearizable(), soon())))
+          .isThrownBy(() ->
+              await(lost.get("b", KEYSPACE, Bytes.utf8("k"), new ReadLevel.Linearizable(), soon())))
           .satisfies(e -> assertThat(e.neverSent()).isTrue());
     }
   }

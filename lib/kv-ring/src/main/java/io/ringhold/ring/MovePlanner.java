@@ -27,7 +27,7 @@ public final class MovePlanner {
   ///
   /// @param nodes the nodes that are present
   /// @throws IllegalArgumentException if the placements do not have the same shards, or the target
-  ///     names an absent node
+  ///   names an absent node
   public static List<Move> moves(Placement current, Placement target, Collection<Node> nodes) {
     int shards = current.replicas().size();
     if (shards != target.replicas().size()) {

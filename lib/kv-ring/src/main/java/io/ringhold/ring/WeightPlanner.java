@@ -25,7 +25,7 @@ public final class WeightPlanner {
   private final List<Node> nodes;
   private final List<ShardWeight> weights;
   private final Map<String, Long> room;
-  private final Map<Node, Burden> burdens = new HashMap<>();
+  private final Map<Node, NodeWeight> nodeWeights = new HashMap<>();
   private final BitSet traded = new BitSet();
   private List<List<String>> replicas;
 
@@ -38,7 +38,7 @@ public final class WeightPlanner {
     this.nodes = nodes.stream().sorted(Comparator.comparing(Node::name)).toList();
     this.weights = weights;
     this.room = new HashMap<>(room);
-    nodes.forEach(node -> burdens.put(node, Burden.on(node.name(), replicas, weights)));
+    nodes.forEach(node -> nodeWeights.put(node, NodeWeight.on(node.name(), replicas, weights)));
   }
 
   /// Returns a better balanced placement, or the same one. A shard changes at most once: either one
@@ -53,8 +53,8 @@ public final class WeightPlanner {
       List<ShardWeight> weights,
       Map<String, Long> room) {
     var planner = new WeightPlanner(replicas, nodes, weights, room);
-    Measure bytes = planner.measure(Burden::bytes, BYTES_SLACK_MIN);
-    Measure load = planner.measure(Burden::load, LOAD_SLACK_MIN);
+    Measure bytes = planner.measure(NodeWeight::bytes, BYTES_SLACK_MIN);
+    Measure load = planner.measure(NodeWeight::load, LOAD_SLACK_MIN);
     boolean stepped;
     do {
       stepped = planner.step(bytes, load) || planner.step(load, bytes);
@@ -62,32 +62,32 @@ public final class WeightPlanner {
     return planner.replicas;
   }
 
-  private record Measure(ToLongFunction<Burden> amount, long mean, long slack) {
-    long of(Burden burden) {
-      return amount.applyAsLong(burden);
+  private record Measure(ToLongFunction<NodeWeight> amount, long mean, long slack) {
+    long of(NodeWeight weight) {
+      return amount.applyAsLong(weight);
     }
 
-    boolean isOverLimit(Burden burden) {
-      return of(burden) > mean + slack;
+    boolean isOverLimit(NodeWeight weight) {
+      return of(weight) > mean + slack;
     }
 
     /// Whether a node may change like this. It may grow to just below the limit, to avoid flapping.
-    boolean allows(Burden before, Burden after) {
+    boolean allows(NodeWeight before, NodeWeight after) {
       return of(after) <= Math.max(of(before), mean + slack * 3 / 4);
     }
   }
 
   /// Two nodes change places in a shard. If only one holds it, its replica moves to the other.
-  private record Trade(int shard, List<String> after, Burden given) {}
+  private record Trade(int shard, List<String> after, NodeWeight given) {}
 
-  private record Step(Node heavy, Node light, List<Trade> trades, Burden given) {
+  private record Step(Node heavy, Node light, List<Trade> trades, NodeWeight given) {
     int copies() {
       return trades.stream().mapToInt(trade -> Math.abs(trade.given().replicas())).sum();
     }
   }
 
-  private Measure measure(ToLongFunction<Burden> amount, long slackMin) {
-    long mean = burdens.values().stream().mapToLong(amount).sum() / nodes.size();
+  private Measure measure(ToLongFunction<NodeWeight> amount, long slackMin) {
+    long mean = nodeWeights.values().stream().mapToLong(amount).sum() / nodes.size();
     return new Measure(amount, mean, Math.max(slackMin, mean / 4));
   }
 
@@ -138,9 +138,9 @@ public final class WeightPlanner {
     partners.put(light.name(), heavy.name());
     for (int shard = 0; shard < replicas.size(); shard++) {
       List<String> before = replicas.get(shard);
-      Burden given =
-          Burden.ofShard(heavy.name(), before, weights.get(shard))
-              .minus(Burden.ofShard(light.name(), before, weights.get(shard)));
+      NodeWeight given =
+          NodeWeight.ofShard(heavy.name(), before, weights.get(shard))
+              .minus(NodeWeight.ofShard(light.name(), before, weights.get(shard)));
       boolean isPossible =
           switch (given.replicas()) {
             case 1 -> canMove(shard, heavy, light);
@@ -162,7 +162,7 @@ public final class WeightPlanner {
 
   /// Whether replica and leader counts stay even: each is unchanged, or its surplus of one moves.
   private boolean keepsCounts(Step step) {
-    Burden more = on(step.heavy()).minus(on(step.light()));
+    NodeWeight more = on(step.heavy()).minus(on(step.light()));
     return keeps(step.given().replicas(), more.replicas())
         && keeps(step.given().leaders(), more.leaders());
   }
@@ -191,8 +191,8 @@ public final class WeightPlanner {
 
   private void take(Step step) {
     replicas = after(step);
-    burdens.put(step.heavy(), heavyAfter(step));
-    burdens.put(step.light(), lightAfter(step));
+    nodeWeights.put(step.heavy(), heavyAfter(step));
+    nodeWeights.put(step.light(), lightAfter(step));
     for (Trade trade : step.trades()) {
       traded.set(trade.shard());
       // A replica that leaves frees no room here: it may go only after the new ones have come.
@@ -207,15 +207,15 @@ public final class WeightPlanner {
     return next;
   }
 
-  private Burden heavyAfter(Step step) {
+  private NodeWeight heavyAfter(Step step) {
     return on(step.heavy()).minus(step.given());
   }
 
-  private Burden lightAfter(Step step) {
+  private NodeWeight lightAfter(Step step) {
     return on(step.light()).plus(step.given());
   }
 
-  private Burden on(Node node) {
-    return Objects.requireNonNull(burdens.get(node));
+  private NodeWeight on(Node node) {
+    return Objects.requireNonNull(nodeWeights.get(node));
   }
 }

@@ -124,12 +124,12 @@ class WeightPlannerTest {
           .isGreaterThanOrEqualTo(zones(before.get(shard), nodes));
     }
     List<Integer> trends = new ArrayList<>();
-    for (var measure : List.<ToLongFunction<Burden>>of(Burden::bytes, Burden::load)) {
+    for (var measure : List.<ToLongFunction<NodeWeight>>of(NodeWeight::bytes, NodeWeight::load)) {
       long slackMin = trends.isEmpty() ? GIB : 1_000;
       trends.add(
           Double.compare(
-              excess(burdens(after, nodes, weights).mapToLong(measure).toArray(), slackMin),
-              excess(burdens(before, nodes, weights).mapToLong(measure).toArray(), slackMin)));
+              excess(nodeWeights(after, nodes, weights).mapToLong(measure).toArray(), slackMin),
+              excess(nodeWeights(before, nodes, weights).mapToLong(measure).toArray(), slackMin)));
     }
     assertThat(trends).as(seed).contains(-1).doesNotContain(1);
     var reversed = new ArrayList<>(nodes);
@@ -139,9 +139,9 @@ class WeightPlannerTest {
         .isEqualTo(after);
   }
 
-  private static Stream<Burden> burdens(
+  private static Stream<NodeWeight> nodeWeights(
       List<List<String>> placement, List<Node> nodes, List<ShardWeight> weights) {
-    return nodes.stream().map(node -> Burden.on(node.name(), placement, weights));
+    return nodes.stream().map(node -> NodeWeight.on(node.name(), placement, weights));
   }
 
   private static double excess(long[] amounts, long slackMin) {

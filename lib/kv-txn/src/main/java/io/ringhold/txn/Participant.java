@@ -371,8 +371,8 @@ public final class Participant {
   /// have committed. Call it in the state that is read. If it is empty, the values may be returned.
   ///
   /// @param awaited the result of an earlier call for the same read. Any other writer was prepared
-  ///     after the read began, so a read waits for one writer of a key at most. Each key is then
-  ///     linearizable by itself; the keys of a range together are so only with null
+  ///   after the read began, so a read waits for one writer of a key at most. Each key is then
+  ///   linearizable by itself; the keys of a range together are so only with null
   public Set<Attempt> beforeRead(KeyRange range, @Nullable Set<Attempt> awaited) {
     return locks
         .intents(range)

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TxnAnswer {
   /// @param timeMs the commit time of all writes, in all shards
   /// @param found the values read, without the absent keys. Null if they were too large to be
-  ///     recorded
+  ///   recorded
   record Committed(long timeMs, @Nullable Map<Bytes, Value> found) implements TxnAnswer {
     static final Committed NO_VOTES = new Committed(Long.MIN_VALUE, Map.of());
 

@@ -7,6 +7,6 @@ package io.ringhold.txn;
 /// @param readBytes the most bytes of keys and values that one transaction may read
 /// @param recordedBytes the most bytes of reads that are stored for a retry
 /// @param openBytes the memory for a shard's locks, and separately for its open decisions. Any
-///     transaction is admitted while less is used, so that a large one does not starve
+///   transaction is admitted while less is used, so that a large one does not starve
 public record TxnLimits(
     long abandonedAfterMs, long keepMs, long readBytes, long recordedBytes, long openBytes) {}

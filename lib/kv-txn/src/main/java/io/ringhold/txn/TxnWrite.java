@@ -13,7 +13,7 @@ public sealed interface TxnWrite {
   }
 
   /// @param ttlMs counted from the commit time, or from the shard's time if that is earlier; 0 for
-  ///     no expiry
+  ///   no expiry
   record Put(Bytes key, Bytes value, long ttlMs) implements TxnWrite {}
 
   record Delete(Bytes key) implements TxnWrite {}

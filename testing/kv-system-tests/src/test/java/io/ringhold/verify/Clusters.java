@@ -122,7 +122,7 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
   private void end(boolean failed) {
     if (failed) {
-      clusters.forEach(cluster -> System.err.println(cluster.lastWords(LINES)));
+      clusters.forEach(cluster -> System.err.println(cluster.lastOutputLines(LINES)));
       System.err.println("data of the failed test: " + directories);
     }
     clusters.forEach(ProcessCluster::close);

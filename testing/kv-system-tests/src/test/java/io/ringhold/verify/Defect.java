@@ -100,7 +100,7 @@ public enum Defect {
       "if (access.reads() && access.range() == null "),
   WRONG_BACKUP_DIGEST("edge/admin/BackupDigest.java", "digest.add(cursor);", ""),
   BLOCKED_LEADER_STAYS(
-      "raft/leadership/LeaderFitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false"),
+      "raft/leadership/LeaderFitness.java", "pollsWithoutServing >= POLLS_UNTIL_STUCK", "false"),
   ACCEPTS_DURING_TLS_RELOAD(
       "edge/connections/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
   SUPERSEDED_DISK_VOTES(

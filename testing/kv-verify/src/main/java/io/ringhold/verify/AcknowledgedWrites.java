@@ -166,7 +166,8 @@ public final class AcknowledgedWrites {
                 newest,
                 switch (outcome) {
                   case null -> "never written to this key";
-                  case WriteOutcome.Acknowledged(long version) -> "acknowledged as version " + version;
+                  case WriteOutcome.Acknowledged(long version) ->
+                      "acknowledged as version " + version;
                   case WriteOutcome.Refused() -> "refused";
                   case WriteOutcome.Unknown() -> "left unknown";
                 }));

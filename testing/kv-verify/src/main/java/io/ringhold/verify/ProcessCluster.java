@@ -211,7 +211,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /// The last lines of each server's output, for a person who wants to know why a test failed.
-  public String lastWords(int lines) {
+  public String lastOutputLines(int lines) {
     var words = new StringBuilder();
     for (ServerProcess server : servers()) {
       List<String> output = server.output();

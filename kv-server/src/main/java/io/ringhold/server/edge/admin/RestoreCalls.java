@@ -37,7 +37,7 @@ import java.time.Duration;
 /// Handles the restore RPCs: reserve an empty shard, upload SSTables, install them (ADR 32). One
 /// more adds values to a key of an AVAILABLE keyspace that is above its limits.
 final class RestoreCalls {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private RestoreCalls() {}
 
@@ -112,7 +112,7 @@ final class RestoreCalls {
     }
     // A replica that halts has no outcome, and the caller's next read would wait for it in vain.
     while (outcome instanceof Outcome.Indeterminate && replica.leads() && !deadline.isOver()) {
-      Thread.sleep(LOOK_EVERY);
+      Thread.sleep(POLL_INTERVAL);
     }
     if (replica.problem() != null) {
       node.raft().admin().leadAgain(replica);

@@ -82,10 +82,8 @@ public final class CallRunner {
 
   /// Streams are not checked, because a client also cancels a stream when it has read enough.
   private static void noteIfAbandoned(Context call) {
-    if (call.isCancelled()
-        && AdaptiveConcurrencyLimiter.OF_CALL.get(call)
-            instanceof AdaptiveConcurrencyLimiter limiter) {
-      limiter.abandoned();
+    if (call.isCancelled()) {
+      AdaptiveConcurrencyLimiter.abandoned(call);
     }
   }
 

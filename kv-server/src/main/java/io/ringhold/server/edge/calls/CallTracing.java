@@ -86,10 +86,7 @@ public class CallTracing implements ServerBuilderCustomizer<VertxServerBuilder> 
     return new SimpleForwardingServerCall<>(call) {
       @Override
       public void close(Status status, Metadata trailers) {
-        span.end(
-            status.isOk()
-                ? RequestSpan.OK
-                : ErrorReader.reason(status.asRuntimeException(trailers)));
+        span.end(ErrorReader.outcomeName(status, trailers));
         super.close(status, trailers);
       }
     };

@@ -41,7 +41,7 @@ public class EpochSyncInterceptor implements ServerInterceptor {
     long theirs = Long.parseLong(senders);
     long own = node.view().state().epoch();
     if (theirs > own) {
-      node.reconciler().lookNow();
+      node.reconciler().reconcileNow();
     }
     return next.startCall(
         theirs < own ? new CallWithHeader<>(call, EPOCH, Long.toString(own)) : call, headers);

@@ -140,10 +140,7 @@ public class HttpCalls {
       if (method.equals(KvGrpc.getAcquireLeaseMethod())) {
         context.cancel(null);
       }
-      if (AdaptiveConcurrencyLimiter.OF_CALL.get(context)
-          instanceof AdaptiveConcurrencyLimiter limiter) {
-        limiter.abandoned();
-      }
+      AdaptiveConcurrencyLimiter.abandoned(context);
       close();
     }
 

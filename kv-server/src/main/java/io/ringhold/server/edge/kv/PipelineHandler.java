@@ -54,7 +54,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
 
   /// Carries out a call that has only this message.
   void run(PipelineRequest request) {
-    accept(request)
+    accept(request, onlyPlainWrites(request))
         .ifPresent(begin -> MessageBatcher.beginAlone(request.getRequestsCount(), begin));
     onCompleted();
   }
@@ -69,14 +69,19 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     } catch (Failure e) {
       end(e);
     }
-    boolean writes = PipelineResponder.onlyPlainWrites(request);
+    boolean writes = onlyPlainWrites(request);
     Duration left = Duration.ofNanos(CallRunner.deadline().remainingNanos());
-    accept(request)
+    accept(request, writes)
         .ifPresent(begin -> batcher.submit(request.getRequestsCount(), writes, left, begin));
   }
 
+  private static boolean onlyPlainWrites(PipelineRequest message) {
+    return message.getRequestsList().stream()
+        .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
+  }
+
   /// Returns the action that begins a message, or nothing if it is empty or the call is ending.
-  private Optional<Consumer<Batch>> accept(PipelineRequest request) {
+  private Optional<Consumer<Batch>> accept(PipelineRequest request, boolean onlyWrites) {
     long now = System.nanoTime();
     int first = accepted;
     int all = first + request.getRequestsCount();
@@ -87,7 +92,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
       return Optional.empty();
     }
     accepted = all;
-    responder.expect(request);
+    responder.expect(request.getRequestsCount(), !onlyWrites);
     // The batch may begin during the call of another client.
     Context call = Context.current();
     return Optional.of(batch ->

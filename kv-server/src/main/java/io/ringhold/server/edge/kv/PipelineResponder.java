@@ -2,7 +2,6 @@ package io.ringhold.server.edge.kv;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Failure;
@@ -52,18 +51,13 @@ final class PipelineResponder {
   }
 
   /// Must be called before the requests of a message are begun.
-  synchronized void expect(PipelineRequest message) {
-    unanswered += message.getRequestsCount();
+  synchronized void expect(int requests, boolean mayHaveValues) {
+    unanswered += requests;
     messagesInMemory++;
     memory.begins();
-    if (!onlyPlainWrites(message)) {
+    if (mayHaveValues) {
       hasValues = true;
     }
-  }
-
-  static boolean onlyPlainWrites(PipelineRequest message) {
-    return message.getRequestsList().stream()
-        .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
   }
 
   /// @param why null if all requests of the call were begun

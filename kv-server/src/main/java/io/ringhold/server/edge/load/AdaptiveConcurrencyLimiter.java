@@ -51,7 +51,13 @@ public final class AdaptiveConcurrencyLimiter {
   }
 
   /// Notes that the client of a request has not waited for the answer.
-  public void abandoned() {
+  public static void abandoned(Context call) {
+    if (OF_CALL.get(call) instanceof AdaptiveConcurrencyLimiter limiter) {
+      limiter.abandoned();
+    }
+  }
+
+  void abandoned() {
     sawAbandoned.set(true);
   }
 
@@ -67,6 +73,13 @@ public final class AdaptiveConcurrencyLimiter {
       limit = Math.max(lowest, (int) (Math.min(limit, underWay.get()) * SHRINKING));
     }
     waitedBefore = waits;
+  }
+
+  /// Quick refusals of a starting node say nothing about its speed, but slow ones do.
+  void measuredWhileStarting(Duration wait) {
+    if (wait.compareTo(WAIT_MAX) > 0) {
+      measured(wait);
+    }
   }
 
   public int limit() {

@@ -39,7 +39,7 @@ final class MemoryBudget {
   private volatile @Nullable Thread next;
 
   /// @param stallTimeout how long a client may read nothing before it loses its response, if others
-  ///     need the memory
+  ///   need the memory
   MemoryBudget(long limit, Duration stallTimeout) {
     this.limit = limit;
     this.stallTimeout = stallTimeout;

@@ -119,9 +119,8 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
     if (nodes.servingOrNull() != null) {
       limiter.measured(wait);
       batcher.measured(wait);
-    } else if (wait.compareTo(AdaptiveConcurrencyLimiter.WAIT_MAX) > 0) {
-      // Quick refusals of a starting node say nothing about its speed, but slow ones do.
-      limiter.measured(wait);
+    } else {
+      limiter.measuredWhileStarting(wait);
     }
   }
 

@@ -22,13 +22,13 @@ public final class LeaderFitness {
   private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
   /// A node is stuck after so many polls without serving. One may just follow a process pause.
-  private static final int LOOKS_UNTIL_STUCK = 2;
+  private static final int POLLS_UNTIL_STUCK = 2;
 
   private final RaftNodeHooks node;
   private final Map<Integer, ApplyLagTracker> lags = new ConcurrentHashMap<>();
   private final Timing timing;
   private final Map<Integer, HandoverBackoff> backoffs = new HashMap<>();
-  private int looksWithoutServing;
+  private int pollsWithoutServing;
 
   public LeaderFitness(RaftNodeHooks node, Timing timing) {
     this.timing = timing;
@@ -37,7 +37,7 @@ public final class LeaderFitness {
 
   /// Samples the node's responsiveness and each replica's lag. Call it on [#whyStuck]'s thread.
   void poll(Iterable<Replica> replicas) {
-    looksWithoutServing = node.servesClients() ? 0 : looksWithoutServing + 1;
+    pollsWithoutServing = node.servesClients() ? 0 : pollsWithoutServing + 1;
     for (Replica replica : replicas) {
       lag(replica).poll(replica.appliedIndex(), heldByOthers(replica), System.nanoTime());
     }
@@ -86,7 +86,7 @@ public final class LeaderFitness {
         backoffs
             .computeIfAbsent(replica.shard(), _ -> new HandoverBackoff(timing))
             .allows(replica.term(), replica.appliedIndex(), node.clientsWait(), System.nanoTime());
-    if (mayHandOver && looksWithoutServing >= LOOKS_UNTIL_STUCK) {
+    if (mayHandOver && pollsWithoutServing >= POLLS_UNTIL_STUCK) {
       return Optional.of("does not get to its clients' requests");
     }
     long unapplied = heldByOthers(replica) - replica.appliedIndex();

@@ -26,10 +26,7 @@ public final class RaftServerStarter {
     try {
       server.start();
     } catch (ExitUtils.ExitException e) {
-      throw new IOException(
-          "cannot listen on %s:%d (ringhold.raft-port): %s. Stop the program that uses this port, or set another one"
-              .formatted(host, port, Causes.message(e)),
-          e);
+      throw new IOException(Causes.cannotListen(host, port, "ringhold.raft-port", e), e);
     }
   }
 

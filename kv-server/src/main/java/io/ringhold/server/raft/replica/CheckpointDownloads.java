@@ -146,7 +146,7 @@ final class CheckpointDownloads {
       if (!goesOn || !options.space().fitsAlone(e.need().bytesMissing(), mayUseReserve)) {
         abandon(shard);
       }
-      shortages.put(shard, new Shortage(e.need(), Deadline.in(pause.plus(timing.mendPeriod()))));
+      shortages.put(shard, new Shortage(e.need(), Deadline.in(pause.plus(timing.repairPeriod()))));
       throw e;
     }
   }

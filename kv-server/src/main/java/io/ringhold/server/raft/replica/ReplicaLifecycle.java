@@ -210,7 +210,7 @@ public final class ReplicaLifecycle {
   /// Waits before a damaged replica is retried. The wait ends early if its state changes.
   private synchronized @Nullable Event pause() {
     int waiting = state.incarnation();
-    Deadline end = Deadline.in(tasks.timing().mendPeriod());
+    Deadline end = Deadline.in(tasks.timing().repairPeriod());
     try {
       while (!end.isOver() && state instanceof ReplicaState.Damaged) {
         TimeUnit.NANOSECONDS.timedWait(this, end.remainingNanos());

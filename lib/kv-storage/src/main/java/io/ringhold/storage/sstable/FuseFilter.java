@@ -24,7 +24,7 @@ final class FuseFilter {
     /// Reads the header of the filter that [FuseFilter#write] wrote to the bytes before `end`.
     ///
     /// @throws IllegalArgumentException or [IndexOutOfBoundsException] if it does not fit their
-    ///     length
+    ///   length
     static Shape read(byte[] bytes, int end) {
       int segmentLength = LittleEndian.getInt(bytes, 8);
       int segments = LittleEndian.getInt(bytes, 12);

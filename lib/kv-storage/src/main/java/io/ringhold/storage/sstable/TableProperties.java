@@ -7,8 +7,8 @@ import java.util.Arrays;
 /// The entry counts, sequence range and key range of an SSTable.
 ///
 /// @param mergeAtMs when the table becomes worth a compaction, in ms since 1970: half of its
-///     entries are dead by then, or one has been dead for a week. It is 0 if half are deletes or
-///     the table deletes a range, and [Long#MAX_VALUE] for never
+///   entries are dead by then, or one has been dead for a week. It is 0 if half are deletes or the
+///   table deletes a range, and [Long#MAX_VALUE] for never
 @SuppressWarnings("ArrayRecordComponent") // compared by content below
 public record TableProperties(
     long entries,

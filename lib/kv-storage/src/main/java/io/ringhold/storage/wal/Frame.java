@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param at its offset in the segment
 /// @param synced the offset up to which the segment was durable when the frame was written; 0 if an
-///     earlier segment was not fully durable then
+///   earlier segment was not fully durable then
 /// @param count the number of entries, each with a sequence of its own
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public record Frame(long at, long firstSequence, long synced, int count, byte[] entries) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param endOfBefore where the previous segment's frames end; nothing later was acknowledged
 /// @param durableOfBefore the offset up to which the previous segment was durable when this one was
-///     begun; 0 if a still earlier segment was not fully durable
+///   begun; 0 if a still earlier segment was not fully durable
 record SegmentHeader(LogId log, long number, long endOfBefore, long durableOfBefore) {
   static final int BYTES = 64;
   static final int FORMAT_VERSION = 2;

@@ -117,7 +117,7 @@ public final class WriteAheadLog implements Closeable {
   ///
   /// @param firstSequence one more than the last sequence of the previous frame
   /// @throws NoSpaceException when there is no room for another segment: then nothing was written,
-  ///     and a later try may succeed
+  ///   and a later try may succeed
   public void append(long firstSequence, int count, Entries entries) throws IOException {
     Frame.begin(frame);
     entries.writeTo(frame);

@@ -10,7 +10,7 @@ public sealed interface Outcome {
   ///
   /// @param receipt null for a scan, whose pages have their own
   /// @param versions the versions written, in the order of a batch; for a filler, only the first
-  ///     and the last; empty for reads
+  ///   and the last; empty for reads
   /// @param entries what was read; empty for writes and for a get that found nothing
   /// @param pages the pages of a scan, in the order of their arrival; empty for other requests
   record Ok(@Nullable Receipt receipt, List<Long> versions, List<Found> entries, List<Page> pages)
@@ -40,7 +40,7 @@ public sealed interface Outcome {
   ///
   /// @param operation in a batch, the index of the operation whose condition did not hold
   /// @param currentVersion the version of the key whose condition did not hold; 0 if it had no
-  ///     value, and -1 if the refusal says nothing about the state
+  ///   value, and -1 if the refusal says nothing about the state
   record Failed(String reason, int operation, long currentVersion) implements Outcome {
     public static final long SAYS_NOTHING = -1;
 

@@ -25,7 +25,7 @@ public final class PlacementRecorder implements AutoCloseable {
   /// from the last sample of the old one to the first sample of the new one.
   ///
   /// @param voters the possible voter sets of each shard. A moving shard has several, because the
-  ///     moment of the change cannot be seen from outside
+  ///   moment of the change cannot be seen from outside
   public record Placement(Map<Integer, Set<Set<String>>> voters, long beginNanos, long endNanos) {}
 
   private final RetryingAdmin admin;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// @param standstillsByFault the longest of them during or just after each kind of fault
 /// @param pauses the long ones among them, each split into what it waited for
 /// @param judgement the checkers' findings, together with standstills, unrequested changes of the
-///     cluster, and lost entries
+///   cluster, and lost entries
 /// @param reasons why the run would be VOID; empty if nothing is missing
 /// @param notLookedAt what the verdict says nothing about
 public record RunSummary(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Signals that the user wants a run to end now and be checked as far as it has come. Thread-safe.
 final class EarlyStop {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final CompletableFuture<Long> askedAtNanos = new CompletableFuture<>();
 
@@ -45,8 +45,8 @@ final class EarlyStop {
 
   /// Waits for the planned time, or until the file exists. Returns why the run is not OK then.
   Optional<String> awaitEnd(Duration planned, @Nullable Path until) throws InterruptedException {
-    for (Duration left = planned; left.isPositive(); left = left.minus(LOOK_EVERY)) {
-      if (!sleep(LOOK_EVERY)) {
+    for (Duration left = planned; left.isPositive(); left = left.minus(POLL_INTERVAL)) {
+      if (!sleep(POLL_INTERVAL)) {
         return Optional.of(reason(planned));
       }
       if (until != null && Files.exists(until)) {

@@ -64,7 +64,7 @@ final class StrongRun {
   static final String BACKUP = "backup";
 
   /// @param foreign an existing cluster whose faults somebody else injects; null to start a new
-  ///     cluster of `nodes` nodes and inject faults into it
+  ///   cluster of `nodes` nodes and inject faults into it
   /// @param length the duration of the load and the faults
   /// @param until a file whose creation ends a foreign cluster's load; it must appear in `length`
   /// @param level what the clients' reads ask for, though they are judged as linearizable

@@ -49,10 +49,11 @@ class FaultOrderTest {
     Fault drain = fault(FaultKind.MEMBERSHIP, "drain", 1);
     for (int seed = 0; seed < 20; seed++) {
       took.clear();
-      var lane = new FaultOrder(List.of(join, drain, ALL, PAUSE), took::contains, new Random(seed));
-      Fault first = lane.draw();
+      var order =
+          new FaultOrder(List.of(join, drain, ALL, PAUSE), took::contains, new Random(seed));
+      Fault first = order.draw();
       took.addAll(List.of(join, first.kind() == FaultKind.MEMBERSHIP ? join : first));
-      assertThat(lane.draw().kind()).isNotIn(FaultKind.MEMBERSHIP, first.kind());
+      assertThat(order.draw().kind()).isNotIn(FaultKind.MEMBERSHIP, first.kind());
     }
   }
 
@@ -62,8 +63,9 @@ class FaultOrderTest {
     Fault wipe = fault(FaultKind.WIPE, "disk", 1);
     Fault join = fault(FaultKind.MEMBERSHIP, "join", 1);
     for (int seed = 0; seed < 20; seed++) {
-      var lane = new FaultOrder(List.of(wipe, join, split), took::contains, new Random(seed));
-      assertThat(List.of(lane.draw(), lane.draw(), lane.draw())).containsExactly(split, join, wipe);
+      var order = new FaultOrder(List.of(wipe, join, split), took::contains, new Random(seed));
+      assertThat(List.of(order.draw(), order.draw(), order.draw()))
+          .containsExactly(split, join, wipe);
     }
   }
 
