@@ -41,7 +41,7 @@ final class LeadingOptions {
     for (int depth = 0, at = skip(moved, 0);
         at < moved.size() && !command.subcommands().isEmpty();
         at = skip(moved, at + 1)) {
-      // Also a wrong word, so that the message is about it.
+      // An unknown word is moved too, so that the error message names it.
       String word = moved.remove(at);
       var next = command.subcommands().get(word);
       moved.add(depth++, word);

@@ -77,8 +77,8 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     return entries.next();
   }
 
-  /// The next page, for callers who need its receipts. It may be empty. Null after the last page.
-  /// Do not mix with [#next()].
+  /// Returns the next page, which may be empty, or null after the last one. It is for callers who
+  /// need the receipts. Do not mix it with [#next()].
   public @Nullable Page nextPage() {
     page = null;
     while (page == null && rest != null) {

@@ -9,7 +9,7 @@ const SPAN_MS_MIN = 300_000;
 const SPAN_MS_MAX = 3_600_000;
 
 const LINEAR = {range: (_, min, max) => [0, max * 1.1 || 1]};
-/** Else one long scan would flatten the latencies of a whole hour. */
+/** A logarithmic scale, so that one long scan does not flatten the latencies of a whole hour. */
 const LOGARITHMIC = {distr: 3, range: (_, min, max) => [10 ** Math.floor(Math.log10(min || 1)), 10 ** Math.floor(Math.log10(max || 1) + 1)]};
 const powersOfTen = (_, axis, min, max) => Array.from({length: Math.round(Math.log10(max / min)) + 1}, (_, i) => min * 10 ** i);
 

@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Writes CSV or TSV rows in UTF-8. It buffers nothing, so there is nothing to close.
 public final class CsvOutput {
-  /// Also quotes cells with outer spaces, which readers drop, or with any common separator, at
+  /// Adds quotes to cells with outer spaces, which readers drop, or with any common separator, at
   /// which some spreadsheets split them.
   private static final QuoteStrategy QUOTES =
       new QuoteStrategy() {

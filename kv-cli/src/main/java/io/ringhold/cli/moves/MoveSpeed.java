@@ -72,7 +72,7 @@ public final class MoveSpeed {
     return total() - (int) unfinished(state).count();
   }
 
-  // Of all moves that were seen; a copied one is nearly over.
+  // Returns the progress of all moves seen so far. A move that has been copied counts as 90%.
   private double fraction(ClusterState state) {
     double copied = unfinished(state).mapToDouble(MoveSpeed::copied).sum();
     return seen.isEmpty() ? 0 : (over(state) + copied) / seen.size();

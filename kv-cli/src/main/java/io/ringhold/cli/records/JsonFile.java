@@ -43,7 +43,7 @@ public final class JsonFile {
   /// When to read an outermost object as a map of keys, which looks just like a single row.
   public enum Maps {
     NEVER,
-    /// Only if the object is the file's whole content, and each of its names looks like a key.
+    /// The object is a map only if it is the whole file, and each of its names looks like a key.
     IF_EVIDENT,
     ALWAYS
   }

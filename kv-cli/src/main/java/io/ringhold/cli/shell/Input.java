@@ -19,7 +19,7 @@ final class Input {
 
   /// When a word in double quotes is read as a JSON string.
   enum Escapes {
-    /// Only if the word cannot be read literally, so `"C:\temp\"` keeps its backslashes.
+    /// A word is JSON only if it cannot be read literally, so `"C:\temp\"` keeps its backslashes.
     IF_NEEDED,
     /// Always, except for the key, which `get` and `del` must find by the same word.
     AFTER_THE_KEY

@@ -287,7 +287,7 @@ public final class StatefulSets {
       environment.add(value(TlsStage.PLAINTEXT_VARIABLE, tls.name()));
     }
     if (tls == TlsStage.ACCEPT || tls == TlsStage.REFUSE) {
-      // For kv, when somebody runs it in the pod.
+      // These variables configure kv when somebody runs it in the pod.
       environment.add(value("RINGHOLD_CACERT", TLS_DIR + "/" + TlsObjects.AUTHORITIES));
       environment.add(value("RINGHOLD_CERT", TLS_DIR + "/" + TlsObjects.CERTIFICATE));
       environment.add(value("RINGHOLD_CERT_KEY", TLS_DIR + "/" + TlsObjects.KEY));

@@ -55,7 +55,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   /// What the throttle charges for a page of anti-entropy besides its bytes.
   private static final long PAGE_COST_BYTES = 16 << 10;
 
-  /// What waits for the next sync.
+  /// The callbacks of a reply that waits for the next disk sync.
   private record Held(Runnable ifSynced, Runnable ifFailed) {}
 
   private final Member self;
@@ -108,7 +108,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     thread.start();
   }
 
-  /// False while it reads the replicas that were on the disk.
+  /// Whether the loop has finished opening the replicas that were on the disk.
   boolean hasStarted() {
     return hasStarted;
   }
@@ -117,7 +117,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return report;
   }
 
-  /// From any thread.
+  /// Queues a task for the loop's thread. Any thread may call it.
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
@@ -126,7 +126,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /// Like [#execute], but the tasks of one burst begin together, and so share syncs and calls.
+  /// Queues a task when the current [BatchingScope] ends, so that its tasks share syncs and calls.
   void submit(Runnable task) {
     submitted.add(task);
     BatchingScope.atEndOrNow(this::beginSubmitted);
@@ -138,7 +138,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /// From any thread; does nothing if the task has begun.
+  /// Removes a task from the queue, unless it has begun. Any thread may call it.
   void cancel(Runnable task) {
     if (!submitted.remove(task)) {
       tasks.remove(task);
@@ -151,7 +151,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         if (tasks.isEmpty() && held.isEmpty() && storage.unsyncedBytes() == 0) {
           LockSupport.parkNanos(tickAt - System.nanoTime());
         }
-        // The task is taken first, so that it meets the document that its sender has seen.
+        // The task is taken first, so that it sees the cluster document that its sender saw.
         Runnable first = tasks.poll();
         attempt(this::follow);
         if (System.nanoTime() - tickAt >= 0) {
@@ -207,7 +207,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /// Calls back from a later task.
+  /// Runs one of the callbacks in a later task, when the writes so far are synced or have failed.
   private void afterSync(Runnable ifSynced, Runnable ifFailed) {
     if (storage.unsyncedBytes() == 0) {
       execute(ifSynced);
@@ -265,7 +265,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return coordinators.of(id, available);
   }
 
-  /// Answers another node: the first of its requests, up to a few MiB of replies.
+  /// Answers another node's requests in order, and stops when the replies reach 2 MiB.
   void serve(
       List<AvailableShardRequest> requests,
       List<Gossip.Message> messages,
@@ -296,7 +296,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return peerRequests.computeIfAbsent(storeId, _ -> new PeerRequests(storeId, transport, this));
   }
 
-  /// Delays the request for a page of anti-entropy, so that all pages keep to the speed of moves.
+  /// Requests a page of anti-entropy after a delay, so that all pages keep to the rate of moves.
   private void askForPage(PeerRequests peer, AvailableShardRequest call, Consumer<Reply> then) {
     Consumer<Reply> counted =
         reply -> {
@@ -308,7 +308,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         .execute(() -> peer.ask(call, 0, counted));
   }
 
-  /// Returns the nanoseconds until the earlier charges are paid.
+  /// Charges bytes to the throttle, and returns the nanoseconds until earlier charges are paid.
   private long charge(long bytes) {
     long bytesPerSecond = view.state().moves().bytesPerSecond();
     long now = System.nanoTime();
@@ -369,7 +369,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /// Not by an interrupt, which would close the files in the middle of a write.
+  /// Stops the loop. An interrupt is not used, because it would close the files during a write.
   @Override
   public void close() {
     closed = true;

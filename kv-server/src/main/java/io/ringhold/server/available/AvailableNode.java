@@ -45,7 +45,7 @@ public final class AvailableNode implements AutoCloseable {
   private final CoordinatorMemoryBudget budget = new CoordinatorMemoryBudget();
   private final AvailableEventLoop loop;
 
-  /// The answers of one iteration share a thread, because the loop has no time to sign them.
+  /// Completes an iteration's results on one other thread, as the loop has no time to sign them.
   private final Executor answering = BatchingScope.executor(AvailableNode.class);
 
   /// @param root the node's data directory
@@ -60,12 +60,12 @@ public final class AvailableNode implements AutoCloseable {
     loop.start();
   }
 
-  /// False while it reads the replicas that were on the disk.
+  /// Whether the node has finished opening the AVAILABLE replicas that were on its disk.
   public boolean hasStarted() {
     return loop.hasStarted();
   }
 
-  /// What a client asks of one shard.
+  /// The shard, replica layout, quorums and deadline of one client operation.
   public record Call(ShardId id, AvailableLayout available, Quorums quorums, Deadline deadline) {}
 
   public CompletableFuture<Outcome> write(Call call, Bytes key, Change change, long nowMs) {
@@ -90,7 +90,7 @@ public final class AvailableNode implements AutoCloseable {
         .thenApply(outcome -> sized(call, key, outcome));
   }
 
-  /// Empty unless R replicas answer in time.
+  /// Reads a page of a shard, and waits for it. It is empty unless R replicas answer in time.
   public Optional<Reply.Page> scan(Call call, Request.GetRange page) throws InterruptedException {
     return await(
         this.<Optional<Reply.Page>>coordinate(
@@ -150,8 +150,8 @@ public final class AvailableNode implements AutoCloseable {
             .formatted(name));
   }
 
-  /// A write that cannot reach W would stay on the replicas that it did reach, and leave its client
-  /// in doubt.
+  /// Whether gossip shows enough replicas up for the quorum. A write that cannot reach W would stay
+  /// on the replicas that it did reach, and leave its client in doubt.
   private boolean seemsPossible(Call call, int needed) {
     ReplicaSet set = call.available().shards().get(call.id().shard());
     Map<String, Gossip.State> gossip = report().gossip();
@@ -160,7 +160,7 @@ public final class AvailableNode implements AutoCloseable {
     return set.isQuorum(up, needed);
   }
 
-  /// Answers the first of another node's requests; empty if it cannot in time.
+  /// Answers a prefix of another node's requests. The result is empty if it cannot in time.
   public CompletableFuture<Optional<List<Reply>>> serve(
       List<AvailableShardRequest> requests, List<Gossip.Message> gossip, Deadline deadline) {
     if (!loop.hasStarted()) {

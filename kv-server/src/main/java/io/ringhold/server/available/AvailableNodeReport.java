@@ -7,9 +7,9 @@ import java.util.Map;
 
 /// The recent status of this node's AVAILABLE replicas, gossip, hinted handoff and repairs.
 ///
-/// @param gossip by store id; empty while the cluster has no AVAILABLE keyspace
-/// @param readRepairs since the node's start, like the counts that follow
-/// @param keysPulled that anti-entropy has fetched
+/// @param gossip the state of each node by store id; empty without an AVAILABLE keyspace
+/// @param readRepairs the number of read repairs since the node started
+/// @param keysPulled the number of keys that anti-entropy has fetched since the node started
 public record AvailableNodeReport(
     Map<String, Gossip.State> gossip,
     List<Held> replicas,
@@ -19,10 +19,10 @@ public record AvailableNodeReport(
     long keysPulled) {
   static final AvailableNodeReport NONE = new AvailableNodeReport(Map.of(), List.of(), 0, 0, 0, 0);
 
-  /// @param digest equal on replicas that hold the same writes
+  /// The status of one local replica. Replicas that hold the same writes have the same digest.
   public record Held(
       String keyspace, int shard, long digest, boolean catchingUp, long comparedAtNanos) {
-    /// Since it last completed a comparison with all other replicas, or was opened.
+    /// Returns the time since the replica last compared itself with all others, or was opened.
     public Duration staleness() {
       return Duration.ofNanos(System.nanoTime() - comparedAtNanos);
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class AvailableReplicas {
   private static final Logger LOG = System.getLogger(AvailableReplicas.class.getName());
 
-  /// 4,096 leaves for each shard. Disks and other nodes depend on it.
+  /// The depth of a shard's Merkle tree (4,096 leaves). Stored data and other nodes depend on it.
   private static final int TREE_DEPTH = 3;
 
   private static final long BYTES_PER_SWEEP = 2 << 20;
@@ -68,12 +68,12 @@ final class AvailableReplicas {
   private Deadline pause = Deadline.in(Duration.ZERO);
   private long epoch;
 
-  /// The open replicas are those of this epoch; 0 after a failure.
+  /// The epoch of the cluster document that the open replicas match, or 0 after a failure.
   private long followedEpoch;
 
   private boolean hasLost;
 
-  /// Keys from here on may belong to replicas that have gone; null if none do.
+  /// The key at which the sweep for rows of removed replicas continues, or null if it is done.
   private @Nullable Bytes unswept;
 
   AvailableReplicas(
@@ -89,7 +89,7 @@ final class AvailableReplicas {
     this.budget = budget;
   }
 
-  /// @param state is on the disk: a replica must never fall back to an older epoch
+  /// @param state must be persisted already, because a replica must never return to an older epoch
   void follow(ClusterState state) {
     epoch = state.epoch();
     if (followedEpoch == epoch || !pause.isOver()) {
@@ -147,7 +147,7 @@ final class AvailableReplicas {
     }
   }
 
-  /// The reply may leave only after the next sync.
+  /// Passes a request to its replica. The reply may be sent only after the next sync.
   Reply answer(AvailableShardRequest call) {
     if (!(open.get(call.shard()) instanceof Open here)) {
       return new Reply.WrongEpoch(0);
@@ -157,14 +157,14 @@ final class AvailableReplicas {
         : new Reply.Unknown();
   }
 
-  /// A replica that leaves takes every key, also on a full disk: it cannot leave without them.
+  /// Whether a replica accepts a fetched key. One that is leaving must, even on a full disk.
   boolean takes(ShardId shard, Bytes key, Siblings fetched) {
     return open.get(shard) instanceof Open here
         && (here.set.to().stream().noneMatch(actor -> actor.store().equals(self))
             || admission.admits(here.replica, key, fetched));
   }
 
-  /// @param isDown whether gossip says so of a store id
+  /// Runs a step of anti-entropy on each replica. `isDown` tells if gossip says a store is down.
   void heal(Predicate<String> isDown) {
     for (Open one : open.values()) {
       one.replica.heal();
@@ -182,7 +182,7 @@ final class AvailableReplicas {
     }
   }
 
-  /// May leave only after the next sync.
+  /// Returns the shards whose replica has settled in a move. Report them only after the next sync.
   List<AvailablePlacement.Settled> settled() {
     List<AvailablePlacement.Settled> settled = new ArrayList<>();
     open.forEach((id, one) -> {
@@ -198,7 +198,7 @@ final class AvailableReplicas {
     return hasLost;
   }
 
-  /// Deletes some keys of a replica that has gone, or skips one that is still here.
+  /// Deletes the next batch of rows of removed replicas, or skips the rows of an open replica.
   void sweep() {
     if (!(unswept instanceof Bytes from) || followedEpoch != epoch) {
       return;
@@ -224,7 +224,7 @@ final class AvailableReplicas {
     gone.forEach(storage::delete);
   }
 
-  /// Their memory may be ahead of the disk, so all replicas are closed, and opened again later.
+  /// Closes all replicas for a while after an error, as their memory may be ahead of the disk.
   void failed(RuntimeException cause) {
     List.copyOf(open.keySet()).forEach(this::stop);
     storage.close();

@@ -4,5 +4,5 @@ import io.ringhold.available.Request;
 
 /// A request to one replica of a shard of an AVAILABLE keyspace.
 ///
-/// @param epoch of the asker's set of replicas
+/// @param epoch the epoch of the shard's replica set, as the sender knows it
 public record AvailableShardRequest(ShardId shard, long epoch, Request request) {}

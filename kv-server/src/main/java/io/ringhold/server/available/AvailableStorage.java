@@ -43,7 +43,7 @@ final class AvailableStorage implements AutoCloseable {
   private static final Logger LOG = System.getLogger(AvailableStorage.class.getName());
   private static final long MIB = 1 << 20;
 
-  /// They come on top of the memory of the STRONG shards.
+  /// The options of the store. Its memory comes on top of that of the STRONG shards.
   private static final LocalStoreOptions OPTIONS =
       new LocalStoreOptions(
           new EngineOptions(
@@ -54,7 +54,7 @@ final class AvailableStorage implements AutoCloseable {
   private final Path root;
   private final Consumer<StorageException> onBackgroundFailure;
 
-  /// Written, but not yet given to the store. An empty value is a delete.
+  /// The writes that have not been passed to the store yet. An empty value is a delete.
   private final Map<Bytes, Bytes> pending = new HashMap<>();
 
   private @Nullable LocalStore store;
@@ -78,7 +78,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// Outside of the store's directory, so that we notice if that is gone.
+  /// Returns the path of the marker file. It is outside the store's directory, to detect its loss.
   private Path marker() {
     return root.resolve("has-available");
   }
@@ -87,7 +87,7 @@ final class AvailableStorage implements AutoCloseable {
     return root.resolve("available-" + lostThrough);
   }
 
-  /// Replicas that this disk got in this epoch or earlier are lost.
+  /// Returns the epoch up to which the replicas that were placed on this disk are lost.
   long lostThrough() {
     return lostThrough;
   }
@@ -96,7 +96,7 @@ final class AvailableStorage implements AutoCloseable {
     return store != null;
   }
 
-  /// Why a store that was there cannot be opened again; empty if it can, or if there was none.
+  /// Returns why an existing store cannot be reopened, or empty if it can or if there was none.
   Optional<String> loss() {
     if (isMarkerDamaged) {
       return Optional.of(marker() + " has a wrong checksum");
@@ -139,7 +139,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// @param epoch of the newest document whose replicas may have been on it
+  /// Marks all replicas up to `epoch` as lost, so that a new store begins in a new directory.
   void giveUp(long epoch, String why) {
 
     mark(epoch, false);
@@ -172,7 +172,7 @@ final class AvailableStorage implements AutoCloseable {
     return store().get(key) instanceof Versioned found ? found.value() : null;
   }
 
-  /// @param value not empty
+  /// @param value must not be empty, because an empty value means a delete
   void put(Bytes key, Bytes value) {
     pending.put(key, value);
     unsyncedBytes += key.length() + value.length();
@@ -182,7 +182,7 @@ final class AvailableStorage implements AutoCloseable {
     put(key, Bytes.EMPTY);
   }
 
-  /// Shows keys and values until the visitor returns false.
+  /// Passes the keys and values of a range to the visitor until it returns false.
   void scan(KeyRange range, Direction direction, BiPredicate<Bytes, Bytes> visitor) {
     write();
     try (Snapshot snapshot = store().snapshot();
@@ -212,7 +212,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// One batch, so a crash keeps all of it or nothing.
+  /// Passes the pending writes to the store as one batch, so that a crash keeps all or none.
   private void write() {
     if (!pending.isEmpty()) {
       var batch = new WriteBatch();
@@ -228,7 +228,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// Forgets the writes that the store has not got yet.
+  /// Closes the store, and discards the pending writes.
   @Override
   public void close() {
     pending.clear();

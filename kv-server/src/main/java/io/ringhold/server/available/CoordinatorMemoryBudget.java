@@ -12,7 +12,7 @@ import java.util.concurrent.Semaphore;
 /// Bounds the memory of the AVAILABLE operations that this node coordinates. A response's size is
 /// unknown in advance, so each reserves what [RowSizeEstimator] estimates for its key.
 final class CoordinatorMemoryBudget {
-  /// What a page of a scan can take on its way.
+  /// The memory that is reserved for one page of a scan in flight.
   static final long PAGE_BYTES = 768 << 10;
 
   private static final int BYTES = 24 << 20;
@@ -25,8 +25,8 @@ final class CoordinatorMemoryBudget {
     return sizes.computeIfAbsent(shard.keyspaceId(), _ -> new RowSizeEstimator());
   }
 
-  /// Completes with what gives the room back; empty if there was none in time. Only an operation
-  /// that has to wait gets a thread.
+  /// Reserves memory, and completes with the action that releases it, or empty if none became free
+  /// in time. Only an operation that has to wait gets a thread.
   CompletableFuture<Optional<Runnable>> take(long dataBytes, Deadline deadline) {
     int bytes = (int) Math.min(BYTES, OPERATION_BYTES + dataBytes);
     Optional<Runnable> room = Optional.of(() -> free.release(bytes));

@@ -5,10 +5,10 @@ import java.time.Duration;
 /// Remembers that an AVAILABLE replica may have missed writes without a restart, because its node
 /// was cut off or frozen. It has no log whose index would show that.
 final class CutOffTracker {
-  /// Rounds are begun every second, so a longer pause means that the node stood still.
+  /// The longest normal time between polls, which come every second. More means the node froze.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-  /// The first round of anti-entropy that ends may have begun before the writes were missed.
+  /// The anti-entropy rounds needed to catch up. The first may have begun before the missed writes.
   private static final int ROUNDS_TO_CATCH_UP = 2;
 
   private long polledAtNanos;
@@ -19,7 +19,7 @@ final class CutOffTracker {
   }
 
   /// @param isCutOff whether gossip says that all other replicas are down
-  /// @param hasEndedRound whether it has compared itself with all others since the last poll
+  /// @param hasEndedRound whether the replica compared itself with all others since the last poll
   void poll(boolean isCutOff, boolean hasEndedRound, long nowNanos) {
     if (isCutOff || nowNanos - polledAtNanos > PAUSE_MAX.toNanos()) {
       roundsDue = ROUNDS_TO_CATCH_UP;

@@ -29,7 +29,7 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
         };
   }
 
-  /// Anti-entropy goes on as far as it brings no values, because only it collects tombstones.
+  /// Whether anti-entropy may store a key. A full disk takes deletes, so tombstones are collected.
   boolean admits(Replica replica, Bytes key, Siblings fetched) {
     return hasRoom.test(DiskUse.GROWS) || admitsMerge(replica, key, fetched);
   }
@@ -38,7 +38,7 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
     return !replica.lacksValueOf(key, siblings) && admitsDelete(replica, key);
   }
 
-  /// The delete of an absent key frees nothing, so it must leave room for those that do.
+  /// Whether a delete fits. That of an absent key frees nothing, so it must leave room for others.
   private boolean admitsDelete(Replica replica, Bytes key) {
     return hasRoom.test(replica.hasValue(key) ? DiskUse.FREES : DiskUse.TEMPORARY);
   }

@@ -26,7 +26,7 @@ final class QuorumCoordinators {
     this.peers = peers;
   }
 
-  /// Makes it if it is new.
+  /// Returns a shard's coordinator, created on first use and updated to the current replica set.
   QuorumCoordinator of(ShardId id, AvailableLayout available) {
     ReplicaSet set = available.shards().get(id.shard());
     One one =

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores one replica's rows in the [AvailableStorage]. docs/reference/formats.md shows its keys.
 ///
-/// @param prefix begins all its keys
+/// @param prefix the prefix of all the replica's keys
 /// @param sizes is told how large each row is that is written or scanned
 record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator sizes)
     implements ReplicaStore {
@@ -31,7 +31,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   private static final byte INDEX = 3;
   private static final Bytes PRESENT = Bytes.wrap(new byte[1]);
 
-  /// With the incarnation, so that a disk that gets a shard again begins empty.
+  /// Returns a replica's key prefix. It has the incarnation, so a shard that returns begins empty.
   static Bytes prefix(ShardId id, Actor actor) {
     return Bytes.wrap(
         ByteBuffer.allocate(PREFIX_BYTES)

@@ -30,7 +30,7 @@ public interface BlockingTask<T> {
         executor);
   }
 
-  /// Waits for work that has begun, and throws what it has thrown.
+  /// Waits for a future and returns its value. A checked cause is thrown as a [Failure].
   static <T> T await(CompletableFuture<T> work) throws InterruptedException {
     try {
       return work.get();

@@ -58,7 +58,7 @@ public class ServingReadiness implements HealthCheck {
     if (node.reconciler().isInMaintenance()) {
       return response.down().withData("reason", "in maintenance").build();
     }
-    // Else the disruption budget would let the next pod go while this one counts for no R or W.
+    // If it were ready, the next pod could be evicted while this one counts for no quorum.
     if (!node.available().hasStarted()) {
       return response.down().withData("reason", "opens its AVAILABLE replicas").build();
     }

@@ -42,12 +42,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The request layer's back end for AVAILABLE keyspaces: leaderless quorum reads and writes.
 ///
-/// @param noRoom why this node has no room for a use; null while it has
+/// @param noRoom returns the refusal if this node's disk is too full for a use, otherwise null
 public record AvailableBackend(
     AvailableNode node, String storeId, Function<DiskUse, @Nullable Refusal> noRoom) {
   private static final Receipt NO_RECEIPT = new Receipt(0, 0, 0);
 
-  /// Preparing a secret costs as much as signing with it.
+  /// The context signers by secret. They are cached, as preparing one costs as much as signing.
   private static final LoadingCache<String, CausalContexts> CONTEXTS =
       CacheBuilder.newBuilder()
           .maximumSize(64)
@@ -57,10 +57,10 @@ public record AvailableBackend(
     return new In(this, keyspace, requireNonNull(keyspace.available()), caller.call().deadline());
   }
 
-  /// One request to one keyspace.
+  /// The back end, bound to the keyspace and the deadline of one request.
   record In(
       AvailableBackend keys, Keyspace keyspace, AvailableLayout available, Deadline deadline) {
-    /// @param r 0 for that of the keyspace; the same for `w`
+    /// Returns the quorums of a request. An `r` or `w` of 0 selects the keyspace's default.
     Quorums quorums(int r, int w) {
       Quorums usual = available.quorums();
       RequestLimits.require("the quorum", Integer.toUnsignedLong(r), usual.n(), "replicas");
@@ -97,7 +97,7 @@ public record AvailableBackend(
 
     private SiblingValues written(AvailableWrite update, Outcome outcome) {
       Bytes key = update.key();
-      // A replica on a full disk only stays silent. This node can tell why its own one has.
+      // A replica on a full disk gives no reason, but this node can report that its own is full.
       if (outcome instanceof Outcome.NotApplied(var refusal)
           && refusal.kind() == Kind.UNAVAILABLE
           && keys.noRoom.apply(update.change().removes() ? DiskUse.FREES : DiskUse.GROWS)
@@ -166,9 +166,7 @@ public record AvailableBackend(
       return "key '%s' in keyspace %s: ".formatted(key, keyspace.name());
     }
 
-    /// One page of one shard.
-    ///
-    /// @param stale one replica is enough
+    /// Reads one page of a shard, from a read quorum or, if `stale` is set, from one replica.
     QueryResult.Page scan(int shard, Query.Scan query, boolean stale) throws InterruptedException {
       Quorums quorums = quorums(stale ? 1 : 0, 0);
       Bytes end = requireNonNull(query.range().to());

@@ -66,7 +66,7 @@ record AvailablePath(Requests requests, Caller caller) {
       return SiblingValues.HIDDEN;
     }
     ResponseMemory memory = caller.call().memory();
-    // An answer that is no larger than its request takes that request's room.
+    // A response that is no larger than its request reuses the memory reserved for the request.
     if (values.bytes() > requestBytes && !memory.tryReserveAfterWrite(values.bytes())) {
       throw Errors.unconfirmed(
           "the write was applied, but this node has no memory left for the values that the key has now");

@@ -7,10 +7,10 @@ import io.ringhold.bytes.Bytes;
 
 /// A client's request to write one key of an AVAILABLE keyspace.
 ///
-/// @param change its own context is not looked at
-/// @param context as the client has read it; empty for none
-/// @param replaces all values that can be read now, instead of those of a context
-/// @param w 0 for that of the keyspace
+/// @param change the change to apply; the version vector in it is ignored
+/// @param context the causal context that the client has read, or empty
+/// @param replaces whether the write supersedes all current values, not those of a context
+/// @param w the write quorum, or 0 for the keyspace's default
 public record AvailableWrite(
     String keyspace, Bytes key, Change change, String context, boolean replaces, int w) {
   OperationContract verb() {
@@ -22,7 +22,7 @@ public record AvailableWrite(
     };
   }
 
-  /// Whether it takes away values that are there, which needs the permission to read them.
+  /// Whether the write removes or replaces existing values, which needs read permission.
   boolean takesAway() {
     return replaces || change.removes();
   }

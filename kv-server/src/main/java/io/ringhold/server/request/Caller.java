@@ -42,7 +42,7 @@ public record Caller(
     return new Caller(who, false, call, readBatch);
   }
 
-  /// Makes all reads of the request one [ReadBatch].
+  /// Returns a copy of this caller whose reads all share one new [ReadBatch].
   Caller together() {
     return new Caller(who, endsHere, call, new ReadBatch());
   }
@@ -79,7 +79,7 @@ public record Caller(
         });
   }
 
-  /// Works on all parts at once, and waits for them.
+  /// Runs `work` for each part on a virtual thread of its own, and waits for all results.
   <P, T> List<Result<T>> inParallel(List<P> parts, Function<P, Result<T>> work)
       throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

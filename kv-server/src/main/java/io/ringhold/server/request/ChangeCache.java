@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The leader sends only the changes in the ranges that it was asked for. So the pages that were
 /// asked for before a range was wanted say nothing about that range.
 final class ChangeCache {
-  /// What a page or a change takes on the heap besides its bytes.
+  /// The heap overhead of a page or a change, in addition to its keys and values.
   private static final int OBJECT_BYTES = 160;
 
   private static final Duration UNUSED_MAX = Duration.ofSeconds(10);
@@ -54,7 +54,7 @@ final class ChangeCache {
   private long bytes;
   private long bytesSinceAllWoke;
 
-  /// The cache has all pages after this version. There is none such while the feed is broken.
+  /// The cache has all pages after this version. It is `Long.MAX_VALUE` while the feed is broken.
   private long firstVersion;
 
   private long lastVersion;
@@ -153,8 +153,8 @@ final class ChangeCache {
     firstVersion = Long.MAX_VALUE;
   }
 
-  /// The pages with later changes; the first one can also have earlier changes. Null if the cache
-  /// does not reach back so far for this range.
+  /// Returns the pages with changes after a version; the first can also have earlier changes.
+  /// Returns null if the cache does not reach back that far for this range.
   synchronized @Nullable List<ChangeHistory.Page> after(KeyRange range, long version) {
     return subscriptions.get(range) instanceof Subscription one
             && version >= Math.max(firstVersion, one.completeAfter)

@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 public final class ChangeHistoryReader implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /// A busy shard then sends few large pages instead of many small ones.
+  /// The pause between two polls of a feed. It makes a busy shard send fewer, larger pages.
   private static final Duration BETWEEN_PAGES = Duration.ofMillis(5);
 
   final Time time;
@@ -84,13 +84,13 @@ public final class ChangeHistoryReader implements AutoCloseable {
                 .register(registry));
   }
 
-  /// A recovery starts the node again in the same process, and a registry keeps its first gauges.
+  /// Removes the gauges: a recovery restarts the node in-process, and a registry keeps old gauges.
   @Override
   public void close() {
     gauges.forEach(registry::remove);
   }
 
-  /// `kv backup follow` has stored all changes before this time; 0 if it has not told this node.
+  /// Returns the time up to which `kv backup follow` has stored all changes, or 0 if unknown.
   public long archivedAtMs() {
     return archivedAtMs.get();
   }
@@ -106,7 +106,7 @@ public final class ChangeHistoryReader implements AutoCloseable {
     return cache;
   }
 
-  /// Makes the shards record, and returns the newest version of each.
+  /// Makes the shards record their changes, and returns the newest version of each.
   List<Long> newestVersions(List<ChangeHistory.Source> sources) throws InterruptedException {
     return FanOut.run(
         sources,
@@ -120,7 +120,7 @@ public final class ChangeHistoryReader implements AutoCloseable {
         leaders.otherLeader(query.source().shard()), () -> read(query, false));
   }
 
-  /// @throws Failure when there is no page
+  /// Reads a page of a shard's change history from its leader, or throws a [Failure].
   public ChangeHistory.Page read(ChangeHistory.Query query, boolean endsHere)
       throws InterruptedException {
     keyspaces.requireLeasesAndHistories();

@@ -14,13 +14,13 @@ public record CursorTag(String clusterId, boolean isUnderstood) {
   /// No cursor contains this character, and a URL can have it unescaped.
   private static final char SEPARATOR = '~';
 
-  /// An empty cursor stays empty, because it says that nothing is left.
+  /// Appends the tag to a cursor. An empty cursor stays empty, as it means that nothing is left.
   public String addTo(String cursor) {
     return isUnderstood && !cursor.isEmpty() ? cursor + tag() : cursor;
   }
 
-  /// Fails for the cursor of another cluster. The cursor of an older node has no tag, and passes.
-  /// So does one with a damaged tag, which its reader then refuses as damaged.
+  /// Strips the tag from a cursor, and fails if it is another cluster's. A cursor without a tag
+  /// (from an older node) is returned as it is. So is one with a damaged tag, which fails later.
   public String removeFrom(String cursor) {
     String tag = tag();
     int start = cursor.length() - tag.length();

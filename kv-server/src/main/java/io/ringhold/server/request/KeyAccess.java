@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// A request's read or write of one key or range, as [RequestAuthorizer] checks and audits it. It
 /// has storage keys, so exactly the keys that the request uses are checked.
 ///
-/// @param verb for the audit log
+/// @param verb the name of the access in the audit log
 /// @param range null when only the key is used
-/// @param lease that fences the write, and has to be read for that
+/// @param lease the key of the lease that fences the write, which needs read permission
 record KeyAccess(
     String verb,
     Bytes key,
@@ -27,7 +27,7 @@ record KeyAccess(
     return new KeyAccess("get", key, null, true, false, null);
   }
 
-  /// Whether its condition holds tells what is there.
+  /// Returns the access of a condition on a key. It is a read, because its result reveals the key.
   static KeyAccess check(Bytes key) {
     return new KeyAccess("check", key, null, true, false, null);
   }
@@ -36,7 +36,7 @@ record KeyAccess(
     return new KeyAccess(verb, range.from(), range, true, false, null);
   }
 
-  /// @param reads whether its answer tells what is there
+  /// @param reads whether the response reveals the key's state, and so needs read permission
   static KeyAccess write(String verb, Bytes key, boolean reads) {
     return new KeyAccess(verb, key, null, reads, true, null);
   }
@@ -71,7 +71,7 @@ record KeyAccess(
     return Lists.transform(operations, KeyAccess::of);
   }
 
-  /// An end outside of the keyspace of the start is the end of that keyspace.
+  /// Returns the accessed keys without their keyspace prefix, cut off at the end of the keyspace.
   KeyRange userKeys() {
     Bytes to = range == null ? key.next() : range.to();
     return new KeyRange(

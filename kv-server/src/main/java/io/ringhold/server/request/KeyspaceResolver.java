@@ -18,11 +18,11 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
           Keyspace.DEFAULT, 1, RequestLimits.KEY_BYTES_MAX, RequestLimits.VALUE_BYTES_MAX, false);
 
   public interface Refresh {
-    /// @return whether the state is now the newest
+    /// Refreshes this node's cluster state, and returns whether that succeeded before the deadline.
     boolean until(Deadline deadline) throws InterruptedException;
   }
 
-  /// Calls [#named] without blocking: only the question for an unknown keyspace takes a thread.
+  /// Finds a keyspace that supports the verb, without blocking. An unknown name takes a thread.
   CompletableFuture<Keyspace> resolve(Caller caller, String name, OperationContract verb) {
     return find(name)
         .map(CompletableFuture::completedFuture)
@@ -30,7 +30,7 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
         .thenApply(keyspace -> offering(keyspace, verb));
   }
 
-  /// Fails if the mode of the keyspace refuses the verb.
+  /// Returns the keyspace with this name, or fails if its mode does not support the verb.
   public Keyspace named(Caller caller, String name, OperationContract verb)
       throws InterruptedException {
     return offering(named(caller, name), verb);
@@ -43,8 +43,8 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
     return keyspace;
   }
 
-  /// A node that has not heard of a keyspace asks before it says that there is none: it may just
-  /// have been created.
+  /// Returns the keyspace with this name. If this node does not know it, it asks the meta group
+  /// before it fails, because the keyspace may just have been created.
   public Keyspace named(Caller caller, String name) throws InterruptedException {
     Optional<Keyspace> known = find(name);
     if (known.isEmpty() && !refresh.until(caller.call().deadline())) {
@@ -55,7 +55,7 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
     return known.or(() -> find(name)).orElseThrow(() -> Errors.unknownKeyspace(name));
   }
 
-  /// An empty name is the first keyspace of a cluster.
+  /// Looks a keyspace up in this node's cluster state. An empty name means the default keyspace.
   public Optional<Keyspace> find(String name) {
     return state.get().keyspace(name.isEmpty() ? Keyspace.DEFAULT : name);
   }

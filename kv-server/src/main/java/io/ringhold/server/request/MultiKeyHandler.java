@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds multi-get, multi-delete, count and range delete from gets, scans and batches (ADR 29).
 ///
-/// @param name of the keyspace
+/// @param name the name of the keyspace
 record MultiKeyHandler(Requests requests, Caller caller, String name) {
   private static final int ANSWER_BYTES = 2 << 20;
   private static final int GETS_AT_FIRST = 4;
@@ -48,13 +48,13 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
     List<UserEntry.Found> answers = new ArrayList<>();
     long bytes = 0;
     while (answers.size() < keys.size()) {
-      // More at once as the values prove small, so that little is read in vain.
+      // More keys are read at once as the values prove small, so that little is read in vain.
       int next = answers.size();
       int end = Math.min(keys.size(), next + Math.clamp(next, GETS_AT_FIRST, GETS_AT_ONCE_MAX));
       for (var begun : keys.subList(next, end).stream().map(get).toList()) {
         UserEntry.Found found = await(begun);
         long foundBytes = keys.get(answers.size()).length() + found.bytes();
-        // On this thread: without room, the whole answer is given up.
+        // This must run on the calling thread: if memory runs out, the whole answer is dropped.
         caller.call().memory().grows(foundBytes);
         bytes += foundBytes;
         answers.add(found);
@@ -82,7 +82,7 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
     PagedScan scan = keysOf(start, end, COUNTED_KEYS_MAX, level, snapshot);
     PagedScan.Page first = scan.next().orThrow();
     var step = new RangeProgress(first.entries().size(), first.resume(), first.snapshot());
-    // A later failure only ends the step. Else a user with a small quota would never get further.
+    // A later failure only ends the step, or a user with a small quota would never get further.
     while (scan.hasNext()
         && requests.time().nanos() - beganAtNanos < COUNTING_MAX.toNanos()
         && scan.next() instanceof Result.Done<PagedScan.Page>(var page)) {
@@ -106,7 +106,7 @@ record MultiKeyHandler(Requests requests, Caller caller, String name) {
     requests
         .authorizer()
         .permit(caller.who(), List.of(KeyAccess.delete(RequestLimits.range(keyspace, start, end))));
-    // The scan admits the whole step.
+    // The scan checks the rate limit for the whole step.
     int limit = requests.operationsAtOnce(caller, RequestLimits.BATCH_OPERATIONS_MAX);
     PagedScan.Page page = keysOf(start, end, limit, null, null).next().orThrow();
     if (page.entries().isEmpty()) {

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class PagedScan {
   private static final Duration SPLIT_PAUSE = Duration.ofMillis(50);
 
-  /// @param end empty for the end of the keyspace
-  /// @param limit of rows; 0 for none
-  /// @param level null when the caller names none
-  /// @param snapshot null for none, empty for a new one, or that of an earlier page
+  /// @param end the end of the range, or empty for the end of the keyspace
+  /// @param limit the maximum number of rows, or 0 for no limit
+  /// @param level the read level, or null if the caller names none
+  /// @param snapshot null for no snapshot, empty for a new one, or the token from an earlier page
   public record Options(
       String keyspace,
       Bytes start,
@@ -59,7 +59,7 @@ public final class PagedScan {
   }
 
   /// @param resume the start, or in reverse the end, of what is left; null after the last page
-  /// @param snapshot empty for none. See [Requests#endSnapshot]
+  /// @param snapshot the snapshot's token, or empty if there is none. See [Requests#endSnapshot]
   public record Page(
       List<UserEntry> entries, List<Receipt> receipts, @Nullable Bytes resume, String snapshot) {}
 
@@ -153,13 +153,13 @@ public final class PagedScan {
         : AvailableLayout.SHARDING;
   }
 
-  /// There is always a first page, which may be empty.
+  /// Whether another page follows. There is always a first page, which may be empty.
   public boolean hasNext() {
     return rowsLeft > 0;
   }
 
-  /// A scan is charged for the pages that its caller gets, not for what it reads ahead. After a
-  /// failure the page can be asked for again.
+  /// Returns the next page. The caller is charged for the pages that it gets, not for what the scan
+  /// reads ahead. After a failure, the same page can be asked for again.
   public Result<Page> next() {
     RequestAuthorizer authorizer = requests.authorizer();
     BlockingTask<ScatterScan.Page> read = this::withinMemory;
@@ -185,7 +185,7 @@ public final class PagedScan {
             || why.is("UNKNOWN_KEYSPACE"));
   }
 
-  /// Frees all parts of its snapshot, if it reads one.
+  /// Releases the scan's snapshot on all shards, if it reads from one.
   public void endSnapshot() {
     if (token != null) {
       requests.strong().snapshots().end(token);
@@ -196,7 +196,7 @@ public final class PagedScan {
     return page.rows().stream().mapToLong(QueryResult.Row::bytes).sum();
   }
 
-  /// For a client that is slow to take a page: what was read ahead of it is read again later.
+  /// Frees the rows that were read ahead, while a client is slow. They are read again later.
   public void forgetReadAhead() {
     scan.forgetReadAhead();
     memory.shrinksTo(lastPageBytes);
@@ -211,7 +211,7 @@ public final class PagedScan {
     return memory.answer(RequestLimits.PAGE_BYTES_MAX, this::merge);
   }
 
-  /// When a shard is split on the way, it takes a moment until this node knows the new one.
+  /// Reads the next merged page. After a split, it retries until this node knows the new shard.
   private ScatterScan.Page merge() throws InterruptedException {
     // A page has at most the quota of one second.
     long bytes = requests.bytesAtOnce(caller, RequestLimits.PAGE_BYTES_MAX);
@@ -258,7 +258,7 @@ public final class PagedScan {
           : Optional.empty();
     }
 
-    /// On any of the scan's threads.
+    /// Reads one page of a shard. Any of the scan's threads may call it.
     @Override
     public QueryResult.Page read(int shard, Query.Scan whole) throws InterruptedException {
       Query.Scan query = options.keysOnly() ? whole.withoutValues() : whole;

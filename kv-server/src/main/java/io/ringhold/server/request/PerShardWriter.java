@@ -32,9 +32,9 @@ record PerShardWriter(
 
   private record Lost(List<Integer> positions, Failure why) {}
 
-  /// For a write that is no [TransactionalWrite], so the keys of an atomic one share a tag.
+  /// Whether a write that needs no [TransactionalWrite] goes through this class.
   ///
-  /// @throws Failure when it names no scope, and its keys belong to different shards
+  /// @throws Failure if the write names no scope, and its keys belong to different shards
   static boolean mayBeDivided(
       ShardDispatcher shards, Command.Write write, StrongWrite.Scope scope, Caller caller) {
     // If another node's part was split since, that node has to divide it: an answer to it has room
@@ -89,7 +89,7 @@ record PerShardWriter(
     if (lost.size() == parts.size()) {
       throw worst;
     }
-    // What one part says of itself ("not applied") would be wrong for the whole.
+    // The error of one part ("not applied") would be wrong for the whole batch.
     throw Errors.unfinishedBatch(parts.size() - lost.size(), parts.size(), worst);
   }
 
@@ -99,7 +99,7 @@ record PerShardWriter(
     if (parts.size() == 1) {
       Result<StrongWrite.Done> result =
           writer.apply(new Command.Write(identity, whole.operations()), caller);
-      // The shard may be split meanwhile, and then these are operations of two.
+      // If the shard was split meanwhile, the operations may have to be divided again.
       return result instanceof Result.Failed<StrongWrite.Done>(var why)
               && why.isRefusal(Refusal.Reason.SHARD_SPLIT)
               && split(whole).size() > 1
@@ -132,8 +132,8 @@ record PerShardWriter(
     return List.copyOf(byShard.values());
   }
 
-  /// A shard numbers operations within its part; the caller numbers them within the whole batch.
-  /// Parts that repeat one judgement were one part at an attempt before a split.
+  /// Converts the position of a failed condition from its shard's part to the whole batch. Parts
+  /// that report the same failure were one part in an attempt before a split.
   private static Failure inWhole(Failure failure, List<Lost> all) {
     if (!(failure.failedCondition() instanceof Outcome.ConditionFailed failed)) {
       return failure;

@@ -54,7 +54,7 @@ public final class RequestAuthorizer {
         });
   }
 
-  /// Does the rest of [#pass] for a request that was permitted, admitted and charged.
+  /// Runs and audits a request that has passed the checks of [#pass], and charges its answer.
   <T> CompletableFuture<T> finish(
       Identity who,
       KeyAccess access,
@@ -67,8 +67,8 @@ public final class RequestAuthorizer {
         });
   }
 
-  /// Runs reads of which only the first ones are answered. The caller asks again for the others,
-  /// and pays for them then. A failure costs one operation, and is logged for every key.
+  /// Authorizes and runs a multi-key read that may answer only its first keys. The caller pays for
+  /// the others when it asks again. A failure costs one operation, and is logged for every key.
   <T> List<T> passFirst(
       Identity who,
       List<KeyAccess> accesses,
@@ -99,7 +99,7 @@ public final class RequestAuthorizer {
     admit(who);
   }
 
-  /// @throws Failure unless the caller may do all of it
+  /// @throws Failure unless the caller has permission for all the accesses
   void permit(Identity who, List<KeyAccess> accesses) {
     if (denial(who, accesses) instanceof String why) {
       audit.refused(who, "keys", why);

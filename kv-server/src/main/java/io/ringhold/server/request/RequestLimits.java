@@ -28,7 +28,7 @@ public final class RequestLimits {
 
   private RequestLimits() {}
 
-  /// The write with storage keys.
+  /// Checks the limits of a write, and converts it to a command with storage keys.
   public static Command.Write command(Keyspace keyspace, StrongWrite write) {
     int count = write.operations().size();
     if (count == 0) {
@@ -47,7 +47,7 @@ public final class RequestLimits {
     return new Command.Write(write.identity(), operations);
   }
 
-  /// Of the user's key and value.
+  /// Returns the size of an operation's key and value, without the keyspace prefix.
   static long bytes(Operation stored) {
     return stored.key().length() - Integer.BYTES + (long) stored.valueBytes();
   }
@@ -121,7 +121,8 @@ public final class RequestLimits {
     return keyspace.storageKey(key);
   }
 
-  /// An end may be empty. To continue after the longest key, a scan needs one byte more.
+  /// Checks a range of user keys, and converts it to storage keys. An empty bound is open. A bound
+  /// may be one byte longer than a key, so that a scan can continue after the longest key.
   public static KeyRange range(Keyspace keyspace, Bytes start, Bytes end) {
     require("an end of the range", start.length(), KEY_BYTES_MAX + 1, "bytes");
     require("an end of the range", end.length(), KEY_BYTES_MAX + 1, "bytes");

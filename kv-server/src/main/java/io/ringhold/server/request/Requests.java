@@ -44,7 +44,7 @@ public record Requests(
   private static final int RIVALS_PAUSE_MS_MAX = 20;
   private static final int TICKET_RANDOM_BITS = 20;
 
-  /// @param level is null if the caller names none
+  /// Reads a key of a STRONG keyspace. The level is null if the caller names none.
   public CompletableFuture<UserEntry.Found> get(
       Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
     var verb = level == null ? OperationContract.VERSION_AND_RECEIPT : OperationContract.READ_LEVEL;
@@ -77,14 +77,14 @@ public record Requests(
     return new TransactionHandler(this, caller).start(transaction);
   }
 
-  /// The tickets of [ContentionRequest]s follow the cluster's time, so that the oldest transaction
-  /// goes first.
+  /// Returns a ticket for a [ContentionRequest]. Tickets follow the cluster's time, so that the
+  /// oldest transaction goes first.
   public long newTicket() {
     return (nowMs.getAsLong() << TICKET_RANDOM_BITS)
         + ThreadLocalRandom.current().nextInt(1 << TICKET_RANDOM_BITS);
   }
 
-  /// Returns whether the transaction may go on.
+  /// Joins or leaves the queue of a contended key. Returns whether the transaction may proceed.
   public Result<Boolean> takeTurn(Caller caller, String name, ContentionRequest asked) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, OperationContract.TRANSACTION);
@@ -99,7 +99,7 @@ public record Requests(
     });
   }
 
-  /// Writes each operation by itself, all at once. If one of them is not permitted, none is begun.
+  /// Runs the operations in parallel as separate writes. If any is not permitted, none begins.
   public Result<List<Result<StrongWrite.Done>>> writeEach(
       Caller caller, String name, List<Operation> operations) {
     return Result.of(() -> {
@@ -112,8 +112,8 @@ public record Requests(
     });
   }
 
-  /// @param write one put, under [Condition.Acquire]
-  /// @param waitMs for the holder to release the lease
+  /// @param write a single put with the condition [Condition.Acquire]
+  /// @param waitMs how long to wait for the current holder to release the lease
   public Result<StrongWrite.Done> acquireLease(Caller caller, StrongWrite write, long waitMs) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, write.keyspace(), OperationContract.LEASE);
@@ -128,7 +128,7 @@ public record Requests(
     });
   }
 
-  /// A full keyspace does not refuse it.
+  /// Renews a lease, even in a keyspace that has reached its quota.
   public Result<StrongWrite.Done> renewLease(Caller caller, String name, Bytes key, long token) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, OperationContract.LEASE);
@@ -149,7 +149,7 @@ public record Requests(
     return new AvailablePath(this, caller).update(update);
   }
 
-  /// Nothing is read before the first page is asked for.
+  /// Opens a scan. It reads no rows until the first page is asked for.
   public Result<PagedScan> scan(Caller caller, PagedScan.Options options) {
     return scan(caller, options, null);
   }
@@ -170,9 +170,7 @@ public record Requests(
     return scan;
   }
 
-  /// Frees what a snapshot keeps, when its reader has all that it wants.
-  ///
-  /// @param snapshot from a [PagedScan.Page]; nothing happens for an empty one
+  /// Releases a snapshot, given its token from a [PagedScan.Page]. An empty token is ignored.
   public void endSnapshot(String snapshot) {
     if (!snapshot.isEmpty()) {
       strong.snapshots().end(SnapshotToken.of(snapshot));
@@ -184,14 +182,14 @@ public record Requests(
     return new CursorTag(cluster.clusterId(), cluster.allows(Feature.CURSOR_TAGS));
   }
 
-  /// Answers the first keys, and at least one. The caller asks again for the others.
+  /// Reads many keys. It may answer only the first ones, at least one; the caller asks again.
   public Result<List<UserEntry.Found>> getMany(
       Caller caller, String name, List<Bytes> keys, @Nullable ReadLevel level) {
     return Result.of(
         () -> new MultiKeyHandler(this, caller.anywhere().together(), name).get(keys, level));
   }
 
-  /// @param condition of each delete
+  /// Deletes many keys, shard by shard. The condition applies to each delete.
   public Result<StrongWrite.Done> deleteMany(
       Caller caller,
       String name,
@@ -202,7 +200,7 @@ public record Requests(
         () -> new MultiKeyHandler(this, caller, name).delete(keys, condition, identity));
   }
 
-  /// @param snapshot as in [PagedScan.Options]. It ends with the last step
+  /// Counts the next part of a range. The last step ends the snapshot; see [PagedScan.Options].
   public Result<RangeProgress> count(
       Caller caller,
       String name,
@@ -214,7 +212,7 @@ public record Requests(
         () -> new MultiKeyHandler(this, caller, name).count(start, end, level, snapshot));
   }
 
-  /// @param all confirms that a range without ends is meant
+  /// Deletes the next part of a range. `all` must be set to delete a range without any bounds.
   public Result<RangeProgress> deleteRange(
       Caller caller, String name, Bytes start, Bytes end, boolean all) {
     return Result.of(
@@ -225,46 +223,44 @@ public record Requests(
     return Result.of(() -> new Watcher(this, caller.anywhere(), options).begin());
   }
 
-  /// The node to which this one would forward a write to the shard, if any.
+  /// Returns the node to which this one would forward a write to the shard, if any.
   public Optional<String> forwardsTo(int shard) {
     return strong.shards().routes().forWrite(shard, false) instanceof Route.Remote(var node)
         ? Optional.of(node)
         : Optional.empty();
   }
 
-  /// For a request that makes many others: it is refused before the first one.
+  /// Checks the caller's rate limit once, before a request that consists of many others.
   public void admit(Caller caller) {
     authorizer.admit(caller.who());
   }
 
-  /// How many operations a caller should have under way: the quota of one second.
+  /// Returns how many operations a caller may have in flight: at most one second of its quota.
   public int operationsAtOnce(Caller caller, int atMost) {
     long quota = authorizer.quotaOf(caller.who()).operationsPerSecond();
     return quota == 0 ? atMost : (int) Math.min(atMost, quota);
   }
 
-  /// Like [#operationsAtOnce], for bytes.
+  /// Returns how many bytes a caller may have in flight: at most one second of its quota.
   public long bytesAtOnce(Caller caller, long atMost) {
     long quota = authorizer.quotaOf(caller.who()).bytesPerSecond();
     return quota == 0 ? atMost : Math.min(atMost, quota);
   }
 
-  /// The time left until an expiry, at least 1; 0 for never.
+  /// Returns the milliseconds until an expiry, at least 1, or 0 for a key that never expires.
   public long ttlMsUntil(long expiresAtMs) {
     return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - nowMs.getAsLong());
   }
 
-  /// A put over one version of a key, which keeps the expiry of that version. Without transactions,
-  /// the expiry moves by the write's duration.
-  ///
-  /// @param expiresAtMs 0 = never
+  /// Returns a put that replaces one version of a key and keeps its expiry (0 for never). Until the
+  /// cluster allows transactions, the expiry moves by the duration of the write.
   public Operation replacing(Bytes key, Bytes value, long version, long expiresAtMs) {
     long keptMs = keyspaces.allows(Feature.TRANSACTIONS) ? expiresAtMs : 0;
     return new Operation.Put(
         key, value, new Condition.IfVersion(version), ttlMsUntil(expiresAtMs), keptMs);
   }
 
-  /// After a conflict, so that rivals do not meet again at once.
+  /// Sleeps for a short random time after a conflict, so that the writers do not collide again.
   public void backOff() throws InterruptedException {
     time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(RIVALS_PAUSE_MS_MAX)));
   }

@@ -21,7 +21,7 @@ public sealed interface Result<T> {
     }
   }
 
-  /// Waits for a request that has begun.
+  /// Waits for a request's future, and returns its value or its failure.
   static <T> Result<T> await(CompletableFuture<T> request) {
     return of(() -> BlockingTask.await(request));
   }

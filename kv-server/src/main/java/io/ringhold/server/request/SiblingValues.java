@@ -5,7 +5,7 @@ import java.util.List;
 
 /// The concurrent values of a key in an AVAILABLE keyspace, with their causal context.
 ///
-/// @param context for a write that supersedes them
+/// @param context the causal context that a write must pass to supersede these values
 public record SiblingValues(List<Bytes> all, String context) {
   static final SiblingValues HIDDEN = new SiblingValues(List.of(), "");
 

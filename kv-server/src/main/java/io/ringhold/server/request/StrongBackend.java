@@ -29,7 +29,7 @@ public record StrongBackend(
         new ClusterSnapshots(new PinDispatcher(shards, pins)));
   }
 
-  /// @param level is linearizable if it is null, here and in [#scan]
+  /// @param level the read level; null means linearizable, here and in [#scan]
   CompletableFuture<UserEntry.Found> get(
       Caller caller, Keyspace keyspace, Bytes key, @Nullable ReadLevel level) {
     return shards

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A client's request to put, edit or delete one or more keys of a STRONG keyspace.
 ///
-/// @param operations with the user's keys
+/// @param operations the operations, whose keys have no keyspace prefix
 public record StrongWrite(
     String keyspace, List<Operation> operations, @Nullable RequestIdentity identity, Scope scope) {
   public enum Scope {
-    /// One operation, which is no batch.
+    /// The write is a single operation, not a batch.
     SINGLE,
     ATOMIC,
     PER_SHARD,
@@ -25,10 +25,10 @@ public record StrongWrite(
     DIVIDED
   }
 
-  /// @param receipts one for each shard
-  /// @param eachExisted for each operation that is a delete, whether its key did
-  /// @param number of a single edit, see [ReadModifyWrite.Stored]. With several operations, it is
-  ///   the bytes of the values whose time to live has changed
+  /// @param receipts one receipt for each shard that was written
+  /// @param eachExisted for each operation that is a delete, whether its key existed
+  /// @param number the result of a single edit, see [ReadModifyWrite.Stored]. With several
+  ///     operations, it is the total size of the values whose time to live has changed
   public record Done(
       List<Long> versions, List<Receipt> receipts, List<Boolean> eachExisted, long number) {
     public static Done of(Outcome.Written written) {
@@ -42,7 +42,7 @@ public record StrongWrite(
           written.number());
     }
 
-    /// Whether the key of a single delete did.
+    /// Whether the key of a single delete existed.
     public boolean existed() {
       return eachExisted.contains(true);
     }
@@ -52,7 +52,7 @@ public record StrongWrite(
     this(keyspace, List.of(operation), identity, Scope.SINGLE);
   }
 
-  /// The most demanding feature of this write. A keyspace that refuses the write names it.
+  /// Returns the most demanding feature that this write uses, which a refusal names.
   OperationContract verb() {
     if (scope != Scope.SINGLE) {
       return OperationContract.ATOMIC_BATCH;

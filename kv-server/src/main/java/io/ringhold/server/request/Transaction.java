@@ -15,7 +15,7 @@ public record Transaction(
     @Nullable RequestIdentity identity) {
   public record In<T>(String keyspace, T what) {}
 
-  /// @param id as watchers see it
-  /// @param reads in the order of the request, as the versions of the writes are
+  /// @param id the transaction's id, as watchers see it
+  /// @param reads the results of the reads in request order, like the versions in `writes`
   public record Done(String id, List<UserEntry.Found> reads, StrongWrite.Done writes) {}
 }

@@ -36,7 +36,7 @@ final class TransactionHandler {
     this.caller = caller;
   }
 
-  /// Does not block. It takes a thread for many keys, or to ask the meta group for a keyspace.
+  /// Starts a transaction without blocking. Many keys or an unknown keyspace move it to a thread.
   CompletableFuture<Transaction.Done> start(Transaction asked) {
     BlockingTask<CompletableFuture<Transaction.Done>> begin =
         () -> {
@@ -92,7 +92,7 @@ final class TransactionHandler {
     return done;
   }
 
-  /// With storage keys.
+  /// Checks the limits of a transaction, and converts its keys to storage keys.
   private Txn stored(Transaction asked) throws InterruptedException {
     if (asked.checks().isEmpty() && asked.reads().isEmpty() && asked.writes().isEmpty()) {
       throw Errors.invalid("EMPTY_BATCH", "the transaction has no checks, reads or writes");
@@ -228,7 +228,7 @@ final class TransactionHandler {
     return accesses;
   }
 
-  /// Of the user's keys, each once, and values.
+  /// Returns the size of a transaction: its distinct user keys, range ends and values.
   private static long bytes(Txn txn) {
     long bytes = txn.keys().stream().mapToLong(key -> key.length() - Integer.BYTES).sum();
     for (TxnCondition check : txn.conditions()) {

@@ -38,7 +38,7 @@ final class TransactionalWrite {
   private final List<TxnCondition> checks = new ArrayList<>();
   private final List<Integer> operationOfCheck = new ArrayList<>();
 
-  /// Of two operations on one key, the later one counts.
+  /// The position of the last operation on each key. It overrides earlier ones on that key.
   private final SequencedMap<Bytes, Integer> operationOfKey = new LinkedHashMap<>();
 
   private final Command.Write command;

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Commits an authorized transaction, and converts its outcome to the client's result or error.
 ///
-/// @param txn with storage keys
+/// @param txn the transaction, with storage keys
 /// @param ofCheck maps the position of a condition to the one that an error names
-/// @param ofWrite the same for a write
+/// @param ofWrite maps the position of a write in the same way
 record TxnCommit(
     Requests requests,
     Caller caller,
@@ -42,7 +42,7 @@ record TxnCommit(
     @Nullable RequestIdentity identity,
     IntUnaryOperator ofCheck,
     IntUnaryOperator ofWrite) {
-  /// A request from further in the future would wait behind all others, and be remembered as long.
+  /// The limit on a request time in the future. Such a request waits last, and is remembered long.
   private static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
   CompletableFuture<Transaction.Done> start() {
@@ -50,7 +50,7 @@ record TxnCommit(
         || (txn.writes().size() > 1 && txn.writes().stream().anyMatch(Edit.class::isInstance))) {
       requests.keyspaces().requireRangesAndManyEdits();
     }
-    // One that writes nothing may run again, so its retry does not look for the first answer.
+    // A read-only transaction may run again, so its retry does not look for the first answer.
     if (identity != null && !txn.writes().isEmpty()) {
       return idOf(identity).thenCompose(this::runAs);
     }
@@ -143,7 +143,7 @@ record TxnCommit(
     return requests.strong().shards().shardOfStored(key);
   }
 
-  /// A retry may have heard only from the anchor's shard. A receipt of another shard is safe, too.
+  /// Returns the receipt of the key's shard, or else any: a retry may have only the anchor's.
   private Receipt receipt(TxnCoordinators.Answered answered, Bytes key) {
     int shard = shardOf(key);
     return answered.receipts().stream()
@@ -198,7 +198,7 @@ record TxnCommit(
             : Map.of());
   }
 
-  /// A long key is cut short, because gRPC has little room for an error.
+  /// Describes a failed check. It truncates a long key, because gRPC limits the size of an error.
   private static String finding(TxnCondition check, long version) {
     String key = "'%.100s'".formatted(Keyspace.userKey(check.key()));
     if (check instanceof TxnCondition.IfCount range) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 record WatchFeed(ChangeHistory.Source source, ChangeCache cache, ChangeHistoryReader histories) {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(200);
 
-  /// @param after empty to begin at the shard's newest version
+  /// @param after the version after which the feed begins, or empty for the shard's newest
   static ChangeCache start(
       ChangeHistory.Source source,
       KeyRange range,

@@ -44,7 +44,7 @@ final class WatchResumeToken {
         versionByStart.put(in.getLong(), in.getLong());
       }
     } catch (IllegalArgumentException _) {
-      // Refused below.
+      // The check below rejects text that is not base64.
     }
     if (!versionByStart.containsKey(0L) || !encode().equals(text)) {
       throw Errors.invalid(
@@ -72,7 +72,7 @@ final class WatchResumeToken {
     }
   }
 
-  /// Forgets all arcs but one, which may have been split from an arc of this position.
+  /// Drops the versions of all arcs but `arc`, which may have been split from a known arc.
   void narrowTo(Arc arc) {
     if (versionByStart.higherKey(arc.start()) instanceof Long next && arc.contains(next)) {
       throw unknownSplit();
@@ -88,7 +88,7 @@ final class WatchResumeToken {
     return versionByStart.containsValue(NOT_FOLLOWED);
   }
 
-  /// @param hash of all watched keys; empty if they can be in any shard
+  /// @param hash the hash that all watched keys share, or empty if they can be in any shard
   void requireFollowed(OptionalLong hash) {
     if (hash.isPresent() ? versionAt(hash.getAsLong()) == NOT_FOLLOWED : isNarrow()) {
       throw Errors.invalid(

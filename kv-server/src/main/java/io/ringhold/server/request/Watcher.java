@@ -38,7 +38,7 @@ public final class Watcher {
   private static final Duration LIFETIME = Duration.ofMinutes(5);
 
   /// @param end empty for the end of the keyspace
-  /// @param position to go on from; empty to begin now, or after the version
+  /// @param position the resume token, or empty to begin now or after `afterVersion`
   public record Options(
       String keyspace,
       Bytes start,
@@ -51,8 +51,8 @@ public final class Watcher {
     }
   }
 
-  /// @param changes with the user's keys
-  /// @param position after them
+  /// @param changes the changes, whose keys have no keyspace prefix
+  /// @param position the resume token that continues after these changes
   public record Page(List<ChangeEvent> changes, String position) {}
 
   private record Outage(Failure why, Deadline retryAt) {}
@@ -66,7 +66,7 @@ public final class Watcher {
   private final Keyspace keyspace;
   private final KeyRange range;
 
-  /// The hash of all watched keys, if they have the same.
+  /// The hash that all watched keys share, or empty if they can be in any shard.
   private final OptionalLong hash;
 
   private final KeyAccess access;
@@ -75,7 +75,7 @@ public final class Watcher {
   private final Semaphore news = new Semaphore(0);
   private final Map<Integer, Outage> outages = new HashMap<>();
 
-  /// Random, so that streams which break early do not always serve the same shards.
+  /// The index of the shard polled last. It starts at random, so short streams favour no shard.
   private int turn = ThreadLocalRandom.current().nextInt(Short.MAX_VALUE);
 
   Watcher(Requests requests, Caller caller, Options options) throws InterruptedException {
@@ -121,7 +121,7 @@ public final class Watcher {
           "each shard has its own versions, so a watch can begin after a version only for one key, or for a prefix with a whole {tag}. Watch from now, and then read the keys");
     }
     Sharding sharding = startNow();
-    // Then the watch needs no history, which may be gone or may never have been recorded.
+    // If the key is still at that version, the watch needs no history, which may not exist.
     if (isOneKey
         && BlockingTask.await(requests.strong().get(caller, keyspace, key, null)).entry()
             instanceof UserEntry now
@@ -179,7 +179,7 @@ public final class Watcher {
     return time.until(end) > 0;
   }
 
-  /// The node ends the watch, because its client has stopped reading.
+  /// Counts a watch that the node ends because its client has stopped reading.
   public void stalled() {
     histories.stalled.increment();
   }
@@ -225,7 +225,7 @@ public final class Watcher {
         requests.authorizer().audited(caller.who(), List.of(access), work::runHere));
   }
 
-  /// The shards take turns, so a busy one does not starve the others.
+  /// Returns the next changes of one shard. Shards take turns, so a busy one starves no other.
   private List<ChangeEvent> poll() throws InterruptedException {
     Sharding sharding = requests.strong().shards().sharding();
     List<Integer> shards = alignPosition(sharding);
@@ -281,7 +281,7 @@ public final class Watcher {
     return cache.isBehind(range, after) ? count(0, withinMemory) : withinMemory.make();
   }
 
-  /// The changes that this watcher wants, with the user's keys.
+  /// Merges pages into one with only the watched changes after a version, with user keys.
   private ChangeHistory.Page selected(List<ChangeHistory.Page> pages, long after) {
     if (pages.isEmpty()) {
       return new ChangeHistory.Page(after, List.of(), after, 0, false);

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 /// Checks and executes one caller's writes to a STRONG keyspace. The order is always: keyspace,
 /// limits, permission, feature level and keyspace quota, rate limit, execution, audit log.
 record WritePath(Requests requests, Caller caller) {
-  /// Does not block. A batch can have a thousand operations, so another thread checks it.
+  /// Starts a write without blocking. A batch can be large, so another thread checks it.
   CompletableFuture<StrongWrite.Done> start(StrongWrite write) {
     return requests
         .keyspaces()
@@ -37,7 +37,7 @@ record WritePath(Requests requests, Caller caller) {
     return admit(keyspace, command.operations()).thenCompose(_ -> work.get());
   }
 
-  /// Checks all commands together, runs each by itself, and waits for them.
+  /// Checks all commands together, runs them in parallel as separate writes, and waits for them.
   List<Result<StrongWrite.Done>> writeEach(Keyspace keyspace, List<Command.Write> commands)
       throws InterruptedException {
     await(admit(keyspace, commands.stream().flatMap(one -> one.operations().stream()).toList()));

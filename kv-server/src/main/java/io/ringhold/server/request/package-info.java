@@ -1,6 +1,6 @@
-/// What clients can ask of keys, in the words of no protocol. [Requests] is the door, and
-/// [RequestAuthorizer] checks and notes everything that passes it. Below are two back ends:
-/// [StrongBackend] and [AvailableBackend].
+/// The protocol-independent request layer. [Requests] is its entry point, and [RequestAuthorizer]
+/// authorizes and audits each request. The two back ends are [StrongBackend] and
+/// [AvailableBackend].
 @NullMarked
 package io.ringhold.server.request;
 

@@ -24,7 +24,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
   private static final int REQUESTS_MAX = 64;
   private static final int REQUEST_BYTES_MAX = 16 * 1024;
 
-  /// @param peer has the request's deadline
+  /// @param peer a stub for the node, with the request's deadline
   /// @param response is empty if the request was not carried out, and has to be sent alone
   record Part(
       String node,
@@ -36,7 +36,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
       return request.getSerializedSize() <= REQUEST_BYTES_MAX;
     }
 
-    /// Blocks and throws as a blocking stub does.
+    /// Waits for the response, and throws errors as a blocking gRPC stub does.
     Optional<AskShardsResponse> await() {
       try {
         return response.get();
@@ -55,12 +55,12 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
     this.parts = parts;
   }
 
-  /// Does not block. The requests are for one node, and a call has the deadline of its last one.
+  /// Sends requests to one node without blocking. Each call has the deadline of its last request.
   static void send(List<Part> parts) {
     Lists.partition(parts, REQUESTS_MAX).forEach(some -> new AskShardsCall(some).start());
   }
 
-  /// Like [#send], for requests of different callers, none of which may wait beyond its deadline.
+  /// Sends the requests of different callers. Each call has the earliest deadline of its requests.
   static void sendByEarliestDeadline(List<Part> parts) {
     Comparator<Part> byDeadline =
         Comparator.comparing(part -> requireNonNull(part.peer().getCallOptions().getDeadline()));

@@ -39,7 +39,7 @@ public record DispatchContext(
     this(deadline, endsHere, () -> false, new ReadBatch(), span);
   }
 
-  /// A read that is tried again leaves its batch, which remembers the refusal.
+  /// Returns the context for a retry. It has a new read batch, as the old one caches the refusal.
   DispatchContext forRetry() {
     return new DispatchContext(deadline, endsHere, call, new ReadBatch(), span);
   }

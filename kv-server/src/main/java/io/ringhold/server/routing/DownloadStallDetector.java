@@ -10,12 +10,12 @@ final class DownloadStallDetector {
   private volatile boolean hasReceived;
   private int silentChecks;
 
-  /// Any thread may call it.
+  /// Records that data has arrived. Any thread may call it.
   void received() {
     hasReceived = true;
   }
 
-  /// Makes the next check. Only one thread may call it.
+  /// Makes a check, and returns whether the download should give up. Only one thread may call it.
   boolean hasLastedTooLong(BooleanSupplier probeFails) {
     // A piece may arrive while the probe waits.
     boolean isSilent = !hasReceived && probeFails.getAsBoolean() && !hasReceived;

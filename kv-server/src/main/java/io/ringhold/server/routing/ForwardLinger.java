@@ -33,7 +33,7 @@ final class ForwardLinger<R extends ForwardLinger.Request> implements PeerBatche
     this.sender = sender;
   }
 
-  /// @param sender must not block, and must see to it that each request ends
+  /// @param sender sends a batch without blocking, and must complete the response of each request
   static <R extends Request> PeerBatcher<R> batcher(Time time, Consumer<List<R>> sender) {
     return new PeerBatcher<>(1, BatchingScope::atEndOrNow, new ForwardLinger<>(time, sender));
   }

@@ -72,7 +72,7 @@ public interface Forwarding {
     }
   }
 
-  /// Returns whether the transaction may go on.
+  /// Joins or leaves the queue of a contended key. Returns whether the transaction may proceed.
   boolean take(String node, Keyspace keyspace, ContentionRequest turn, Deadline deadline)
       throws NoAnswer;
 }

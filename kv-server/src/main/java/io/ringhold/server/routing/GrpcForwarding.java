@@ -47,7 +47,7 @@ import java.util.function.UnaryOperator;
 /// Forwards requests to other nodes over gRPC, and converts their responses and errors back into
 /// write outcomes and read answers.
 public final class GrpcForwarding implements Forwarding {
-  /// A step with less time would cut short the others of its call.
+  /// The least time that a step must have left to share a call, which takes the earliest deadline.
   private static final Duration SHARED_STEP_TIME_MIN = Duration.ofMillis(500);
 
   private final PeerClients peers;
@@ -74,7 +74,7 @@ public final class GrpcForwarding implements Forwarding {
     return interpreted(send(pipeline(node), keyspace, write, deadline), ErrorReader::outcome);
   }
 
-  /// A batch of one operation goes as that operation.
+  /// Forwards a write. A batch with only one operation is sent as a plain put, delete or edit.
   private static CompletableFuture<Outcome> send(
       PeerPipeline to, Keyspace keyspace, Command.Write write, Deadline deadline) {
     if (write.operations().size() > 1) {
@@ -166,7 +166,7 @@ public final class GrpcForwarding implements Forwarding {
         TxnCodec.reply(RequestReader.bytes(response.getReply())));
   }
 
-  /// Sends a step together with those of other transactions. Empty if it has to go alone.
+  /// Batches a step with those of other transactions. The result is empty if it must go alone.
   private CompletableFuture<Optional<AskShardsResponse>> withOtherSteps(
       String node, TransactRequest step, Deadline deadline) {
     var part = part(node, one -> one.setTransact(step), deadline);
@@ -251,7 +251,7 @@ public final class GrpcForwarding implements Forwarding {
     return ask(call, _ -> Optional.empty());
   }
 
-  /// @param meaning of an error; one that has none is thrown as a failure
+  /// @param meaning maps an error to a result; an error that it does not map is thrown as a failure
   private static <T> T ask(Supplier<T> call, Function<StatusRuntimeException, Optional<T>> meaning)
       throws NoAnswer {
     try {

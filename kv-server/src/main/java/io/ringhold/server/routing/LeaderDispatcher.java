@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class LeaderDispatcher {
   private static final long WAIT_MS_MAX = 5_000;
 
-  /// A client asks again after this time, long before it would lose its place.
+  /// The longest wait in a key's queue per call. The client asks again before it loses its place.
   private static final Duration TURN_WAIT_MAX = Duration.ofMillis(500);
 
   private final ShardDispatcher shards;
@@ -53,7 +53,7 @@ public final class LeaderDispatcher {
         (others, node) -> others.acquire(node, keyspace, write, waitMs, context.deadline()));
   }
 
-  /// A full disk does not refuse it: the holder would lose its lock.
+  /// Renews a lease, even on a full disk, because the holder would otherwise lose its lock.
   public Outcome.Written renew(Keyspace keyspace, Command.Renew renew, DispatchContext context)
       throws InterruptedException {
     return shards.onLeader(
@@ -63,10 +63,10 @@ public final class LeaderDispatcher {
         (others, node) -> others.renew(node, keyspace, renew, context.deadline()));
   }
 
-  /// Does not block. A full disk never refuses the steps that end an attempt, which free keys.
+  /// Sends a transaction step without blocking. A full disk never refuses one that ends an attempt.
   ///
-  /// @param use of the whole transaction, so that no shard prepares a part of one that the others
-  ///   will refuse
+  /// @param use the disk use of the whole transaction, so that no shard prepares a part that the
+  ///     other shards will refuse
   public CompletableFuture<Outcome.Replied> transact(
       int shard, Command.Transact step, DiskUse use, DispatchContext context) {
     return switch (shards.routes().forWrite(shard, context.endsHere())) {
@@ -95,7 +95,7 @@ public final class LeaderDispatcher {
         (others, node) -> others.take(node, keyspace, turn, context.deadline()));
   }
 
-  /// The time of a shard, which stays ahead of the clocks after they were set back.
+  /// Returns a shard's time, which stays ahead of the clocks after they were set back.
   public long timeMs(int shard, DispatchContext context) throws InterruptedException {
     return shards.onLeader(
         shard,
@@ -104,12 +104,12 @@ public final class LeaderDispatcher {
         (others, node) -> others.timeMs(node, shard, context.deadline()));
   }
 
-  /// Returns the node that is taken for the leader of a shard, unless it is this one.
+  /// Returns the presumed leader of a shard, or empty if this node handles its requests itself.
   public Optional<String> otherLeader(int shard) {
     return shards.routes().forWrite(shard, false).otherNode();
   }
 
-  /// @param here reads it, if this node leads
+  /// Reads a page of history on the shard's leader. `here` reads it if this node is the leader.
   public ChangeHistory.Page history(
       ChangeHistory.Query query,
       DispatchContext context,

@@ -74,15 +74,15 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   /// How long one call of a [SharedRpcStream] accepts new requests.
   private static final long SHARING_MS = 100;
 
-  /// Whom a call is meant for. Whoever answers at that address in its place, another node or
-  /// another disk, refuses.
+  /// The headers that name the cluster and the disk that a call is meant for. Any other node or
+  /// disk that answers at the address refuses the call.
   public static final Metadata.Key<String> CLUSTER_ID =
       Metadata.Key.of("ringhold-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
 
   public static final Metadata.Key<String> STORE_ID =
       Metadata.Key.of("ringhold-store-id", Metadata.ASCII_STRING_MARSHALLER);
 
-  /// A node whose machine is gone takes no connection and refuses none.
+  /// The timeout for connecting. A machine that is gone neither accepts nor refuses a connection.
   private static final int CONNECT_TIMEOUT_MS = 2_000;
 
   private final AddressBook book;
@@ -90,14 +90,14 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   private final Map<String, PeerConnection> connections;
   private final @Nullable RequestSpan span;
 
-  /// For the requests that reads and elections wait for. They have connections of their own, also
-  /// to a node of an older build: one connection carries a limited number of calls, and writes to a
-  /// shard that stands still may use up all of them.
+  /// The connections for the RPCs that reads and elections wait for. They are separate, also to a
+  /// node of an older build, because a connection carries a limited number of calls, and writes to
+  /// a stalled shard may use up all of them.
   private final Map<String, PeerConnection> priorityConnections;
 
   private final Map<String, SharedRpcStream<ConfirmTermsRequest, ConfirmTermsResponse>> termStreams;
 
-  /// @param certificates without them it speaks in plain text
+  /// @param certificates the TLS certificates, or empty to connect in plain text
   public PeerClients(AddressBook book, Optional<Certificates> certificates) {
     this.book = book;
     this.tls = certificates.filter(Certificates::connectsWithTls).map(Certificates::forNodes);
@@ -244,7 +244,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     ListenableFuture<A> to(PeerGrpc.PeerFutureStub peer);
   }
 
-  /// At the Raft port, where no client is in the way. An older build answers at its gRPC port only.
+  /// Calls the Raft port, which no client uses. For an older build it falls back to the gRPC port.
   private <A> CompletableFuture<A> ask(String peerId, long timeoutMs, Rpc<A> rpc) {
     return unlessUnknown(
         askAt(AddressBook.Entry::raftAddress, peerId, timeoutMs, rpc),
@@ -286,7 +286,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
         .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
   }
 
-  /// Many wait for the answer, so its call must not end with the request on whose thread it begins.
+  /// Starts a call outside the current context, so that cancelling one request does not end it.
   private static <T> T detached(Supplier<T> call) {
     Context request = Context.ROOT.attach();
     try {
@@ -296,23 +296,23 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     }
   }
 
-  /// The key-value service of another node, for a request that must end there.
+  /// Returns a stub for another node's key-value service, whose requests are not forwarded again.
   public KvGrpc.KvBlockingStub kv(String node, Deadline deadline) {
     return endingAt(node(node), KvGrpc::newBlockingStub, deadline);
   }
 
-  /// A call of that service that has not begun. Its answers come on an event loop.
+  /// Creates an unstarted call to a node's key-value service. Responses arrive on an event loop.
   <Q, A> ClientCall<Q, A> kv(String node, MethodDescriptor<Q, A> method, Deadline deadline) {
     var stub = endingAt(node(node), KvGrpc::newStub, deadline);
     return stub.getChannel().newCall(method, stub.getCallOptions());
   }
 
-  /// @throws StatusRuntimeException when nobody knows where the node is
+  /// @throws StatusRuntimeException if this node does not know the other node's address
   public PeerGrpc.PeerBlockingStub peer(String node, Deadline deadline) {
     return peerAt(node(node), deadline);
   }
 
-  /// Does not block, and does not end with the request on whose thread it begins.
+  /// Sends a transaction step without blocking. Cancelling the current request does not end it.
   CompletableFuture<TransactResponse> transact(
       String node, TransactRequest step, Deadline deadline) {
     var peer =
@@ -321,17 +321,17 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     return completable(detached(() -> peer.transact(step)));
   }
 
-  /// For calls that last.
+  /// Returns a stub for a node's peer service without a deadline, for long calls such as downloads.
   PeerGrpc.PeerBlockingStub peer(String node) {
     return stub(node(node), PeerGrpc::newBlockingStub);
   }
 
-  /// The peer service of the node with a disk.
+  /// Returns a stub for the peer service of the node whose disk has this store id.
   public PeerGrpc.PeerBlockingStub peerOfStore(String storeId, Deadline deadline) {
     return peerAt(store(storeId), deadline);
   }
 
-  /// Does not block, and throws nothing.
+  /// Sends requests to a node's AVAILABLE replicas without blocking. Errors fail the future.
   public CompletableFuture<AskReplicasResponse> askReplicas(
       String storeId, AskReplicasRequest request, Duration timeout) {
     return book.store(storeId)
@@ -343,18 +343,18 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
         .orElseGet(() -> CompletableFuture.failedFuture(unknown("the disk " + storeId)));
   }
 
-  /// The peer service of whoever answers at an address.
+  /// Returns a stub for the peer service of whichever node answers at an address.
   public PeerGrpc.PeerBlockingStub peerAtAddress(String address, Deadline deadline) {
     return peerAt(new AddressBook.Entry(address, "", "", ""), deadline);
   }
 
-  /// The peer service of a node that the address book need not know.
+  /// Returns a stub for the peer service of a node that need not be in the address book.
   public PeerGrpc.PeerBlockingStub peerAt(AddressBook.Entry to, Deadline deadline) {
     return stub(to, PeerGrpc::newBlockingStub)
         .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// The admin service of the node with a disk, for a request that must end there.
+  /// Returns a stub for the admin service of a store's node, which does not forward the requests.
   public AdminGrpc.AdminBlockingStub admin(String storeId, Deadline deadline) {
     return endingAt(store(storeId), AdminGrpc::newBlockingStub, deadline);
   }

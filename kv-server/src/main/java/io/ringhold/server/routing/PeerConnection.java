@@ -20,11 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// A gRPC channel to one node, which is recreated when it keeps failing or falls silent. The node
 /// may go away and come back under the same name at another IP address.
 ///
-/// It goes by the calls, not by the state that the channel tells: that may be `READY` or
-/// `CONNECTING` for ever while no call gets a connection, when a former address is given up after
-/// the new one was reached (grpc-java 12958). And a connection that was cut stays silent for about
-/// as long again as the cut has lasted, because TCP repeats what was lost at longer and longer
-/// intervals.
+/// Its health is judged by its calls, not by the state that the channel reports. That can stay
+/// `READY` or `CONNECTING` while no call gets a connection, when an old address is dropped after
+/// the new one was reached (grpc-java 12958). And after a network partition a connection stays
+/// silent for about as long as the partition lasted, because TCP retransmits with backoff.
 final class PeerConnection implements AutoCloseable {
   static final Duration BETWEEN_RETRIES = Duration.ofSeconds(1);
   static final Duration FAILING_MAX = Duration.ofSeconds(10);
@@ -41,8 +40,8 @@ final class PeerConnection implements AutoCloseable {
   private CallMonitor monitor;
   private long triedAt;
 
-  /// What a new channel gets to make itself heard. This doubles with each one that does not: on a
-  /// busy machine a connection may need more than a second.
+  /// The time that a new channel gets for its first response. It doubles with each channel that
+  /// stays silent, because on a busy machine a connection may need more than a second.
   private long silentNanos = SILENT_NANOS_MIN;
 
   PeerConnection(Supplier<ManagedChannel> connecting, LongSupplier nanoTime) {
@@ -53,9 +52,8 @@ final class PeerConnection implements AutoCloseable {
     this.triedAt = nanoTime.getAsLong();
   }
 
-  /// The channel, awake: gRPC waits longer and longer between two tries, up to two minutes, and
-  /// looks a name up again only when it tries. One that hears nothing, or goes on failing, is made
-  /// anew.
+  /// Returns the channel, which is recreated if it is silent or keeps failing. Its backoff is
+  /// reset, because gRPC waits up to two minutes between attempts, and resolves names only then.
   synchronized Channel channel() {
     long now = nanoTime.getAsLong();
     Long failing = monitor.failingSince;
@@ -68,26 +66,26 @@ final class PeerConnection implements AutoCloseable {
     return ClientInterceptors.intercept(channel, monitor);
   }
 
-  /// Whether nothing was heard since the last request that waited in vain was sent.
+  /// Whether nothing has been received since the last request that timed out was sent.
   synchronized boolean isUnresponsive() {
     return monitor.waitedSince - monitor.heardAt >= 0
         && nanoTime.getAsLong() - monitor.madeAt >= silentNanos;
   }
 
-  /// Calls under way go on, unless the last one found no connection.
+  /// Replaces the channel. Calls in flight continue, unless the last call got no connection.
   synchronized void renew() {
     Runnable endOld = monitor.failingSince == null ? channel::shutdown : channel::shutdownNow;
     boolean heard = monitor.heardAt != monitor.madeAt;
     silentNanos = heard ? SILENT_NANOS_MIN : Math.min(2 * silentNanos, SILENT_NANOS_MAX);
     channel = connecting.get();
     monitor = new CallMonitor();
-    // Last: the calls that it fails may be made again at once, on this thread.
+    // This comes last, because the calls that it fails may be retried at once on this thread.
     endOld.run();
   }
 
   /// Sees whether the calls of one channel get a connection, and whether anything comes back.
   private final class CallMonitor implements ClientInterceptor {
-    /// When the first of the last calls ended that had none; null when the last one had one.
+    /// The time since which calls have got no connection, or null if the last call got one.
     private volatile @Nullable Long failingSince;
 
     private final long madeAt = nanoTime.getAsLong();
@@ -125,7 +123,7 @@ final class PeerConnection implements AutoCloseable {
 
                 @Override
                 public void onClose(Status status, Metadata trailers) {
-                  // One that began too late never asked for a connection.
+                  // A call that began after its deadline never asked for a connection.
                   if (!late) {
                     connected(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null);
                     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED

@@ -41,7 +41,7 @@ final class PeerPipeline {
     this.node = node;
   }
 
-  /// @param message a put, a delete or a get
+  /// Sends a put, a delete or a get, in a shared call if possible.
   CompletableFuture<One> submit(PipelineRequest.One.Builder message, Deadline deadline) {
     var request = new PointRequest(message.build(), deadline);
     if (request.mayShare(System.nanoTime())) {
@@ -75,7 +75,7 @@ final class PeerPipeline {
       if (call.size() == 1) {
         call.getFirst().caller().run(() -> sendAlone(call.getFirst()));
       } else {
-        // The call must not end when the client goes away on whose thread it begins.
+        // A shared call must not be cancelled with the client on whose thread it begins.
         Context.ROOT.run(() -> sendTogether(call));
       }
     }
@@ -118,7 +118,7 @@ final class PeerPipeline {
   }
 
   private final class Answers implements StreamObserver<PipelineResponse> {
-    /// An answered request is forgotten, because the memory of its value is no longer counted.
+    /// The open requests by number. An answered one is removed, as its memory is no longer counted.
     private final Map<Integer, PointRequest> unanswered = new ConcurrentHashMap<>();
 
     Answers(List<PointRequest> requests) {

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Sends the steps and reads of a snapshot to the node that pins a shard: this one or another.
 public record PinDispatcher(ShardDispatcher shards, Here here) {
-  /// The pins of this node. What fails is thrown as a [Failure].
+  /// Runs the steps and reads of snapshots on this node. Errors are thrown as a [Failure].
   public interface Here {
     List<Long> step(String pin, int shard, PinStep step, Deadline deadline)
         throws InterruptedException;
@@ -18,7 +18,7 @@ public record PinDispatcher(ShardDispatcher shards, Here here) {
     QueryResult.Page page(String pin, int shard, Query.Scan query);
   }
 
-  /// Returns the node that leads the shard.
+  /// Sends [PinStep.Ready] to the shard's leader, and returns the name of that node.
   public String ready(String pin, int shard, Deadline deadline) throws InterruptedException {
     var ready = new PinStep.Ready();
     return shards.onLeader(

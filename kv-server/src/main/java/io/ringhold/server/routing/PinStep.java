@@ -5,14 +5,14 @@ import java.util.Set;
 
 /// The steps that pin and release one shard's read view for a snapshot, in order (ADR 37).
 public sealed interface PinStep {
-  /// For the shard's leader. All further steps go to the node that has answered it.
+  /// The first step, which goes to the shard's leader. All others go to the node that answers it.
   record Ready() implements PinStep {}
 
-  /// @param arc of the shard, as whoever asks knows it
+  /// @param arc the shard's arc of the hash ring, as the sender knows it
   /// @param holds whether the shard's writes wait for [Confirm]
   record Take(Arc arc, boolean holds) implements PinStep {}
 
-  /// @param committed what all shards have answered to [Take]
+  /// @param committed the union of all shards' answers to [Take]
   record Confirm(Set<Long> committed) implements PinStep {}
 
   /// Replaces [Take] and [Confirm] in a snapshot of only the keys with one hash (ADR 42).

@@ -20,18 +20,18 @@ record PointRequest(
     implements ForwardLinger.Request {
   static final int CALL_REQUESTS_MAX = 256;
 
-  /// A node that is short of memory keeps room for small calls. A shared call stays that small, so
-  /// that it is not refused where each of its requests would be taken.
+  /// The size limit of a shared call. A node that is short of memory still accepts calls this
+  /// small, so sharing never gets a request refused that would have been accepted alone.
   static final int CALL_BYTES_MAX = 16 * 1024;
 
-  /// A shared call ends with the earliest of its deadlines. No request loses more time than this.
+  /// The largest difference between deadlines in a shared call, which ends at the earliest one.
   private static final long DEADLINE_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   PointRequest(PipelineRequest.One message, Deadline deadline) {
     this(message, deadline, Context.current(), new CompletableFuture<>());
   }
 
-  /// Whether it is small, and has so much time that it will not miss what sharing a call costs.
+  /// Whether the request is small enough, and has enough time left, to share a call with others.
   boolean mayShare(long nowNanos) {
     return message.getSerializedSize() <= CALL_BYTES_MAX / 2
         && deadline.atNanos() - nowNanos >= 10 * DEADLINE_SPREAD_NANOS;

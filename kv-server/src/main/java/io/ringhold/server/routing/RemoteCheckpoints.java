@@ -77,7 +77,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
     try {
       var _ = peers.peer(node, Deadline.in(CLOSE_TIME_MAX)).closeCheckpoint(request.build());
     } catch (StatusRuntimeException _) {
-      // It gives it up by itself.
+      // The other node releases an unused checkpoint by itself.
     }
   }
 
@@ -85,7 +85,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
     void take(T answer) throws IOException, InterruptedException;
   }
 
-  /// The call ends with this method, also when not all of its answers were taken.
+  /// Passes each response of a streaming call to `taker`, and cancels the call on return.
   private <T> void each(String node, Supplier<Iterator<T>> call, Taker<T> taker)
       throws IOException, InterruptedException {
     Context.CancellableContext context = Context.current().withCancellation();
@@ -109,8 +109,8 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
     }
   }
 
-  /// The keep-alive is too slow: gRPC pings after 10 s at the earliest. A replica takes no entries
-  /// while it fetches, and the next leader may need it for a majority.
+  /// Cancels a download whose source is silent. gRPC's keep-alive takes at least 10 s, and
+  /// meanwhile the replica accepts no entries, although the next leader may need it for a majority.
   private void cancelWhenSilent(
       Context.CancellableContext call, String node, DownloadStallDetector stalls) {
     do {

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// The routing decision for a shard: use the local replica, forward to a node, or refuse.
 public sealed interface Route {
-  /// Returns the other node that answers, if it is another.
+  /// Returns the node to forward to, or empty if the route is local or refused.
   default Optional<String> otherNode() {
     return this instanceof Remote(var node) ? Optional.of(node) : Optional.empty();
   }

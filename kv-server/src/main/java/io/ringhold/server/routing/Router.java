@@ -46,8 +46,8 @@ public final class Router implements Routes {
         : new Route.Remote(leader);
   }
 
-  /// Any replica answers, as long as it belongs to the shard: what it must ask the leader for costs
-  /// as much time as to pass the read on, and serves all reads that wait.
+  /// Routes a read to the local replica if it belongs to the shard. Its ReadIndex call to the
+  /// leader takes no longer than forwarding would, and serves all waiting reads.
   @Override
   public Route forRead(int shard, boolean forwarded) {
     Replica here = raft.replica(shard);
@@ -87,7 +87,7 @@ public final class Router implements Routes {
 
   private List<String> nodes(int shard) {
     ClusterState state = view.state();
-    // Whoever asks may have heard of a split that this node has not.
+    // The caller may know of a split that this node has not heard of.
     return shard < state.shards() ? state.nodesOf(shard) : List.of();
   }
 
@@ -95,7 +95,7 @@ public final class Router implements Routes {
     return nodes(shard).stream().filter(node -> !node.equals(self)).toList();
   }
 
-  /// That it is this one is old news: who asks others for a shard does not serve it.
+  /// Records a leader hint. A hint for this node is stale, because it has just had to forward.
   @Override
   public void leaderIs(int shard, String node) {
     if (!node.equals(self)) {

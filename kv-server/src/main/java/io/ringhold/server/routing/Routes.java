@@ -6,17 +6,15 @@ import io.ringhold.ring.Sharding;
 public interface Routes {
   Sharding sharding();
 
-  /// To the leader.
-  ///
-  /// @param forwarded whether the request must end here
+  /// Returns the route to a shard's leader. If `forwarded` is set, it never leads to another node.
   Route forWrite(int shard, boolean forwarded);
 
-  /// To any replica.
+  /// Returns the route to any replica of a shard, preferably the local one.
   Route forRead(int shard, boolean forwarded);
 
-  /// Another node named the leader of a shard.
+  /// Records the leader of a shard, as another node has named it.
   void leaderIs(int shard, String node);
 
-  /// The node that was asked for a shard could not answer: ask another replica next.
+  /// Records that a node could not serve a shard, so that another replica is asked next.
   void couldNotAnswer(int shard, String node);
 }

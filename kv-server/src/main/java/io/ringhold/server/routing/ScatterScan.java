@@ -34,10 +34,10 @@ public final class ScatterScan {
   private static final int ROWS_PER_ASK_MIN = 16;
   private static final int BYTES_PER_ASK = 256 * 1024;
 
-  /// Values that a page leaves out were read all the same, and a range delete reads them again.
+  /// The limit on values that a keys-only page omits. They are still read, twice by a range delete.
   private static final int OMITTED_BYTES_PER_PAGE = 16 << 20;
 
-  /// Of a row itself, beside its key and value.
+  /// The heap overhead of a row, in addition to its key and value.
   private static final int ROW_BYTES = 100;
 
   /// Reads one page of one shard, here or on another node.
@@ -50,7 +50,7 @@ public final class ScatterScan {
     }
   }
 
-  /// Rows in the scan's order, and the states of the shards that were asked for them.
+  /// A page of rows in scan order, with the receipts of the shards that were read for it.
   public record Page(List<QueryResult.Row> rows, List<Receipt> receipts, boolean more) {}
 
   private static final class Part {
@@ -86,7 +86,7 @@ public final class ScatterScan {
     divide(sharding);
   }
 
-  /// Goes on with other shards, from behind the last page.
+  /// Switches to a new set of shards after a split, and continues after the last page.
   public void divide(Sharding sharding) {
     parts.clear();
     for (int shard : shardsOfRange(sharding).toArray()) {
@@ -96,7 +96,7 @@ public final class ScatterScan {
     }
   }
 
-  /// One key or one `{tag}` is in one shard, so its scan does not depend on the others.
+  /// Returns the shards to scan: only one if the range is a single key or `{tag}`, otherwise all.
   private IntStream shardsOfRange(Sharding sharding) {
     OptionalLong hash = StorageKeys.commonHash(range);
     return hash.isPresent()
@@ -108,8 +108,8 @@ public final class ScatterScan {
     return last == null ? range : behind(range, last);
   }
 
-  /// The next page: up to `rows` rows, ended early once it holds `bytes` bytes. Asks all shards
-  /// that it needs in parallel. After a failure it can be asked for again.
+  /// Returns the next page of up to `rows` rows, which ends early once it holds `bytes` bytes. The
+  /// shards are read in parallel. After a failure, the same page can be asked for again.
   public Page next(long rows, long bytes) throws InterruptedException {
     try {
       Page page = merge(rows, bytes);
@@ -135,7 +135,7 @@ public final class ScatterScan {
     return parts.stream().mapToLong(part -> bytes(part.rows)).sum();
   }
 
-  /// What rows take in memory.
+  /// Returns the estimated heap size of the rows.
   public static long bytes(Collection<QueryResult.Row> rows) {
     return rows.stream().mapToLong(row -> ROW_BYTES + row.bytes()).sum();
   }
@@ -169,7 +169,7 @@ public final class ScatterScan {
     return new Page(merged, receipts, more);
   }
 
-  /// Twice the fair share of a shard, so that a second ask is rare.
+  /// Returns how many rows to request per shard: twice its share, so a second request is rare.
   private int rowsPerAsk(long rows) {
     long share = 2 * rows / parts.size();
     return (int) Math.min(rows, Math.clamp(share, ROWS_PER_ASK_MIN, ROWS_PER_ASK_MAX));

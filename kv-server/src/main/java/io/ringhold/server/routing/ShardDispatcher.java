@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 /// Sends reads and writes to a shard's local replica, or forwards them by one hop to another node.
 /// It checks no permissions.
 ///
-/// The answers are values, and the two kinds of failure stay apart in them: what was refused was
-/// surely not carried out, what is indeterminate may have been. Only a refusal is tried again, and
-/// only while the shard has no leader or another one than was thought.
+/// Failures are returned as values: a refused request was certainly not applied, and an
+/// indeterminate one may have been. Only refusals are retried, and only transient ones, such as
+/// during an election or a split.
 public record ShardDispatcher(
     String self, Routes routes, Forwarding others, DiskGuard disk, Time time) {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// Many requests may wait, and the nodes need their processors for the election.
+  /// The longest pause between retries. Many requests may wait, and the election needs the CPU.
   private static final Duration PAUSE_MAX = Duration.ofMillis(400);
 
   public Sharding sharding() {
@@ -53,8 +53,8 @@ public record ShardDispatcher(
     return shardOf(Keyspace.userKey(storageKey));
   }
 
-  /// Does not block. All keys must be in one shard. If that is split meanwhile, and the keys then
-  /// belong to two, nothing is written and the outcome is `SHARD_SPLIT`.
+  /// Writes without blocking. All keys must be in one shard. If a split has meanwhile put them into
+  /// two, nothing is written and the outcome is `SHARD_SPLIT`.
   public CompletableFuture<Outcome> write(
       Keyspace keyspace, Command.Write write, DispatchContext context) {
     return withRetries(
@@ -117,7 +117,7 @@ public record ShardDispatcher(
         == 1;
   }
 
-  /// Does not block.
+  /// Reads a key from the local replica or from another node, without blocking.
   public CompletableFuture<QueryResult> get(
       Keyspace keyspace, Bytes userKey, ReadLevel level, DispatchContext context) {
     var query = new Query.Get(keyspace.storageKey(userKey));
@@ -169,14 +169,14 @@ public record ShardDispatcher(
         });
   }
 
-  /// A receipt says something about its own shard only: any other one must be fresh.
+  /// Returns the level for a shard. A session receipt of another shard makes it linearizable.
   private static ReadLevel levelFor(int shard, ReadLevel level) {
     return level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
         ? new ReadLevel.Linearizable()
         : level;
   }
 
-  /// A follower cannot answer when it is behind, when the time matters, or when it is damaged.
+  /// Whether the leader may serve a read that a follower has refused, as when that one is behind.
   private static boolean mayLeaderKnow(QueryResult answer) {
     return answer instanceof QueryResult.Refused(var refusal)
         && (refusal.reason() == Refusal.Reason.NOT_LEADER
@@ -295,7 +295,7 @@ public record ShardDispatcher(
     }
   }
 
-  /// Makes one attempt of a call that a shard's leader carries out as a whole. Its client retries.
+  /// Runs one attempt of a call on a shard's leader, and waits for it. The client retries.
   <T> T onLeader(int shard, boolean endsHere, Here<T> here, There<T> there)
       throws InterruptedException {
     Route route = routes.forWrite(shard, endsHere);
@@ -324,12 +324,12 @@ public record ShardDispatcher(
         });
   }
 
-  /// Null while this node has room for such a request.
+  /// Returns the refusal if this node's disk is too full for this use, otherwise null.
   public @Nullable Refusal noRoom(DiskUse use) {
     return disk.refusal(self, use);
   }
 
-  /// Null while this node and the shard's followers have room for such a request.
+  /// Returns the refusal if this node's or a follower's disk is too full for this use, or null.
   @Nullable Refusal noRoom(ShardReplica leader, DiskUse use) {
     return noRoom(use) instanceof Refusal here ? here : leader.noRoomOnFollowers(use);
   }
@@ -342,7 +342,7 @@ public record ShardDispatcher(
     }
   }
 
-  /// Whom to ask next for the shard.
+  /// Learns from a refusal which node to ask next for the shard.
   private void learn(int shard, String asked, Refusal refusal) {
     if (refusal.leader() != null) {
       routes.leaderIs(shard, refusal.leader());

@@ -27,7 +27,7 @@ final class SharedRpcStream<Q, A> {
     this.delayed = delayed;
   }
 
-  /// Does not block. What depends on the answer must not block either.
+  /// Sends a request without blocking. Callbacks on the result must not block either.
   CompletableFuture<A> ask(Q request) {
     var answer = new CompletableFuture<A>();
     sequential.execute(() -> {
@@ -81,7 +81,7 @@ final class SharedRpcStream<Q, A> {
     public void onError(Throwable why) {
       sequential.execute(() -> {
         failure = why;
-        // A node of an older build is not called in vain for each request.
+        // After UNIMPLEMENTED the stream stays, so an older node is not called per request.
         acceptsRequests &= Status.fromThrowable(why).getCode() == Status.Code.UNIMPLEMENTED;
         unanswered.forEach(answer -> answer.completeExceptionally(why));
       });

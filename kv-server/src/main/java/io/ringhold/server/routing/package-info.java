@@ -1,5 +1,5 @@
-/// From a key to the replica that answers for it, here or on another node. [ShardDispatcher] speaks
-/// no gRPC: [GrpcForwarding] and [PeerClients] do.
+/// Routes a key to the replica that serves it, on this or another node. [ShardDispatcher] does not
+/// depend on gRPC; [GrpcForwarding] and [PeerClients] do.
 @NullMarked
 package io.ringhold.server.routing;
 

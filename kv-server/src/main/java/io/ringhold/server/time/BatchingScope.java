@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-/// A scope in which one thread handles a burst of requests or answers, such as those of a log
-/// entry. Whoever passes them on can wait for the last one, so that they stay together.
+/// A scope in which one thread handles a burst of requests or responses, such as those of a log
+/// entry. Code that passes them on can defer that to the end of the scope, and so batch them.
 public final class BatchingScope {
   private static final Logger LOG = System.getLogger(BatchingScope.class.getName());
   private static final ScopedValue<BatchingScope> CURRENT = ScopedValue.newInstance();
@@ -56,14 +56,14 @@ public final class BatchingScope {
     };
   }
 
-  /// Runs the task on this thread: when its burst is over, or at once if it is in none.
+  /// Runs the task on this thread when its current scope ends, or at once if it is in no scope.
   public static void atEndOrNow(Runnable task) {
     if (!afterwards(task)) {
       task.run();
     }
   }
 
-  /// Runs the task on this thread when its burst is over.
+  /// Runs the task on this thread when its current scope ends.
   ///
   /// @return false if the thread is in no scope; the task is not run then
   public static boolean afterwards(Runnable task) {

@@ -94,7 +94,7 @@ final class Row {
     };
   }
 
-  /// Whether the row has the member, even as `null`. Also true if its JSON is too large to inspect.
+  /// Whether the row has the member, even as `null`, or its JSON is too large to inspect.
   boolean mayHave(Expr.Member member) {
     try {
       return member(member.path()) != null;

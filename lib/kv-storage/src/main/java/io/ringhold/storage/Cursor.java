@@ -3,7 +3,7 @@ package io.ringhold.storage;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 
-/// Iterates over the live keys of a snapshot. For one thread at a time.
+/// Iterates over the live keys of a snapshot. Only one thread at a time may use it.
 public interface Cursor extends AutoCloseable {
 
   /// Moves to the next entry. The first call moves to the first entry.

@@ -297,7 +297,7 @@ public final class Participant {
     }
     Map<Bytes, TxnWriteResult> written = new TreeMap<>();
     if (resolution instanceof IntentResolution.Committed(var commitMs)) {
-      // Also for a key that was only read: its next writer must not get an earlier time.
+      // The time advances even if a key was only read: its next writer must not be earlier.
       timeMs = Math.max(timeMs, commitMs);
       written.putAll(write(staged, attempt, commitMs));
       // The delete is ordered before the expiry, so the key existed, whatever the store says.

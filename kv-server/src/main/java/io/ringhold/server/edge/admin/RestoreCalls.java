@@ -98,7 +98,7 @@ final class RestoreCalls {
       throw Errors.notReady(
           "node %s does not lead shard %d".formatted(node.name(), replica.shard()));
     }
-    // Else the log would have an entry that the loss of one disk makes impossible to apply.
+    // Without a majority, the loss of one disk could make the log entry impossible to apply.
     if (!node.raft().transfers().uploads(replica.shard()).has(version)
         || !new RestoreTarget(replica).isMajority(request.getNodesList())) {
       return InstallShardResponse.newBuilder()

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs RPC handlers with a deadline and admission control; blocking ones on virtual threads.
 ///
-/// The hand-over is our own: with Quarkus' `@RunOnVirtualThread` calls fail with "Half-closed
-/// without a request" under load.
+/// It starts the threads itself, because with Quarkus' `@RunOnVirtualThread` calls fail with
+/// "Half-closed without a request" under load.
 public final class CallRunner {
-  /// What a call without a deadline of its own gets.
+  /// The timeout of a call whose client has set no deadline.
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
   private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
@@ -51,7 +51,7 @@ public final class CallRunner {
     answer(VIRTUAL_THREADS, observer, () -> CompletableFuture.completedFuture(call.call()));
   }
 
-  /// A call that never blocks, and so begins on the event loop. Its answer may come on any thread.
+  /// Runs a non-blocking handler on the current thread. Its future may complete on any thread.
   public static <T> void later(StreamObserver<T> observer, Callable<CompletableFuture<T>> call) {
     answer(Runnable::run, observer, call);
   }
@@ -80,25 +80,24 @@ public final class CallRunner {
                 }));
   }
 
-  /// Streams are not checked, because a client also cancels a stream when it has read enough.
+  /// Tells the limiter of a cancelled unary call. Streams are exempt: clients cancel them normally.
   private static void noteIfAbandoned(Context call) {
     if (call.isCancelled()) {
       AdaptiveConcurrencyLimiter.abandoned(call);
     }
   }
 
-  /// A call that changes nothing and may have a large answer: carried out again when there was no
-  /// memory for it.
+  /// Runs a read-only handler whose response may be large, and repeats it if memory was short.
   ///
-  /// @param expected bytes for which it waits before it begins
+  /// @param expected the bytes to reserve before the handler begins
   public static <T extends MessageLite> void reading(
       StreamObserver<T> observer, long expected, BlockingTask<T> call) {
     CallMemory memory = CallMemory.current();
     unary(observer, () -> memory.answer(expected, () -> memory.grows(call.make())));
   }
 
-  /// A call whose body sends its answers itself and waits, by the stream, for a client that reads
-  /// slowly.
+  /// Runs a streaming handler on a virtual thread. Its [ResponseStream] makes it wait for a client
+  /// that reads slowly.
   public static <T extends MessageLite> void streaming(
       StreamObserver<T> observer, Streaming<T> call) {
     ResponseStream<T> stream = new ResponseStream<>((ServerCallStreamObserver<T>) observer);
@@ -162,7 +161,7 @@ public final class CallRunner {
         }));
   }
 
-  /// The caller's; without one, that of the call, or of one page of a stream.
+  /// Returns the client's deadline, or else the default for the call or for one page of a stream.
   public static Deadline deadline() {
     return deadline(Context.current());
   }
@@ -174,7 +173,7 @@ public final class CallRunner {
     return OURS.get(call) instanceof Deadline ours ? ours : Deadline.in(DEADLINE_DEFAULT);
   }
 
-  /// Of the current call. Nothing below the edge looks at the thread's context.
+  /// Returns the caller of the current call, so that lower layers need not read the gRPC context.
   public static Caller caller() {
     return new Caller(
         AuthInterceptor.caller(),
@@ -183,7 +182,7 @@ public final class CallRunner {
         READ_BATCH.get());
   }
 
-  /// Null unless the current call is traced.
+  /// Returns the span of the current call, or null if it is not traced.
   public static @Nullable RequestSpan span() {
     return CallTracing.SPAN.get();
   }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 @GlobalInterceptor
 @ApplicationScoped
 public class EpochSyncInterceptor implements ServerInterceptor {
-  /// What a request and an answer are sent by.
+  /// The header with the epoch of the sender of a request or a response.
   public static final Metadata.Key<String> EPOCH =
       Metadata.Key.of("ringhold-epoch", Metadata.ASCII_STRING_MARSHALLER);
 

@@ -77,9 +77,7 @@ public class HttpCalls {
       OperationMetrics metrics,
       AuditLog audit,
       long beganAtNanos) {
-    /// Returns at once; the body runs on a virtual thread.
-    ///
-    /// @param path for the audit log
+    /// Runs the body on a virtual thread, and returns at once. `path` is written to the audit log.
     public void run(String path, RequestSummary summary, Body body, Consumer<Failure> onError) {
       context.run(() ->
           CallRunner.run(
@@ -92,7 +90,7 @@ public class HttpCalls {
               }));
     }
 
-    /// Like [#run], for a body that never blocks, and so begins on this thread.
+    /// Runs a non-blocking body on this thread. The call ends when the body's future completes.
     public void later(
         String path,
         RequestSummary summary,
@@ -134,7 +132,7 @@ public class HttpCalls {
       }
     }
 
-    /// The connection has closed. Other writes go on, but nobody would release a lease.
+    /// Handles a closed connection. It cancels only a lease request, as nobody would release it.
     public void abandon() {
       endSpan(Failure.Kind.CANCELLED.name());
       if (method.equals(KvGrpc.getAcquireLeaseMethod())) {
@@ -144,7 +142,7 @@ public class HttpCalls {
       close();
     }
 
-    /// The client has the reply, or is gone.
+    /// Ends the span and frees the memory, when the client has the response or has gone.
     public void close() {
       endSpan(RequestSpan.OK);
       memory.taken();

@@ -12,7 +12,7 @@ final class LatencyTimeline {
   private static final long STEP_MS = 10_000;
   private static final int STEPS = 360;
 
-  /// Each doubling of the time is divided into 8 buckets.
+  /// The histogram's precision in bits: each doubling of the latency is divided into 8 buckets.
   private static final int FINE_BITS = 3;
 
   private static final long MICROS_MAX = (1L << 27) - 1;
@@ -64,7 +64,7 @@ final class LatencyTimeline {
     return (shift << FINE_BITS) + (int) (micros >> shift);
   }
 
-  /// The middle of the bucket that has the operation of this rank, where 1 is the fastest.
+  /// Returns the latency of a rank (1 is the fastest), as the middle of its bucket.
   private static long microsAt(Step step, long rank) {
     int bucket = 0;
     long seen = step.buckets().get(0);

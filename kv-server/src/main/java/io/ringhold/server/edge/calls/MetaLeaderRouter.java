@@ -30,7 +30,7 @@ public final class MetaLeaderRouter {
     T call(String storeId, Deadline deadline);
   }
 
-  /// For a method of the service for administrators.
+  /// Runs a method of the admin service here if this node leads the meta group, or forwards it.
   public static <Q, A> A call(
       ServingNode node, MethodDescriptor<Q, A> method, Q request, MethodTable.Call<Q, A> here)
       throws InterruptedException {
@@ -44,7 +44,7 @@ public final class MetaLeaderRouter {
         });
   }
 
-  /// Runs `here` where the meta group is led, else passes the request on with `remote`.
+  /// Runs `here` if this node leads the meta group, and otherwise forwards with `remote`.
   public static <T> T call(ServingNode node, BlockingTask<T> here, Remote<T> remote)
       throws InterruptedException {
     Deadline callers = CallRunner.deadline();
@@ -79,7 +79,7 @@ public final class MetaLeaderRouter {
             .formatted(why, node.view().state().nodesOf(ClusterState.META)));
   }
 
-  /// The one that is known to lead first, then all others that vote.
+  /// Returns the store ids to try: the known leader first, then the meta group's other voters.
   private static List<String> candidates(ServingNode node) {
     ClusterState state = node.view().state();
     List<String> stores = new ArrayList<>();
@@ -91,16 +91,16 @@ public final class MetaLeaderRouter {
     return stores;
   }
 
-  /// The state after a change that the caller decided on at `epoch`.
+  /// Applies a change that the caller decided on at `epoch`, and returns the new cluster state.
   ///
-  /// @throws io.ringhold.server.failure.Failure when it was refused or could not be had
+  /// @throws io.ringhold.server.failure.Failure if the change was refused or not confirmed
   public static ClusterState changed(
       ServingNode node, long epoch, Function<ClusterState, ClusterDecision> command)
       throws InterruptedException {
     return done(node.meta().change(Optional.of(epoch), command, CallRunner.deadline()));
   }
 
-  /// The state that a change has made, or the error that the caller gets.
+  /// Returns the cluster state after a change, or throws the error for the caller.
   public static ClusterState done(MetaGroup.Result result) {
     return switch (result) {
       case MetaGroup.Result.Done(var state) -> state;

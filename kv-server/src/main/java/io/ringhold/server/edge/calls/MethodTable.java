@@ -26,7 +26,7 @@ public final class MethodTable {
     this.service = ServerServiceDefinition.builder(descriptor);
   }
 
-  /// Begins on the event loop; the same for a raw stream.
+  /// Binds a handler that begins on the event loop, as do the handlers of raw streams.
   public <Q, A> MethodTable raw(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> call) {
     service.addMethod(method, ServerCalls.asyncUnaryCall(call));
     return this;
@@ -44,14 +44,14 @@ public final class MethodTable {
     return this;
   }
 
-  /// On a virtual thread, and only while the node serves; the same for a stream.
+  /// Binds a handler that runs on a virtual thread, and only while the node serves.
   public <Q, A> MethodTable unary(MethodDescriptor<Q, A> method, Call<Q, A> call) {
     return raw(
         method,
         (request, answer) -> CallRunner.unary(answer, () -> call.run(nodes.serving(), request)));
   }
 
-  /// On the node that leads the meta group, wherever it was asked.
+  /// Binds a handler that runs on the meta group's leader. Other nodes forward the call there.
   public <Q, A> MethodTable atMetaLeader(MethodDescriptor<Q, A> method, Call<Q, A> call) {
     return unary(method, (node, request) -> MetaLeaderRouter.call(node, method, request, call));
   }

@@ -42,7 +42,7 @@ public class OperationMetrics implements ServerInterceptor {
   private static final Set<String> PIPELINES = Set.of("pipeline", STREAMING_PIPELINE);
   private static final int SUBJECT_CHARS_MAX = 200;
 
-  /// These take long on purpose, and would hide how fast the node is.
+  /// The verbs that are not recorded. They wait on purpose, and would distort the latencies.
   private static final Set<String> WAITING = Set.of("watch", "acquirelease", "turn");
 
   private static final Duration[] BUCKETS =
@@ -51,7 +51,7 @@ public class OperationMetrics implements ServerInterceptor {
           .toArray(Duration[]::new);
 
   private record Operation(String verb, String outcome) {
-    /// A condition that does not hold is an ordinary answer, on which transactions retry.
+    /// Whether the operation has failed. A condition that does not hold is an ordinary answer.
     boolean isError() {
       return !outcome.equals(OK) && !outcome.equals(Errors.CONDITION_FAILED);
     }
@@ -136,9 +136,7 @@ public class OperationMetrics implements ServerInterceptor {
     }
   }
 
-  /// Counts an operation that was not a call of its own.
-  ///
-  /// @param error null when it succeeded
+  /// Records an operation that had no gRPC call of its own. `error` is null if it has succeeded.
   public void ended(
       String verb, RequestSummary summary, @Nullable Throwable error, long beganAtNanos) {
     ended(verb, summary, error == null ? OK : ErrorReader.reason(error), beganAtNanos);

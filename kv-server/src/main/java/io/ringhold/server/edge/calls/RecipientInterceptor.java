@@ -59,7 +59,7 @@ public class RecipientInterceptor implements ServerInterceptor {
     }
   }
 
-  /// A node must be able to tell what it waits for before it knows its cluster.
+  /// Whether this is a status call to a node that does not serve, and may not know its cluster yet.
   private boolean asksWhyNotServing(ServerCall<?, ?> call) {
     String method = call.getMethodDescriptor().getFullMethodName();
     return nodes.servingOrNull() == null

@@ -25,7 +25,7 @@ public interface RequestSummary {
 
   String text();
 
-  /// The result does not refer to the request, whose values may be large.
+  /// Returns a request's summary, which does not retain the request, as its values may be large.
   static RequestSummary of(Object request) {
     return switch (request) {
       case PutRequest put -> key(put.getKeyspace(), put.getKey());

@@ -17,7 +17,7 @@ public final class ResponseStream<T extends MessageLite> {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// To be made on the call's own thread, before it returns: gRPC takes handlers only there.
+  /// Must be called on the call's own thread before it returns, as gRPC takes handlers only then.
   ResponseStream(ServerCallStreamObserver<T> observer) {
     this.observer = observer;
     observer.setOnReadyHandler(this::signal);
@@ -33,7 +33,7 @@ public final class ResponseStream<T extends MessageLite> {
     }
   }
 
-  /// Sends an answer that is there already.
+  /// Waits until the client has taken the last response, counts this one's memory, and sends it.
   ///
   /// @throws io.grpc.StatusRuntimeException when the client has gone
   public void send(T answer) throws InterruptedException {

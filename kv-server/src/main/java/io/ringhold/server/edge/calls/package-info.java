@@ -1,8 +1,8 @@
-/// How a gRPC call or HTTP request runs on this node: on a virtual thread, within its deadline and
-/// its share of the memory, and for whom it is meant.
+/// Runs the gRPC calls and HTTP requests of this node within their deadline and their share of
+/// memory, and checks that they are meant for this node.
 ///
-/// Calls arrive on an event loop and are handed to a virtual thread each ([CallRunner]); from there
-/// on all code blocks plainly.
+/// Calls arrive on an event loop. [CallRunner] begins a handler that returns a future there, and
+/// gives each handler that blocks a virtual thread.
 @NullMarked
 package io.ringhold.server.edge.calls;
 

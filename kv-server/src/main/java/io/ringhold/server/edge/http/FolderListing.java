@@ -52,7 +52,7 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
           page = pages.read(leaveFolder(children, resume), CHILDREN + 1);
         }
       } catch (Failure _) {
-        // Else a user with a small quota would never see a page. The next call meets the failure.
+        // A partial page lets a user with a small quota progress. The next call meets the failure.
         return new FolderListing(children, leaveFolder(children, resume));
       }
     }

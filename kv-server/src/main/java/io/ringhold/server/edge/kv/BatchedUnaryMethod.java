@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /// Lets a busy node begin the unary calls of many clients together, through its [MessageBatcher].
 ///
-/// @param method must not block
+/// @param method the handler of one call, which must not block
 record BatchedUnaryMethod<Q, A>(MessageBatcher batcher, boolean writes, UnaryMethod<Q, A> method)
     implements UnaryMethod<Q, A> {
   static <Q, A> UnaryMethod<Q, A> ofReads(MessageBatcher batcher, UnaryMethod<Q, A> method) {

@@ -60,10 +60,10 @@ import java.util.function.Supplier;
 
 /// The clients' `Kv` gRPC service. It passes each RPC to [Requests], and converts the result.
 ///
-/// Of `AsyncService` it has the methods that a [PipelineHandler] calls.
+/// It implements only those methods of `AsyncService` that a [PipelineHandler] calls.
 @GrpcService
 public class KeyValueService implements BindableService, KvGrpc.AsyncService {
-  /// When a client has not taken a page for so long, what was read ahead of it is read again later.
+  /// How long a scan keeps the rows that it has read ahead while the client takes no page.
   private static final Duration READ_AHEAD_KEPT = Duration.ofSeconds(1);
 
   private final NodeHolder nodes;

@@ -9,11 +9,11 @@ import java.util.stream.IntStream;
 /// Builds the shard map for old clients that call the deprecated `Kv/Map`.
 ///
 /// Its callers know nothing of splits: they cut the ring into as many equal arcs as the answer has
-/// entries. So it has as many as it takes for each arc to lie in one shard.
+/// entries. So the map has enough entries for each arc to lie in one shard.
 final class LegacyShardMap {
   private static final int MOST = 4096;
 
-  /// Borders are rounded to whole hashes at each split.
+  /// The tolerance for a border between arcs, because each split rounds it to a whole hash.
   private static final long ROUNDING = 1L << 24;
 
   private LegacyShardMap() {}
@@ -47,7 +47,7 @@ final class LegacyShardMap {
     return answer.build();
   }
 
-  /// At a border of so many equal arcs, the product is a whole number of rings, and so wraps to 0.
+  /// Whether a hash is a border between `arcs` equal arcs. Then `hash * arcs` wraps to about 0.
   private static boolean isBorder(long hash, int arcs) {
     long rest = hash * arcs;
     return -ROUNDING < rest && rest < ROUNDING;

@@ -38,7 +38,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
   private int accepted;
   private boolean takesRequests = true;
 
-  /// What the answer to a request has to know of how it came.
+  /// A request's number within its call, its arrival time, and the batch in which it began.
   private record Origin(int number, long receivedAtNanos, Batch batch) {}
 
   PipelineHandler(
@@ -52,7 +52,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     this.responder = new PipelineResponder(client, batcher::isBusy);
   }
 
-  /// Carries out a call that has only this message.
+  /// Serves a call that consists of this one message.
   void run(PipelineRequest request) {
     accept(request, onlyPlainWrites(request))
         .ifPresent(begin -> MessageBatcher.beginAlone(request.getRequestsCount(), begin));
@@ -104,7 +104,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
     end(null);
   }
 
-  /// The client has gone. The requests that were begun end by themselves.
+  /// Does nothing when the client has gone, because the requests that have begun end by themselves.
   @Override
   public void onError(Throwable cancelled) {}
 

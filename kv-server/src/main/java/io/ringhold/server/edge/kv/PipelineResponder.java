@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Sends the responses of a [PipelineHandler], and ends its RPC after the last one. Responses that
 /// are ready at the same time share a message.
 final class PipelineResponder {
-  /// A message ends with the answer that brings it to this size: so no client gets more than this
-  /// and one value.
+  /// The size at which a message takes no more responses. So it exceeds this size by at most one
+  /// response.
   private static final int MESSAGE_BYTES = 1 << 20;
 
   private record Ready(PipelineResponse.One answer, CallMemory memory) {}
@@ -50,7 +50,7 @@ final class PipelineResponder {
     this.client.setOnReadyHandler(this::taken);
   }
 
-  /// Must be called before the requests of a message are begun.
+  /// Registers the requests of a message. It must be called before they begin.
   synchronized void expect(int requests, boolean mayHaveValues) {
     unanswered += requests;
     messagesInMemory++;
@@ -60,7 +60,7 @@ final class PipelineResponder {
     }
   }
 
-  /// @param why null if all requests of the call were begun
+  /// Ends the call after its last response, with the error `why`, or normally if that is null.
   synchronized void endAfterLast(@Nullable Failure why) {
     ending = why == null ? client::onCompleted : () -> client.onError(GrpcErrors.of(why));
     settle();
@@ -117,7 +117,7 @@ final class PipelineResponder {
     }
   }
 
-  /// The client has taken what was sent. Others may wait for the room, also in this very call.
+  /// Frees the memory of the responses that the client has read, for which others may be waiting.
   private void taken() {
     for (CallMemory part = sent.poll(); part != null; part = sent.poll()) {
       part.taken();

@@ -65,7 +65,7 @@ public class CallLimits
         // CallMemory has a limit of its own: gRPC's would refuse without an ErrorInfo.
         .maxInboundMessageSize(Integer.MAX_VALUE)
         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
-        // Also closes a connection that never said anything.
+        // The keep-alive also closes a connection that has never sent anything.
         .keepAliveTime(timing.pingAfter().toMillis(), TimeUnit.MILLISECONDS)
         .keepAliveTimeout(timing.pongWithin().toMillis(), TimeUnit.MILLISECONDS)
         .maxConnectionIdle(CONNECTION_IDLE_MINUTES_MAX, TimeUnit.MINUTES);

@@ -67,7 +67,7 @@ record AskShardsHandler(
   }
 
   private static final class Replies {
-    /// A larger answer is sent at once, so that no message has two of them.
+    /// The largest response that waits to share a message. So no message has two larger ones.
     private static final int HELD_BYTES_MAX = 16 * 1024;
 
     private record Ready(AskShardsResponse reply, CallMemory part) {}
@@ -111,7 +111,7 @@ record AskShardsHandler(
       };
     }
 
-    /// The answers of one log entry share a message.
+    /// Queues a response. The responses that one log entry causes share a message.
     private synchronized void send(AskShardsResponse reply, CallMemory part) {
       ready.add(new Ready(reply, part));
       if (reply.getSerializedSize() > HELD_BYTES_MAX || !BatchingScope.afterwards(this::flush)) {

@@ -36,7 +36,7 @@ public final class AvailableReplicaCalls implements AvailableTransport {
   private final ControlPlaneClient peerCalls;
   private final AtomicBoolean isCatchingUp = new AtomicBoolean();
 
-  /// @param self store id
+  /// @param self the store id of this node
   public AvailableReplicaCalls(
       String self, ClusterView view, PeerClients peers, ControlPlaneClient peerCalls) {
     this.self = self;
@@ -68,7 +68,7 @@ public final class AvailableReplicaCalls implements AvailableTransport {
         });
   }
 
-  /// Does not block.
+  /// Serves `Peer/AskReplicas` without blocking, after it has caught up with the sender's epoch.
   static CompletableFuture<AskReplicasResponse> answer(
       ServingNode node, AskReplicasRequest request) {
     Deadline deadline = CallRunner.deadline();
@@ -102,7 +102,7 @@ public final class AvailableReplicaCalls implements AvailableTransport {
     return response.build();
   }
 
-  /// Replicas answer only within one epoch, and the meta group may be down.
+  /// Fetches a peer's newer document: replicas need the same epoch, and the meta group may be down.
   private static void catchUp(ClusterView view, ControlPlaneClient peerCalls, String storeId) {
     ClusterState known = view.state();
     known

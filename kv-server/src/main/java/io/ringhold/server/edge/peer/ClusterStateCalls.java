@@ -78,7 +78,7 @@ final class ClusterStateCalls {
         : ReadStateResponse.getDefaultInstance();
   }
 
-  /// Makes a change here if this node leads the meta group, else passes the call on to that one.
+  /// Changes the cluster document if this node leads the meta group, or forwards to the leader.
   static <T> T change(
       ServingNode node,
       Function<ClusterState, ClusterDecision> change,

@@ -23,7 +23,7 @@ public record GrpcDocumentSearch(PeerClients peers) implements ClusterStateDisco
     return read(peers.peerAtAddress(grpcAddress, Deadline.in(TIMEOUT)), known);
   }
 
-  /// Only the Raft port of such a voter is known, so [RaftPortCalls] answers.
+  /// Asks a voter at its Raft port, the only one that is known. [RaftPortCalls] answers there.
   @Override
   public Optional<ClusterState> fromVoter(ShardGroup.Member voter, ClusterState known) {
     String address = voter.raftAddress();

@@ -45,16 +45,16 @@ import org.jspecify.annotations.Nullable;
 public record GrpcPeerCalls(String cluster, PeerClients peers) implements ControlPlaneClient {
   private static final Duration SHORT = Duration.ofSeconds(2);
 
-  /// For calls that may be passed on, or wait for a new leader.
+  /// The timeout of calls that may be forwarded, or may wait for a new leader.
   private static final Duration LONGER = Duration.ofSeconds(6);
 
-  /// Long enough for a new replica to catch up with what was written while it was copied.
+  /// The timeout of a change of voters, in which a new replica catches up with the log.
   private static final Duration CATCHING_UP = Duration.ofSeconds(60);
 
-  /// The memtable is flushed first.
+  /// The timeout of a split, which has to flush the memtable first.
   private static final Duration SPLITTING = Duration.ofSeconds(30);
 
-  /// Long enough to read a whole shard.
+  /// The timeout of a key count, which reads a whole shard.
   private static final Duration COUNTING = Duration.ofMinutes(15);
 
   @Override
@@ -84,7 +84,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
   @Override
   public void reportDamage(Member self, int shard) {
     var request = ReportDamageRequest.newBuilder().setStoreId(self.storeId()).setShard(shard);
-    // If nobody hears it, it is said again in a while.
+    // If the report is lost, it is sent again later.
     var _ = answer(self, LONGER, peer -> peer.reportDamage(request.build()));
   }
 
@@ -189,7 +189,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
     return answer(at, SHORT, peer -> peer.describeDisk(request).getFreeBytes()).orElse(0L);
   }
 
-  /// Empty when the call fails.
+  /// Calls a node's peer service, and returns the response, or empty if the call fails.
   private <T> Optional<T> answer(
       Member at, Duration time, Function<PeerGrpc.PeerBlockingStub, T> call) {
     try {
@@ -242,7 +242,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
         .build();
   }
 
-  /// @param call answers what is in the way; nothing when it is done
+  /// Sends a command to a leader, and returns the problem that prevented it, or null on success.
   private @Nullable String order(
       Member leader, Duration time, Function<PeerGrpc.PeerBlockingStub, String> call) {
     try {

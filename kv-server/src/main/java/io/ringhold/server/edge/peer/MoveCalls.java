@@ -51,8 +51,8 @@ final class MoveCalls {
         node.raft().admin().group(request.getShard(), CallRunner.deadline()));
   }
 
-  /// Waits for only half of the caller's time, so that a shard without a majority does not keep the
-  /// others from being reported.
+  /// Reports on the groups that this node leads. It waits for only half of the caller's time, so
+  /// that a shard without a majority does not keep the others from being reported.
   static DescribeGroupsResponse describeGroups(ServingNode node) throws InterruptedException {
     Duration half = Duration.ofNanos(CallRunner.deadline().remainingNanos() / 2);
     return GroupMessages.response(LeaderReport.of(node.raft(), Deadline.in(half)));

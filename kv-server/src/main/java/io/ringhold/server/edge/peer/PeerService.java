@@ -88,8 +88,8 @@ public class PeerService implements BindableService {
     CallRunner.unary(answer, () -> DiskMarkCalls.answer(nodes, request));
   }
 
-  /// For nodes of older builds. Stays on the event loop, like the next one: every linearizable read
-  /// waits for them.
+  /// Serves term checks for nodes of older builds. It stays on the event loop, like [#readIndex],
+  /// because every linearizable read waits for it.
   private void confirmTerms(
       ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
     answer.onNext(new RaftPortCalls(nodes).terms(request));
@@ -110,7 +110,7 @@ public class PeerService implements BindableService {
             });
   }
 
-  /// Only the Raft port answers it: see [RaftPortCalls].
+  /// Answers UNIMPLEMENTED, because only the Raft port serves this RPC; see [RaftPortCalls].
   private static void candidacy(
       CandidacyRequest request, StreamObserver<CandidacyResponse> answer) {
     ServerCalls.asyncUnimplementedUnaryCall(PeerGrpc.getCandidacyMethod(), answer);

@@ -67,7 +67,7 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
     return ALL;
   }
 
-  /// Not a candidacy: it reads the log, whose lock may be held while the disk hangs.
+  /// Whether a method never blocks. A candidacy can, on the log's lock while the disk hangs.
   @Override
   public boolean isInstant(String method) {
     return method.equals(TERMS) || method.equals(TERMS_STREAM) || method.equals(READ_INDEX);
@@ -117,7 +117,7 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
     return response.build();
   }
 
-  /// Goes by the last poll of the disk, because a network thread must not wait for it.
+  /// Returns the disk's room as of the last poll, because a network thread must not wait for it.
   private static DiskRoom diskRoom(ServingNode node) {
     return new DiskRoom(
         Stream.of(DiskUse.values())
@@ -126,7 +126,7 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
         node.raft().peerDisks().needsThisNode());
   }
 
-  /// A disk that was set back may have forgotten a higher term.
+  /// Whether a replica's term can be trusted. A rolled-back disk may have lost a higher term.
   private boolean knowsTermOf(Replica replica) {
     DiskRollbackDetector detector = nodes.detectorOrNull();
     return detector == null || detector.isClearedAmong(replica.voterStoreIds());

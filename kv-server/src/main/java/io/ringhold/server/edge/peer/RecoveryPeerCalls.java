@@ -30,7 +30,7 @@ public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
-  /// A short call comes first, to tell a lost node from one that takes long to replay its logs.
+  /// Asks a member for its report. A short call comes first, to tell a lost node from a slow one.
   @Override
   public RecoveryPeers.Answer ask(String clusterId, Member member) {
     boolean hasAnswered = false;

@@ -1,4 +1,4 @@
-/// The peer service: what nodes ask of each other, and the calls that they ask it with.
+/// The server and client sides of the `Peer` gRPC service, by which nodes call each other.
 @NullMarked
 package io.ringhold.server.edge.peer;
 

@@ -175,7 +175,7 @@ public final class GroupCommitQueue implements AutoCloseable {
       empty += waiting.isEmpty() ? 1 : 0;
       arrivedAtNanos = waiting.sinceNanos();
       boolean mayBeDue = !isBusy && (awaited <= 1 || isRenewal || delay.isFull(awaited));
-      // Else the first write of a burst would take an entry for itself.
+      // The wake-up waits for the end of a burst, or its first write would get its own entry.
       if (mayBeDue && !BatchingScope.afterwards(this::wake)) {
         changed.signal();
       }

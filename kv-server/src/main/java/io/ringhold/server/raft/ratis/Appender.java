@@ -353,7 +353,7 @@ public final class Appender extends GrpcLogAppender {
     return getLeaderState().isFollowerBootstrapping(getFollower());
   }
 
-  /// Also schedules lost entries to be resent. The send loop calls it at least once per heartbeat.
+  /// Whether to send entries. It is called at least once per heartbeat, and reschedules lost ones.
   @Override
   public boolean shouldSendAppendEntries() {
     long now = System.nanoTime();

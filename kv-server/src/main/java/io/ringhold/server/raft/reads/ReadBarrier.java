@@ -41,7 +41,7 @@ public final class ReadBarrier {
     this.peers = peers;
   }
 
-  /// @return why the read cannot be served; null when it can
+  /// Waits until the replica may serve the read. Returns null then, or else the refusal.
   public @Nullable Refusal await(ReadLevel level, ReadBatch batch, Deadline deadline)
       throws InterruptedException {
     return switch (level) {
@@ -57,7 +57,7 @@ public final class ReadBarrier {
     };
   }
 
-  /// The leader asks the other voters whether it still leads. A follower asks the leader.
+  /// Waits for a read index. A leader confirms it with the voters, and a follower asks the leader.
   private @Nullable Refusal awaitConfirmed(Deadline deadline) throws InterruptedException {
     if (!view.follows()) {
       return awaitOwnConfirmation(deadline);

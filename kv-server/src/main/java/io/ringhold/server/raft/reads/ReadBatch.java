@@ -27,7 +27,7 @@ public final class ReadBatch {
   /// A read makes its own check if it might wait this much beyond its deadline for a shared one.
   private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  /// The reads on one thread wait for each other's disk accesses, so a large batch takes several.
+  /// The most reads that share a thread, where they wait for each other's disk accesses.
   private static final int READS_PER_THREAD_MAX = 64;
 
   private record ThreadKey(int shard, ReadLevel level, long timeLeft, int chunk) {}

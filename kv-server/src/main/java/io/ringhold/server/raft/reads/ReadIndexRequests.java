@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /// Asks a follower's leader for its read index. One RPC is open at a time, and the next one serves
 /// all reads that arrived meanwhile.
 final class ReadIndexRequests {
-  /// The leader waits as long for a majority to confirm its term.
+  /// The timeout of the RPC. The leader waits equally long for a majority to confirm its term.
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final PeerBatcher<CompletableFuture<Long>> batcher;

@@ -60,7 +60,7 @@ public final class TermConfirmation {
     this.peers = peers;
   }
 
-  /// What a round says that begins after this call.
+  /// Returns the result of a confirmation round that begins after this call.
   public CompletableFuture<ReadIndexResult> ask(LeadershipView leader) {
     Asked asked = new Asked(leader, new CompletableFuture<>());
     synchronized (waiting) {
@@ -110,7 +110,7 @@ public final class TermConfirmation {
     }
   }
 
-  /// One round that fails must not end all that follow.
+  /// Starts a round. If that throws, it denies the round's reads, so that later rounds still run.
   private CompletableFuture<?> startOrDeny(List<Asked> round) {
     return CompletableFuture.completedFuture(round)
         .thenCompose(this::start)
@@ -125,7 +125,7 @@ public final class TermConfirmation {
         });
   }
 
-  /// Done when the round is confirmed or late.
+  /// Starts a round. The future completes when all its reads are answered, or the round is late.
   private CompletableFuture<Void> start(List<Asked> round) {
     List<Ballot> ballots = ballots(round);
     rounds++;
@@ -144,7 +144,7 @@ public final class TermConfirmation {
         });
   }
 
-  /// One for each shard that this node leads. The reads of other shards are denied.
+  /// Returns a ballot for each shard that this node leads, and denies the reads of other shards.
   private List<Ballot> ballots(List<Asked> round) {
     List<Ballot> ballots = new ArrayList<>();
     round.stream()
@@ -159,7 +159,7 @@ public final class TermConfirmation {
     return ballots;
   }
 
-  /// Done when all calls have ended.
+  /// Asks the selected voters for their terms. The future completes when all calls have ended.
   private CompletableFuture<?> ask(List<Ballot> ballots, BiPredicate<Ballot, String> isAsked) {
     Map<String, List<Ballot>> byVoter = new HashMap<>();
     for (Ballot ballot : ballots) {
@@ -188,7 +188,7 @@ public final class TermConfirmation {
         });
   }
 
-  /// The voters that a round has heard of one shard.
+  /// Collects the voters that have confirmed one shard's leader in one round.
   private final class Ballot {
     final LeadershipView leader;
     final LeadershipStatus.Claim claim;
@@ -224,7 +224,7 @@ public final class TermConfirmation {
       }
     }
 
-    /// Everybody who would answer has; a ballot that is still open has failed.
+    /// Denies the reads that are still unconfirmed, after all calls of the round have ended.
     void close() {
       answer(
           denied(

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Makes reads and writes that hit a transaction's lock wait and retry on the shard's leader, which
 /// is the first to know when they can proceed.
 final class LockWaits {
-  /// Claims are renewed long before they look abandoned, and a lost leadership is noticed.
+  /// The longest wait between tries, which renew a waiter's claims and notice a lost leadership.
   private static final Duration AGAIN = Duration.ofMillis(250);
 
-  /// With less time left, another try could end as "unknown".
+  /// The least time that another try needs. With less, its outcome could be unknown.
   private static final Duration MARGIN = Duration.ofMillis(100);
 
   /// What a waiter needs of its replica.
@@ -40,7 +40,7 @@ final class LockWaits {
     /// Proposes a command without waiting for the locks that it meets.
     CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline);
 
-    /// Null while it leads.
+    /// Returns null while this replica leads, and otherwise the refusal.
     @Nullable Refusal notLeading();
 
     void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException;
@@ -57,12 +57,12 @@ final class LockWaits {
     this.time = time;
   }
 
-  /// How many writes and steps of transactions have had to wait here.
+  /// Returns how many writes and transaction steps have had to wait for a lock on this replica.
   long conflicts() {
     return conflicts.sum();
   }
 
-  /// Does not block. It takes a thread only to wait for a lock.
+  /// Proposes a command without blocking. If it meets a lock, a new thread waits and retries it.
   CompletableFuture<Outcome> propose(Leader leader, Command command, Deadline deadline) {
     return leader
         .proposeOnce(command, deadline)
@@ -89,7 +89,7 @@ final class LockWaits {
     };
   }
 
-  /// Null if the write has waited for a key that it does not name, such as one attached to a lease.
+  /// Returns the write's locked key, or null if it waited for another, such as one on a lease.
   private @Nullable Bytes lockedKey(Command.Write write) {
     for (Operation operation : write.operations()) {
       if (isLocked(operation.key(), true)) {
@@ -114,14 +114,14 @@ final class LockWaits {
     Outcome first = BlockingTask.await(leader.proposeOnce(queued, deadline));
     Outcome last = inTurn(leader, queued, queued.place(), first, deadline);
     if (last instanceof Outcome.Refused) {
-      // Else its retry would wait behind the claims of this try.
+      // Without this abort, a retry would wait behind the claims of this try.
       var leave = new Command.Transact(new Abort(queued.place()));
       var _ = leader.proposeOnce(leave, time.after(AGAIN));
     }
     return last;
   }
 
-  /// A step that has younger ones to abort goes back to its coordinator, which does that.
+  /// Retries a blocked command in turn. A step that has younger transactions to abort returns.
   private Outcome inTurn(
       Leader leader, Command command, Attempt attempt, Outcome first, Deadline deadline)
       throws InterruptedException {
@@ -145,7 +145,7 @@ final class LockWaits {
             && refusal.reason() == Refusal.Reason.LOCKED);
   }
 
-  /// A follower hears late of a resolve, so it leaves the read to the leader.
+  /// Reads, and waits for locks. A follower learns late of their release, so it refuses instead.
   QueryResult read(Leader leader, Query query, Deadline deadline) throws InterruptedException {
     QueryResult answer = machine.answerUnlessLocked(query, null);
     while (answer instanceof QueryResult.Locked(var awaited)) {
@@ -163,7 +163,7 @@ final class LockWaits {
     return answer;
   }
 
-  /// Returns whether there is time for another try.
+  /// Waits a short time for the condition, and returns whether there is time for another try.
   private boolean await(Leader leader, BooleanSupplier condition, Deadline deadline)
       throws InterruptedException {
     long nanos = Math.min(AGAIN.toNanos(), time.until(deadline) - MARGIN.toNanos());

@@ -84,7 +84,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final HandoverStallTracker handoverStall;
   private final ReentrantLock votersChange = new ReentrantLock();
 
-  /// Of its group; only for who closes it, one thread at a time.
+  /// The removal of the Raft group, once begun. Only the thread that closes the replica uses it.
   private @Nullable CompletableFuture<Void> removal;
 
   Replica(
@@ -168,7 +168,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return waits.propose(this, command, deadline);
   }
 
-  /// Takes a thread only if this leader has to ask for the time first, or to read many keys.
+  /// Proposes a command once. It takes a thread only to ask for the time, or to prefetch many keys.
   @Override
   public CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline) {
     return switch (view.leadership()) {
@@ -198,7 +198,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return CompletableFuture.completedFuture(new Outcome.Refused(refusal));
   }
 
-  /// If the deadline passes meanwhile, the queue refuses the command, and its retry reads on.
+  /// Reads a command's many keys in advance. If the deadline passes, a retry continues the work.
   private void prefetch(Command command, Deadline deadline) {
     if (KeyLookups.areManyFor(command) && pressure() < 1.0) {
       MedianTime now = clock.now();
@@ -239,7 +239,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return outcome;
   }
 
-  /// Only a leader knows the time. Returns why this replica does not, or null.
+  /// Waits until this leader knows the cluster's time. Returns null then, or else the refusal.
   @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
     return switch (view.leadership()) {
       case LeadershipStatus.NotLeading(var refusal) -> refusal;
@@ -302,7 +302,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return new LeaderHistoryReader(this, query, deadline).read(bounds, recorded, nowMs);
   }
 
-  /// Whether this replica takes itself for the leader.
+  /// Whether this replica believes that it is the leader.
   public boolean leads() {
     return view.leadership() instanceof LeadershipStatus.Claim;
   }
@@ -337,8 +337,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return view;
   }
 
-  /// The group has read its log, and how it voted. Ratis shows it to everybody long before, and
-  /// says that its term is 0.
+  /// Records that the Raft group has read its log and its vote. Ratis exposes the group long before
+  /// that, with a term of 0.
   void opened(RaftServer.Division group) {
     proposer.opened(group);
     view.opened(group);
@@ -361,13 +361,13 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return view.voterStoreIds();
   }
 
-  /// Held for as long as a change of the voters takes, up to a minute. Not the monitor: a replica
-  /// can fail meanwhile, and whoever tells it so must not wait.
+  /// Returns the lock that is held during a change of voters, for up to a minute. It is not the
+  /// monitor, because a thread that reports a failure of the replica meanwhile must not wait.
   ReentrantLock votersChange() {
     return votersChange;
   }
 
-  /// Begun once: who closes its group again waits for the same.
+  /// Begins to remove the Raft group. Later calls return the same future.
   CompletableFuture<Void> removal(RaftGroups groups) {
     removal = removal == null ? groups.beginRemoval(view.groupId()) : removal;
     return removal;
@@ -386,7 +386,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return applied.await(index, deadline) ? digests.await(index, deadline) : null;
   }
 
-  /// The version of the newest change.
+  /// Returns the version of the newest change in the shard.
   public long lastVersion() {
     return store.lastSequence();
   }
@@ -401,7 +401,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return stateMachine.appliedAtNanos();
   }
 
-  /// From 1 on, the store is written faster than it flushes.
+  /// Returns the store's write pressure. At 1 or more, it is written faster than it flushes.
   public double pressure() {
     return store.pressure();
   }
@@ -410,7 +410,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return counts;
   }
 
-  /// Holds the state still until the caller closes it.
+  /// Returns a consistent read view of the store, which the caller must close.
   public Snapshot snapshot() {
     return store.snapshot();
   }
@@ -433,14 +433,14 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
   }
 
-  /// Call it after taking a snapshot: what the shard still owns now, it owned then.
+  /// Fails unless the shard owns the arc. Call it after taking a snapshot, to validate that too.
   public void requireOwner(Arc asked) {
     if (!arc().covers(asked)) {
       throw Errors.refused(machine.split());
     }
   }
 
-  /// Only a log entry ends a lease, and an idle shard has none.
+  /// Writes an empty entry if a lease is due, because only a log entry can end a lease.
   public void endDueLeases() throws InterruptedException {
     long endMs = machine.nextLeaseEndMs();
     Deadline deadline = Deadline.in(Duration.ofMillis(250));
@@ -476,7 +476,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return applied.get();
   }
 
-  /// Why the replica has stopped for good; null while it serves, or is being opened.
+  /// Returns why the replica has stopped for good, or null while it serves or is being opened.
   public @Nullable String problem() {
     return incarnation.problem();
   }

@@ -126,7 +126,7 @@ public record ReplicaLifecycleTasks(
       requireLog(entries, votes, store, staging);
       return store;
     } catch (IOException | RuntimeException e) {
-      // Else it could not be opened again before the node restarts.
+      // A store that is left open could not be opened again before the node restarts.
       store.close();
       throw e;
     }

@@ -53,8 +53,8 @@ public final class ReplicaReader {
     this.sampler = sampler;
   }
 
-  /// The reads of a batch run one after another on a shared thread, so only the first one waits for
-  /// the confirmation.
+  /// Starts a read. The reads of a batch run one after another on a shared thread, so only the
+  /// first one waits for the confirmation.
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline) {
     return BlockingTask.fork(
@@ -86,7 +86,7 @@ public final class ReplicaReader {
             && clock.now().latestMs() < found.expiresAtMs());
   }
 
-  /// The value as this replica has it, which may be out of date.
+  /// Returns a key's value as this replica has it, which may be out of date.
   public Optional<Versioned> peek(Bytes key) {
     return answer(new Query.Get(key)) instanceof QueryResult.Value found
         ? Optional.ofNullable(found.value())
@@ -99,7 +99,7 @@ public final class ReplicaReader {
     return barrier.await(level, new ReadBatch(), deadline);
   }
 
-  /// A read index of this shard that a majority confirms after this call; for the followers.
+  /// Returns a read index for a follower, which a majority confirms after this call.
   public CompletableFuture<ReadIndexResult> confirmation() {
     return confirmation
         .ask(replica.view())
@@ -111,7 +111,7 @@ public final class ReplicaReader {
         });
   }
 
-  /// The group as its leader knows it, confirmed by a majority after this call began.
+  /// Reports on the Raft group, after a majority has confirmed that this node still leads it.
   public GroupReport confirmedGroup(Deadline deadline) throws InterruptedException {
     return confirmation.confirm(replica.view(), deadline)
             instanceof ReadIndexResult.Denied(var refusal)
@@ -125,7 +125,7 @@ public final class ReplicaReader {
         : answer;
   }
 
-  /// A read that has to wait for a lock, for the time or for a log entry leaves the shared thread.
+  /// Answers a read. One that must wait for a lock, the time or a log entry gets its own thread.
   private CompletableFuture<QueryResult> answerAsOfNow(Query query, Deadline deadline) {
     QueryResult first;
     try {
@@ -165,9 +165,9 @@ public final class ReplicaReader {
         : answer;
   }
 
-  /// A shard's time is that of its log and stands still while nobody writes: an entry that does
-  /// nothing moves it on. Looking at the clock instead would show a value again after another
-  /// leader, whose clock is ahead, had called it expired.
+  /// Writes an empty entry to advance the shard's time, which is that of its log, and reads again.
+  /// Using the clock instead could show a value again that an earlier leader, whose clock is ahead,
+  /// had reported as expired.
   private QueryResult answerLater(Query query, Deadline deadline) throws InterruptedException {
     return switch (replica.write(Command.Write.NOTHING, deadline)) {
       case Outcome.Written _ -> answerInTurn(query, deadline);

@@ -197,7 +197,7 @@ final class ReplicaTransitions {
     return switch (event) {
       case Event.Room(var which) when which == n ->
           new Next(new Opening(n + 1, now.problem(), null), Work.REWRITE_LOG);
-      // Else moving shards away from a full disk would make no room there.
+      // A failed replica can be dropped, so that moving shards off a full disk makes room.
       case Event.Drop() -> dropping(n);
       case Event _ -> null;
     };

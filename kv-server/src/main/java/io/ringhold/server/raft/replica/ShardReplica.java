@@ -20,20 +20,20 @@ import org.jspecify.annotations.Nullable;
 /// The operations that client requests need from a shard's replica. A follower refuses those that
 /// only the leader may perform.
 public interface ShardReplica {
-  /// Does not block. The result completes when the command is applied or surely will not be, or
-  /// when the deadline passes. Whatever depends on it must not block.
+  /// Proposes a command without blocking. The result completes when the command is applied or
+  /// surely will not be, or when the deadline passes. Callbacks on it must not block.
   CompletableFuture<Outcome> propose(Command command, Deadline deadline);
 
   /// Returns the refusal for a write that the other voters have no room for, or null. Never blocks.
   @Nullable Refusal noRoomOnFollowers(DiskUse use);
 
-  /// Does not block. It answers on another thread, when the state is as fresh as the level asks.
+  /// Reads without blocking. Another thread answers when the state is as fresh as the level asks.
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline);
 
-  /// Waits in line for the key of a lease, writes the put that acquires it, and waits for that.
+  /// Waits in the queue for a lease's key, then writes the put that acquires the lease.
   ///
-  /// @param wait the deadline of that wait, after which it writes whether the key is free or not
+  /// @param wait the end of the time in the queue, after which it writes even if the key is taken
   /// @throws io.ringhold.server.failure.Failure when the caller has gone, and nothing was written
   Outcome acquire(Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException;
@@ -57,6 +57,6 @@ public interface ShardReplica {
       Deadline deadline)
       throws InterruptedException;
 
-  /// The shard's time: that of the last entry applied.
+  /// Returns the shard's time, which is the timestamp of the last applied entry.
   long appliedAtMs();
 }

@@ -2,10 +2,10 @@ package io.ringhold.storage.sstable;
 
 /// Says whether a read fills the block cache, and whether it counts as a use.
 enum CachePolicy {
-  /// For gets and scans: a hit counts as a use, and a miss is added to the cache's small queue.
+  /// The policy of gets and scans: a hit counts as a use, and a miss enters the small queue.
   ASKED,
-  /// For a single pass over a table, as in a compaction: the read does not change the cache.
+  /// The policy of a single pass over a table, as in a compaction: the cache does not change.
   ONCE,
-  /// For cache warming: the block is known to be in demand, so it goes straight to the large queue.
+  /// The policy of cache warming: the block is known to be in demand, so it enters the large queue.
   AHEAD
 }

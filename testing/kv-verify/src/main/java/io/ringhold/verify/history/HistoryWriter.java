@@ -24,7 +24,7 @@ public final class HistoryWriter implements AutoCloseable {
   }
 
   public void write(Operation operation) {
-    // In one piece, which the buffer takes or passes on whole.
+    // The line is written in one piece, which the buffer takes or passes on whole.
     byte[] line = (operation + "\n").getBytes(StandardCharsets.UTF_8);
     lock.lock();
     try {

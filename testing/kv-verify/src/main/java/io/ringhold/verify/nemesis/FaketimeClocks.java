@@ -92,7 +92,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
             "FAKETIME_TIMESTAMP_FILE=" + offset,
             "FAKETIME_CACHE_DURATION=1",
             "FAKETIME_DONT_FAKE_MONOTONIC=1",
-            // Else timed waits of a JVM return at once.
+            // Without this setting, the timed waits of a JVM return at once.
             "FAKETIME_FORCE_MONOTONIC_FIX=0",
             "NO_FAKE_STAT=1"));
   }

@@ -190,7 +190,7 @@ final class MembershipFaults {
             epoch -> isMoving(shift.shard) ? epoch : plan(shift, epoch));
         Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
       } finally {
-        // Else all later faults would wait for moves that nobody resumes.
+        // If the moves stayed paused, all later faults would wait for them.
         admin.change("the moves to be resumed", admin.forChanges()::resumeMoves);
       }
       admin.awaitSettled();

@@ -68,7 +68,7 @@ final class ListAppendChecker {
     step.writes()
         .forEach((key, numbers) ->
             numbers.forEach(number -> writers.put(new Element(key, number), index)));
-    // Also what a failed transaction has read came from linearizable gets.
+    // The reads of a failed transaction count too, because they were linearizable gets.
     step.reads().forEach((key, list) -> reads.add(new Read(index, key, list)));
   }
 

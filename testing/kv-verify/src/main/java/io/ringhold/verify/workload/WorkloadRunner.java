@@ -70,7 +70,7 @@ public final class WorkloadRunner implements AutoCloseable {
   public void start() {
     List<ClientGroup> groups = ClientGroup.of(options.clients());
     for (int process = 0; process < options.clients(); process++) {
-      // Those of one group use different maps.
+      // The clients of one group use different maps.
       WorkloadClient client = client(process, kvs.get(process / groups.size() % MAPS));
       ClientGroup group = groups.get(process % groups.size());
       clients.add(threads.submit(() -> run(() -> group.next().step(client), Duration.ZERO)));
