@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class AvailableEventLoop implements Executor, AutoCloseable {
   private static final Logger LOG = System.getLogger(AvailableEventLoop.class.getName());
   private static final long TICK_NANOS = Duration.ofMillis(Gossip.TICK_MS).toNanos();
-  private static final int TICKS_PER_HEALING = 4;
+  private static final int TICKS_PER_REPAIR = 4;
   private static final long TICKS_PER_RECLAIM = 3_000 / Gossip.TICK_MS;
   private static final int TASKS_PER_BATCH = 4_096;
   private static final long BYTES_PER_BATCH = 2 << 20;
@@ -225,7 +225,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     gossip.setMembers(members);
     gossip.tick();
     replicas.sweep();
-    if (++ticks % TICKS_PER_HEALING == 0) {
+    if (++ticks % TICKS_PER_REPAIR == 0) {
       coordinators.handOff(state, System.currentTimeMillis());
       replicas.heal(store -> gossip.state(store) == Gossip.State.DOWN);
       tellMetaGroup();

@@ -197,15 +197,15 @@ public final class PagedScan {
   }
 
   /// Frees the rows that were read ahead, while a client is slow. They are read again later.
-  public void forgetReadAhead() {
-    scan.forgetReadAhead();
+  public void discardReadAhead() {
+    scan.discardReadAhead();
     memory.shrinksTo(lastPageBytes);
   }
 
   private ScatterScan.Page withinMemory() throws InterruptedException {
     memory.shrinksTo(scan.bytesReadAhead());
     if (!memory.tryReserve(RequestLimits.PAGE_BYTES_MAX)) {
-      scan.forgetReadAhead(); // others may wait for just that
+      scan.discardReadAhead(); // other calls may be waiting for this memory
       memory.shrinksTo(0);
     }
     return memory.answer(RequestLimits.PAGE_BYTES_MAX, this::merge);

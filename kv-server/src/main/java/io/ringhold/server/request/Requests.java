@@ -41,7 +41,7 @@ public record Requests(
     ChangeHistoryReader histories,
     Time time,
     LongSupplier nowMs) {
-  private static final int RIVALS_PAUSE_MS_MAX = 20;
+  private static final int BACKOFF_MS_MAX = 20;
   private static final int TICKET_RANDOM_BITS = 20;
 
   /// Reads a key of a STRONG keyspace. The level is null if the caller names none.
@@ -262,6 +262,6 @@ public record Requests(
 
   /// Sleeps for a short random time after a conflict, so that the writers do not collide again.
   public void backOff() throws InterruptedException {
-    time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(RIVALS_PAUSE_MS_MAX)));
+    time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(BACKOFF_MS_MAX)));
   }
 }

@@ -118,13 +118,13 @@ public final class ScatterScan {
       }
       return page;
     } catch (InterruptedException | RuntimeException e) {
-      forgetReadAhead();
+      discardReadAhead();
       throw e;
     }
   }
 
   /// Frees the memory of rows that are not part of a page yet; the shards will be asked again.
-  public void forgetReadAhead() {
+  public void discardReadAhead() {
     for (Part part : parts) {
       part.rows.clear();
       part.rest = rest();

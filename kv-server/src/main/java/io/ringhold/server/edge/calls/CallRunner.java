@@ -39,7 +39,7 @@ public final class CallRunner {
   /// The timeout of a call whose client has set no deadline.
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
-  private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
+  private static final Context.Key<Deadline> DEADLINE = Context.key("ringhold-deadline");
   private static final Context.Key<ReadBatch> READ_BATCH = Context.key("ringhold-read-batch");
   static final CompletableFuture<?> ENDED = CompletableFuture.completedFuture(true);
   private static final ExecutorService VIRTUAL_THREADS =
@@ -63,7 +63,7 @@ public final class CallRunner {
       ours.setOnCancelHandler(() -> {});
     }
     // All attempts share one deadline.
-    Context context = Context.current().withValue(OURS, Deadline.in(DEADLINE_DEFAULT));
+    Context context = Context.current().withValue(DEADLINE, Deadline.in(DEADLINE_DEFAULT));
     run(
         thread,
         context,
@@ -170,7 +170,7 @@ public final class CallRunner {
     if (call.getDeadline() instanceof io.grpc.Deadline callers) {
       return Deadline.in(Duration.ofNanos(callers.timeRemaining(TimeUnit.NANOSECONDS)));
     }
-    return OURS.get(call) instanceof Deadline ours ? ours : Deadline.in(DEADLINE_DEFAULT);
+    return DEADLINE.get(call) instanceof Deadline ours ? ours : Deadline.in(DEADLINE_DEFAULT);
   }
 
   /// Returns the caller of the current call, so that lower layers need not read the gRPC context.

@@ -264,7 +264,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
         node.requests().scan(CallRunner.caller(), RequestMapper.scan(request)).orThrow();
     while (scan.hasNext()) {
       if (!pages.isTakenWithin(READ_AHEAD_KEPT)) {
-        scan.forgetReadAhead();
+        scan.discardReadAhead();
         pages.awaitTaken();
       }
       PagedScan.Page page = scan.next().orThrow();

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /// Its callers know nothing of splits: they cut the ring into as many equal arcs as the answer has
 /// entries. So the map has enough entries for each arc to lie in one shard.
 final class LegacyShardMap {
-  private static final int MOST = 4096;
+  private static final int ARCS_MAX = 4096;
 
   /// The tolerance for a border between arcs, because each split rounds it to a whole hash.
   private static final long ROUNDING = 1L << 24;
@@ -29,7 +29,7 @@ final class LegacyShardMap {
             ? map.getArcStartsList()
             : Sharding.equal(map.getShardsCount()).starts();
     var fitting =
-        IntStream.rangeClosed(starts.size(), Math.max(MOST, starts.size()))
+        IntStream.rangeClosed(starts.size(), Math.max(ARCS_MAX, starts.size()))
             .filter(arcs -> starts.stream().allMatch(start -> isBorder(start, arcs)))
             .findFirst();
     int arcs = fitting.orElse(starts.size());

@@ -70,7 +70,7 @@ public final class TermConfirmation {
       }
       isUnderWay = true;
     }
-    goOn(nextRound());
+    runRounds(nextRound());
     return asked.answer();
   }
 
@@ -85,19 +85,19 @@ public final class TermConfirmation {
     }
   }
 
-  private void goOn(List<Asked> round) {
+  private void runRounds(List<Asked> round) {
     if (round.isEmpty()) {
       return;
     }
     CompletableFuture<?> over = startOrDeny(round);
     if (!over.isDone()) {
-      var _ = over.thenRun(() -> goOn(nextRound()));
+      var _ = over.thenRun(() -> runRounds(nextRound()));
       return;
     }
     List<Asked> next = nextRound();
     if (!next.isEmpty()) {
       // Rounds that ask nobody could keep this thread from its own read for ever.
-      var _ = CompletableFuture.runAsync(() -> goOn(next));
+      var _ = CompletableFuture.runAsync(() -> runRounds(next));
     }
   }
 

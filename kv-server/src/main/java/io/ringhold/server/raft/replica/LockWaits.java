@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// is the first to know when they can proceed.
 final class LockWaits {
   /// The longest wait between tries, which renew a waiter's claims and notice a lost leadership.
-  private static final Duration AGAIN = Duration.ofMillis(250);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /// The least time that another try needs. With less, its outcome could be unknown.
   private static final Duration MARGIN = Duration.ofMillis(100);
@@ -116,7 +116,7 @@ final class LockWaits {
     if (last instanceof Outcome.Refused) {
       // Without this abort, a retry would wait behind the claims of this try.
       var leave = new Command.Transact(new Abort(queued.place()));
-      var _ = leader.proposeOnce(leave, time.after(AGAIN));
+      var _ = leader.proposeOnce(leave, time.after(RETRY_INTERVAL));
     }
     return last;
   }
@@ -166,7 +166,7 @@ final class LockWaits {
   /// Waits a short time for the condition, and returns whether there is time for another try.
   private boolean await(Leader leader, BooleanSupplier condition, Deadline deadline)
       throws InterruptedException {
-    long nanos = Math.min(AGAIN.toNanos(), time.until(deadline) - MARGIN.toNanos());
+    long nanos = Math.min(RETRY_INTERVAL.toNanos(), time.until(deadline) - MARGIN.toNanos());
     leader.awaitState(condition, time.after(Duration.ofNanos(nanos)));
     return time.until(deadline) > MARGIN.toNanos();
   }
