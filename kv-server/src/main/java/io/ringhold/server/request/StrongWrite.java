@@ -28,7 +28,7 @@ public record StrongWrite(
   /// @param receipts one receipt for each shard that was written
   /// @param eachExisted for each operation that is a delete, whether its key existed
   /// @param number the result of a single edit, see [ReadModifyWrite.Stored]. With several
-  ///     operations, it is the total size of the values whose time to live has changed
+  ///   operations, it is the total size of the values whose time to live has changed
   public record Done(
       List<Long> versions, List<Receipt> receipts, List<Boolean> eachExisted, long number) {
     public static Done of(Outcome.Written written) {

@@ -66,7 +66,7 @@ public final class LeaderDispatcher {
   /// Sends a transaction step without blocking. A full disk never refuses one that ends an attempt.
   ///
   /// @param use the disk use of the whole transaction, so that no shard prepares a part that the
-  ///     other shards will refuse
+  ///   other shards will refuse
   public CompletableFuture<Outcome.Replied> transact(
       int shard, Command.Transact step, DiskUse use, DispatchContext context) {
     return switch (shards.routes().forWrite(shard, context.endsHere())) {

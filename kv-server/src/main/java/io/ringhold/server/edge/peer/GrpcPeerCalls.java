@@ -111,7 +111,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
                 "node %s: %s".formatted(at.name(), answer.getProblem()));
         case STANDING_UNSPECIFIED, UNRECOGNIZED ->
             new NextMoveStep.Replica.Unknown(
-                "node %s answers in a newer tongue".formatted(at.name()));
+                "node %s answers in a newer format".formatted(at.name()));
       };
     } catch (StatusRuntimeException e) {
       return new NextMoveStep.Replica.Unknown(ErrorReader.description(e));
