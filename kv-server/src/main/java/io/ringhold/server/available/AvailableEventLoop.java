@@ -156,7 +156,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         attempt(this::follow);
         if (System.nanoTime() - tickAt >= 0) {
           tickAt = System.nanoTime() + TICK_NANOS;
-          attempt(this::tick);
+          BatchingScope.of(() -> attempt(this::tick));
         }
         runBatch(first);
       }

@@ -18,25 +18,27 @@ record AvailablePath(Requests requests, Caller caller) {
     var verb = r == 0 ? OperationContract.CONTEXT : OperationContract.CHOSEN_QUORUM;
     return requests
         .keyspaces()
-        .resolve(caller, name, verb)
-        .thenCompose(keyspace -> {
-          AvailableBackend.In keys = requests.available().in(keyspace, caller);
-          Quorums quorums = keys.quorums(r, 0);
-          KeyAccess access = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
-          return pass(
-              access,
-              key.length(),
-              () ->
-                  caller.readWithinMemory(
-                      () -> keys.get(key, quorums), values -> key.length() + values.bytes()));
-        });
+        .within(
+            caller,
+            name,
+            verb,
+            keyspace -> {
+              AvailableBackend.In keys = requests.available().in(keyspace, caller);
+              Quorums quorums = keys.quorums(r, 0);
+              KeyAccess access = KeyAccess.read(RequestLimits.storageKey(keyspace, key));
+              return pass(
+                  access,
+                  key.length(),
+                  () ->
+                      caller.readWithinMemory(
+                          () -> keys.get(key, quorums), values -> key.length() + values.bytes()));
+            });
   }
 
   CompletableFuture<SiblingValues> update(AvailableWrite update) {
     return requests
         .keyspaces()
-        .resolve(caller, update.keyspace(), update.verb())
-        .thenCompose(keyspace -> update(keyspace, update));
+        .within(caller, update.keyspace(), update.verb(), keyspace -> update(keyspace, update));
   }
 
   private CompletableFuture<SiblingValues> update(Keyspace keyspace, AvailableWrite update) {

@@ -57,6 +57,12 @@ public record Caller(
     });
   }
 
+  /// Begins a request on this thread, or on a new one if beginning it may block.
+  public <T> CompletableFuture<T> begin(
+      boolean mayBlock, BlockingTask<CompletableFuture<T>> request) {
+    return (mayBlock ? fork(request) : request.runHere()).thenCompose(begun -> begun);
+  }
+
   /// Reads an answer, and reserves memory for it. An answer that does not fit is dropped, and read
   /// again on a thread that can wait for memory.
   <T> CompletableFuture<T> readWithinMemory(

@@ -8,6 +8,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.time.Deadline;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Finds keyspaces by name, and rejects what their mode or the feature level does not support.
@@ -22,12 +23,16 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
     boolean until(Deadline deadline) throws InterruptedException;
   }
 
-  /// Finds a keyspace that supports the verb, without blocking. An unknown name takes a thread.
-  CompletableFuture<Keyspace> resolve(Caller caller, String name, OperationContract verb) {
-    return find(name)
-        .map(CompletableFuture::completedFuture)
-        .orElseGet(() -> caller.fork(() -> named(caller, name)))
-        .thenApply(keyspace -> offering(keyspace, verb));
+  /// Begins a request in a keyspace without blocking. Only an unknown keyspace takes a thread.
+  <T> CompletableFuture<T> within(
+      Caller caller,
+      String name,
+      OperationContract verb,
+      Function<Keyspace, CompletableFuture<T>> request) {
+    Keyspace known = find(name).orElse(null);
+    return caller.begin(
+        /* mayBlock= */ known == null,
+        () -> request.apply(offering(known == null ? named(caller, name) : known, verb)));
   }
 
   /// Returns the keyspace with this name, or fails if its mode does not support the verb.

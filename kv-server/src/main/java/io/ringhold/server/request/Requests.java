@@ -48,9 +48,11 @@ public record Requests(
   public CompletableFuture<UserEntry.Found> get(
       Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
     var verb = level == null ? OperationContract.VERSION_AND_RECEIPT : OperationContract.READ_LEVEL;
-    return keyspaces
-        .resolve(caller, name, verb)
-        .thenCompose(keyspace ->
+    return keyspaces.within(
+        caller,
+        name,
+        verb,
+        keyspace ->
             authorizer.pass(
                 caller.who(),
                 KeyAccess.read(RequestLimits.storageKey(keyspace, key)),

@@ -7,7 +7,6 @@ import io.ringhold.available.OperationContract;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.ReadModifyWrite;
 import io.ringhold.server.shard.StorageKeys;
@@ -38,7 +37,8 @@ final class TransactionHandler {
 
   /// Starts a transaction without blocking. Many keys or an unknown keyspace move it to a thread.
   CompletableFuture<Transaction.Done> start(Transaction asked) {
-    BlockingTask<CompletableFuture<Transaction.Done>> begin =
+    return caller.begin(
+        mayBlock(asked),
         () -> {
           Txn txn = stored(asked);
           List<KeyAccess> accesses = accesses(txn);
@@ -46,8 +46,7 @@ final class TransactionHandler {
               .authorizer()
               .permitted(caller.who(), accesses)
               .thenCompose(_ -> commit(asked, txn, accesses));
-        };
-    return (mayBlock(asked) ? caller.fork(begin) : begin.runHere()).thenCompose(begun -> begun);
+        });
   }
 
   private boolean mayBlock(Transaction asked) {

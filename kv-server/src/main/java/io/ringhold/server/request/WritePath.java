@@ -3,7 +3,6 @@ package io.ringhold.server.request;
 import static io.ringhold.server.failure.BlockingTask.await;
 
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Command;
@@ -22,13 +21,14 @@ record WritePath(Requests requests, Caller caller) {
   CompletableFuture<StrongWrite.Done> start(StrongWrite write) {
     return requests
         .keyspaces()
-        .resolve(caller, write.keyspace(), write.verb())
-        .thenCompose(keyspace -> {
-          BlockingTask<CompletableFuture<StrongWrite.Done>> begin =
-              () -> write(keyspace, RequestLimits.command(keyspace, write), write.scope());
-          boolean isSingle = write.scope() == StrongWrite.Scope.SINGLE;
-          return (isSingle ? begin.runHere() : caller.fork(begin)).thenCompose(begun -> begun);
-        });
+        .within(
+            caller,
+            write.keyspace(),
+            write.verb(),
+            keyspace ->
+                caller.begin(
+                    /* mayBlock= */ write.scope() != StrongWrite.Scope.SINGLE,
+                    () -> write(keyspace, RequestLimits.command(keyspace, write), write.scope())));
   }
 
   CompletableFuture<StrongWrite.Done> write(

@@ -6,6 +6,7 @@ import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -61,7 +62,8 @@ final class ForwardLinger<R extends ForwardLinger.Request> implements PeerBatche
     if (underWay.get() < UNDER_WAY_WITHOUT_LINGER) {
       linger.complete(true);
     } else {
-      var _ = time.schedule(lingerNanos, () -> linger.complete(true));
+      Future<?> timer = time.schedule(lingerNanos, () -> linger.complete(true));
+      var _ = linger.thenRun(() -> timer.cancel(false));
     }
     return linger;
   }

@@ -59,7 +59,10 @@ public final class LeaderDispatcher {
     return shards.onLeader(
         shards.shardOfStored(renew.lease()),
         context.endsHere(),
-        replica -> Errors.written(BlockingTask.await(replica.propose(renew, context.deadline()))),
+        replica ->
+            Errors.written(
+                BlockingTask.await(
+                    replica.propose(renew, context.deadline(), context.call()::hasGone))),
         (others, node) -> others.renew(node, keyspace, renew, context.deadline()));
   }
 

@@ -102,7 +102,7 @@ public record ShardDispatcher(
       DispatchContext context) {
     if (use == null || (disk.hadRoom() && replica.noRoomOnFollowers(DiskUse.GROWS) == null)) {
       return CommitSpan.begin(context, shard)
-          .endAfter(replica.propose(command, context.deadline()));
+          .endAfter(replica.propose(command, context.deadline(), context.call()::hasGone));
     }
     return context.continueOnThread(() ->
         noRoom(replica, use) instanceof Refusal full
@@ -193,7 +193,8 @@ public record ShardDispatcher(
     NodeBatch.leaveUnlessRemote(route);
     return switch (route) {
       case Route.Local(var replica) ->
-          replica.read(query, level, context.readBatch(), context.deadline());
+          replica.read(
+              query, level, context.readBatch(), context.deadline(), context.call()::hasGone);
       case Route.Remote(var node) ->
           forward(
               node,

@@ -123,8 +123,9 @@ class LocksAndPinsTest {
       List<CompletableFuture<QueryResult>> reads = new ArrayList<>();
       BatchingScope.of(() -> {
         for (ReadLevel level : List.of(LINEARIZABLE, new ReadLevel.Leader())) {
-          reads.add(leader.read(get, level, batch, soon()));
-          reads.add(leader.read(new Query.Get(Bytes.utf8("free")), level, batch, soon()));
+          reads.add(leader.read(get, level, batch, soon(), () -> false));
+          reads.add(
+              leader.read(new Query.Get(Bytes.utf8("free")), level, batch, soon(), () -> false));
         }
       });
       assertThat(List.of(reads.get(1).get(), reads.get(3).get()))
@@ -140,7 +141,12 @@ class LocksAndPinsTest {
                           .map(one ->
                               cluster
                                   .replica(one)
-                                  .read(get, new ReadLevel.Leader(), new ReadBatch(), soon())
+                                  .read(
+                                      get,
+                                      new ReadLevel.Leader(),
+                                      new ReadBatch(),
+                                      soon(),
+                                      () -> false)
                                   .join())
                           .filter(QueryResult.Value.class::isInstance))
                   .as("only the leader answers")
@@ -151,8 +157,15 @@ class LocksAndPinsTest {
           .containsOnly("staged");
 
       attempt = prepare(leader, "second");
+      assertThat(leader.read(get, LINEARIZABLE, new ReadBatch(), soon(), () -> true).get())
+          .as("the read of a client that has gone")
+          .isEqualTo(new QueryResult.Refused(Refusal.ABANDONED));
+      long entries = leader.appliedIndex();
+      assertThat(leader.propose(put("gone"), soon(), () -> true).get())
+          .isInstanceOf(Outcome.Refused.class);
+      assertThat(leader.appliedIndex()).as("its write has not queued").isLessThan(entries + 4);
       var write = threads.submit(() -> leader.write(put("plain"), soon()));
-      await().atMost(TestCluster.TIMEOUT).until(() -> leader.stats().locks().conflicts() == 1);
+      await().atMost(TestCluster.TIMEOUT).until(() -> leader.stats().locks().conflicts() == 2);
       assertThat(leader.stats().locks().intents()).isOne();
       commit(leader, attempt);
       assertThat(write.get()).isInstanceOf(Outcome.Written.class);

@@ -51,7 +51,8 @@ class PrefetchTest {
               List.of(new TxnCondition.IfCount(key("/"), key("0"), KEYS)), List.of(), List.of());
       var id = new TxnId(System.currentTimeMillis(), Bytes.EMPTY, 1);
       var commit = new TxnLogCommand.Commit(new Attempt(id, txn.anchor(), 1, 0), txn);
-      var replied = Errors.replied(leader.propose(new Command.Transact(commit), soon()).get());
+      var replied =
+          Errors.replied(leader.propose(new Command.Transact(commit), soon(), () -> false).get());
 
       assertThat(((TxnReply.Decided) replied.reply()).decision().answer())
           .isInstanceOf(TxnAnswer.Committed.class);

@@ -48,13 +48,14 @@ public interface KeysOnly {
     QueryResult answer(Query query, ReadLevel level, ReadBatch batch);
 
     @Override
-    default CompletableFuture<Outcome> propose(Command command, Deadline deadline) {
+    default CompletableFuture<Outcome> propose(
+        Command command, Deadline deadline, BooleanSupplier hasGone) {
       return CompletableFuture.completedFuture(write(command, deadline));
     }
 
     @Override
     default CompletableFuture<QueryResult> read(
-        Query query, ReadLevel level, ReadBatch batch, Deadline deadline) {
+        Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone) {
       return CompletableFuture.completedFuture(answer(query, level, batch));
     }
 

@@ -52,7 +52,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     }
     BlockingTask<CompletableFuture<ApiResponse>> either =
         () -> siblings.takes(request) ? completedFuture(available.make()) : strong.get();
-    return request.caller().fork(either).thenCompose(begun -> begun);
+    return request.caller().begin(/* mayBlock= */ true, either);
   }
 
   private CompletableFuture<ApiResponse> getStrong(ApiRequest request) {
@@ -133,7 +133,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
         request.text("ttl").equals("keep")
             ? edit(request, new ReadModifyWrite.Value(value))
             : new Operation.Put(request.key(), value, request.condition(), ttlMs(request));
-    return beginWrite(request, put).thenApplyAsync(KeyEndpoints::written, request.eventLoop());
+    return onEventLoop(request, beginWrite(request, put)).thenApply(KeyEndpoints::written);
   }
 
   ApiResponse increment(ApiRequest request) {
@@ -212,7 +212,12 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     return Result.await(beginWrite(request, operation));
   }
 
-  /// The result may come on the shard's thread, which has no time to make replies.
+  /// A result or a failure may come on the shard's thread, which has no time to make replies.
+  private static <T> CompletableFuture<T> onEventLoop(
+      ApiRequest request, CompletableFuture<T> work) {
+    return work.whenCompleteAsync((_, _) -> {}, request.eventLoop());
+  }
+
   private CompletableFuture<StrongWrite.Done> beginWrite(ApiRequest request, Operation operation) {
     Requests requests = nodes.requests();
     var write =
@@ -234,8 +239,9 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
   }
 
   private CompletableFuture<ApiResponse> deleteStrong(ApiRequest request) {
-    return beginWrite(request, new Operation.Delete(request.key(), request.condition()))
-        .thenApplyAsync(KeyEndpoints::deleted, request.eventLoop());
+    return onEventLoop(
+            request, beginWrite(request, new Operation.Delete(request.key(), request.condition())))
+        .thenApply(KeyEndpoints::deleted);
   }
 
   private static ApiResponse deleted(StrongWrite.Done done) {

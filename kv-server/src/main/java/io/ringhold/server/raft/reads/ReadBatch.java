@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +61,7 @@ public final class ReadBatch {
         return check.make();
       }
       try {
-        Refusal refusal = first.result().get();
-        boolean hasMoreTime = refusal != null && first.deadline().isOver() && !deadline.isOver();
-        return hasMoreTime ? check.make() : refusal;
+        return first.result().get();
       } catch (ExecutionException _) {
         return check.make();
       }
@@ -71,6 +70,7 @@ public final class ReadBatch {
       Refusal refusal = check.make();
       if (refusal != null && deadline.isOver()) {
         byReplica.remove(replica); // A read with more time may still succeed.
+        own.completeExceptionally(new TimeoutException());
       }
       own.complete(refusal);
       return refusal;

@@ -63,16 +63,18 @@ final class LockWaits {
   }
 
   /// Proposes a command without blocking. If it meets a lock, a new thread waits and retries it.
-  CompletableFuture<Outcome> propose(Leader leader, Command command, Deadline deadline) {
+  CompletableFuture<Outcome> propose(
+      Leader leader, Command command, Deadline deadline, BooleanSupplier hasGone) {
     return leader
         .proposeOnce(command, deadline)
         .thenCompose(outcome ->
             isBlocked(outcome)
-                ? fork(() -> retry(leader, command, outcome, deadline))
+                ? fork(() -> retry(leader, command, outcome, deadline, hasGone))
                 : CompletableFuture.completedFuture(outcome));
   }
 
-  private Outcome retry(Leader leader, Command command, Outcome outcome, Deadline deadline)
+  private Outcome retry(
+      Leader leader, Command command, Outcome outcome, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException {
     conflicts.increment();
     conflictsOfTheNode.increment();
@@ -80,7 +82,9 @@ final class LockWaits {
       case Command.Transact(var step) -> inTurn(leader, command, step.attempt(), outcome, deadline);
       case Command.Write write -> {
         Outcome last =
-            time.until(deadline) > MARGIN.toNanos() ? queue(leader, write, deadline) : outcome;
+            time.until(deadline) > MARGIN.toNanos() && !hasGone.getAsBoolean()
+                ? queue(leader, write, deadline)
+                : outcome;
         yield isBlocked(last)
             ? new Outcome.Refused(Refusal.locked(machine.shard(), lockedKey(write)))
             : last;

@@ -160,12 +160,13 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   /// Proposes a command, and waits for its outcome.
   @Override
   public Outcome write(Command command, Deadline deadline) throws InterruptedException {
-    return await(propose(command, deadline));
+    return await(propose(command, deadline, () -> false));
   }
 
   @Override
-  public CompletableFuture<Outcome> propose(Command command, Deadline deadline) {
-    return waits.propose(this, command, deadline);
+  public CompletableFuture<Outcome> propose(
+      Command command, Deadline deadline, BooleanSupplier hasGone) {
+    return waits.propose(this, command, deadline, hasGone);
   }
 
   /// Proposes a command once. It takes a thread only to ask for the time, or to prefetch many keys.
@@ -255,13 +256,13 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   /// Begins a read, and waits for its answer.
   public QueryResult read(Query query, ReadLevel level, Deadline deadline)
       throws InterruptedException {
-    return await(read(query, level, new ReadBatch(), deadline));
+    return await(read(query, level, new ReadBatch(), deadline, () -> false));
   }
 
   @Override
   public CompletableFuture<QueryResult> read(
-      Query query, ReadLevel level, ReadBatch batch, Deadline deadline) {
-    return reader.read(query, level, batch, deadline);
+      Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone) {
+    return reader.read(query, level, batch, deadline, hasGone);
   }
 
   @Override

@@ -23,6 +23,8 @@ import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the reads of one Raft replica. A read waits until the state is as fresh as its
@@ -56,11 +58,17 @@ public final class ReplicaReader {
   /// Starts a read. The reads of a batch run one after another on a shared thread, so only the
   /// first one waits for the confirmation.
   CompletableFuture<QueryResult> read(
-      Query query, ReadLevel level, ReadBatch batch, Deadline deadline) {
-    return BlockingTask.fork(
-            () -> readWhenFresh(query, level, batch, deadline),
-            batch.executor(replica.shard(), level, deadline))
-        .thenCompose(begun -> begun);
+      Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone) {
+    Executor thread =
+        query instanceof Query.Get
+            ? batch.executor(replica.shard(), level, deadline)
+            : Runnable::run;
+    BlockingTask<CompletableFuture<QueryResult>> read =
+        () ->
+            hasGone.getAsBoolean()
+                ? completedFuture(new QueryResult.Refused(Refusal.ABANDONED))
+                : readWhenFresh(query, level, batch, deadline);
+    return BlockingTask.fork(read, thread).thenCompose(begun -> begun);
   }
 
   private CompletableFuture<QueryResult> readWhenFresh(

@@ -22,14 +22,17 @@ import org.jspecify.annotations.Nullable;
 public interface ShardReplica {
   /// Proposes a command without blocking. The result completes when the command is applied or
   /// surely will not be, or when the deadline passes. Callbacks on it must not block.
-  CompletableFuture<Outcome> propose(Command command, Deadline deadline);
+  ///
+  /// @param hasGone whether the client has gone, so that its write should not queue for a lock
+  CompletableFuture<Outcome> propose(Command command, Deadline deadline, BooleanSupplier hasGone);
 
   /// Returns the refusal for a write that the other voters have no room for, or null. Never blocks.
   @Nullable Refusal noRoomOnFollowers(DiskUse use);
 
-  /// Reads without blocking. Another thread answers when the state is as fresh as the level asks.
+  /// Answers when the state is as fresh as the level asks. A get does not block, and is dropped if
+  /// its client has gone before it gets a thread. A scan runs on this thread, which waits anyway.
   CompletableFuture<QueryResult> read(
-      Query query, ReadLevel level, ReadBatch batch, Deadline deadline);
+      Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone);
 
   /// Waits in the queue for a lease's key, then writes the put that acquires the lease.
   ///

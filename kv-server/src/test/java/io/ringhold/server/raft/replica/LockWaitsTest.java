@@ -120,7 +120,8 @@ class LockWaitsTest implements LockWaits.Leader, Time {
             .toList();
     Outcome outcome =
         BlockingTask.await(
-            waits.propose(this, new Command.Write(null, deletes), after(Duration.ofSeconds(1))));
+            waits.propose(
+                this, new Command.Write(null, deletes), after(Duration.ofSeconds(1)), () -> false));
     return ((Outcome.Refused) outcome).refusal().message();
   }
 
