@@ -13,6 +13,9 @@ public interface AvailableTransport {
   CompletableFuture<List<Reply>> send(
       String storeId, List<AvailableShardRequest> requests, List<Gossip.Message> gossip);
 
-  /// Tells the meta group of lost and settled replicas. Blocks. See [AvailablePlacement#reported].
+  /// Tells the meta group which replicas this disk has lost, and which changes of replica sets can
+  /// end because all replicas have the data. Blocks. See [AvailablePlacement#reported].
+  ///
+  /// @param lostThrough this disk has lost the replicas that it got in this epoch or earlier
   void report(long lostThrough, List<AvailablePlacement.Settled> settled);
 }

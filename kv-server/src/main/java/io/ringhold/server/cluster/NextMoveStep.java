@@ -396,8 +396,11 @@ public sealed interface NextMoveStep {
     return storeId == null ? "" : state.nameOf(storeId);
   }
 
-  /// Returns the moves that the leader of the meta group has to advance: all running ones, and the
-  /// first that may begin.
+  /// Returns the moves that the leader of the meta group has to advance: all running ones, and all
+  /// waiting ones that could now begin, be cancelled or be replanned. Repairs come first. Check
+  /// each waiting move again before it begins, because an earlier one may have taken its slot.
+  ///
+  /// @param silent the store ids of the disks that do not answer
   static List<Move> dueMoves(ClusterState state, Set<String> silent) {
     List<Move> due = new ArrayList<>();
     for (Move move : state.moves().open()) {

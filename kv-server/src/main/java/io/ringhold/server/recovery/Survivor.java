@@ -228,8 +228,9 @@ public final class Survivor {
     }
   }
 
-  /// Takes the decision of another node. This disk has not changed since its report. A decision
-  /// counts even if the confirmation has ended here, because the others may have applied it.
+  /// Stores the recovery decision of another node, or marks this disk as superseded if the plan
+  /// leaves it out. It assumes that the disk has not changed since its report. A decision counts
+  /// even if the administrator's confirmation has ended here, because others may have applied it.
   synchronized void adopt(RecoveryDecision decision) throws IOException {
     ClusterState after = decision.plan().after();
     if (after.member(storeId()).isPresent()) {

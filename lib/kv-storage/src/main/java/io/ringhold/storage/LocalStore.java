@@ -343,8 +343,9 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
-  /// Frees disk space: begins a flush, and drops the log segments and entries that earlier flushes
-  /// made obsolete. Call it repeatedly while the disk is full. See [Shard#reclaim].
+  /// Frees disk space: begins a flush, deletes the log segments that earlier flushes made obsolete,
+  /// and rewrites tables in the background to drop their deleted, replaced and expired entries.
+  /// Call it repeatedly while the disk is full. See [Shard#reclaim].
   public void reclaim() {
     commit.lock();
     try {
