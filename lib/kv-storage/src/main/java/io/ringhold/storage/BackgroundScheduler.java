@@ -11,7 +11,7 @@ interface BackgroundScheduler {
 
   void scrub(Runnable work, Duration delay);
 
-  /// Waits for a condition that background work signals. The caller holds its lock and loops.
+  /// Waits until background work signals `changed`. The caller holds its lock, and checks again.
   void await(Condition changed);
 
   /// Discards the tasks that have not begun. None is running, because the shards are closed first.

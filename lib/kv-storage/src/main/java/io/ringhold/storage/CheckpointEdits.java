@@ -40,7 +40,7 @@ public record CheckpointEdits(FileSystem files, Path directory) {
     }
   }
 
-  /// Sets the log position and attachment with which a shard will open this checkpoint.
+  /// Sets the log position and the caller's opaque metadata in the checkpoint's manifest.
   public void placeAt(LogPosition at, Bytes attachment) throws IOException {
     try (var manifest = Manifest.open(files, directory)) {
       long lastSequence = manifest.live().state().lastSequence();

@@ -34,7 +34,7 @@ public final class CheckpointWriter implements Closeable {
   private final List<TableInfo> tables = new ArrayList<>();
   private @Nullable TableWriter table;
 
-  /// @param directory must be empty
+  /// @param directory the empty directory in which the checkpoint's files are written
   public CheckpointWriter(FileSystem files, Path directory, EngineOptions options, Output output) {
     this.files = files;
     this.directory = directory;

@@ -10,12 +10,12 @@ public interface CompactionFilter {
 
   /// Returns a thread-safe predicate that accepts the entries to keep.
   ///
-  /// @param attachment that of the last durable flush, because a crash would undo any newer state
+  /// @param attachment the metadata saved with the last flush, since a crash undoes any newer state
   Predicate<Entry> of(Bytes attachment);
 
   /// Returns a time: compactions keep the values that expire after it, even if they have expired.
   ///
-  /// @param attachment as for [#of]
+  /// @param attachment the metadata saved with the last flush
   default long expiryHorizonMs(Bytes attachment) {
     return Long.MAX_VALUE;
   }

@@ -21,7 +21,7 @@ public interface Cursor extends AutoCloseable {
   /// Returns the current entry without copying it. It is valid until the cursor moves.
   Entry current();
 
-  /// The sequence of the put that wrote the value.
+  /// Returns the version of the current value: the sequence number of the put that wrote it.
   long version();
 
   /// Returns when the current value expires, in ms since 1970, or [Versioned#NEVER].

@@ -22,7 +22,7 @@ public final class Engine implements AutoCloseable {
   /// The delay of the first scrub after the engine opens, because disks are busy during startup.
   private static final Duration SCRUB_BEGINS = Duration.ofMinutes(1);
 
-  /// The memory of all [LiveKeyCache]s. The 1,000 keys that a transaction may check fit at 4 KiB.
+  /// The memory for all shards' caches of key metadata: room for a transaction's 1,000 4-KiB keys.
   private static final long LIVE_KEY_CACHE_BYTES = 16 << 20;
 
   private static final Pattern SHARD_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -92,7 +92,6 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Opens a shard without a compaction filter. See [#openShard(String, CompactionFilter)].
   public Shard openShard(String name) {
     return openShard(name, CompactionFilter.ALL);
   }

@@ -30,7 +30,7 @@ public record EngineOptions(
   private static final int BLOCK_BYTES_LIMIT = 64 << 10;
   private static final long TABLE_BYTES_LIMIT = 1 << 30;
 
-  /// The heap size up to which a node has no room for more than the default block cache.
+  /// The heap size above which the block cache grows, by a quarter of the additional heap.
   private static final long SMALL_HEAP_BYTES = 512 * MIB;
 
   /// The heap needed per background thread: the filter of a table can take dozens of MiB to build.
@@ -73,7 +73,7 @@ public record EngineOptions(
         0);
   }
 
-  /// The defaults, with the threads and the cache that a node of this size can afford.
+  /// Returns the defaults, with threads and block cache scaled to the node's processors and heap.
   public static EngineOptions forNode(int processors, long heapBytes, long bytesPerSecond) {
     var small = defaults();
     return new EngineOptions(

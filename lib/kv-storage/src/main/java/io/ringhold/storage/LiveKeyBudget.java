@@ -27,7 +27,7 @@ final class LiveKeyBudget {
     caches.remove(cache);
   }
 
-  /// Evicts spans until all caches fit the budget. The caller must hold no cache's monitor.
+  /// Evicts cached key ranges until all caches fit the budget. The caller holds no cache's monitor.
   void evict() {
     while (true) {
       long bytes = 0;

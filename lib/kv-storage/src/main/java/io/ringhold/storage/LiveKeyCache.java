@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 /// depend on what is cached, only the time that they take does. No question may be about a time
 /// before the shard's last log entry, because compactions drop what had expired by then.
 public final class LiveKeyCache {
-  /// Reading this many bytes costs about as much as passing one small entry.
+  /// The bytes of an entry that add one unit to a read's cost. A small entry costs one unit.
   private static final int BYTES_PER_COST = 256;
 
-  /// The cost at which one part of a long scan ends. Such a part takes a few milliseconds.
+  /// A long scan is done in parts that read about this many small entries, in a few milliseconds.
   private static final long COST_PER_SCAN = 16_384;
 
-  /// The bytes of keys at which one part of a scan ends, because no budget counts them until then.
+  /// One part of a scan ends at this many bytes of keys, which the budget counts only afterwards.
   private static final int KEY_BYTES_PER_SCAN = 32 << 10;
 
-  /// The lowest cost of a lookup that the writer caches, so that small writes do not pay for it.
+  /// [#get] caches a lookup only if it cost as much as this many small entries (a 16 KiB value).
   private static final long CACHED_GET_COST_MIN = 64;
 
   /// A read of the store that is under way, and the keys of its range that were written since.
@@ -47,8 +47,7 @@ public final class LiveKeyCache {
   private final ScannedSpans spans;
   private final Set<Read> reads = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /// While this is false, there are no spans and no reads, and the writer need not take the
-  /// monitor.
+  /// False while nothing is cached or being read, so that the writer need not take the monitor.
   private volatile boolean isUsed;
 
   LiveKeyCache(Shard store, LiveKeyBudget budget, ScannedSpans spans) {
@@ -57,7 +56,7 @@ public final class LiveKeyCache {
     this.spans = spans;
   }
 
-  /// Returns a key's metadata, or null if it is absent or expired. Only the writer may call this.
+  /// Returns a key's metadata, or null if it is absent or expired. For the shard's writer thread.
   public @Nullable LiveKey get(Bytes key, long nowMs) {
     if (isUsed && cached(key, nowMs, nowMs) instanceof Span span) {
       return span.liveAt(nowMs) instanceof LiveKey live && live.key().equals(key) ? live : null;
@@ -69,7 +68,7 @@ public final class LiveKeyCache {
     return span.liveAt(nowMs);
   }
 
-  /// Returns the first keys of a range that have a value. Only the writer may call this.
+  /// Returns up to `limit` unexpired keys from the start of a range. For the shard's writer thread.
   ///
   /// @param range must have an end
   public List<LiveKey> first(KeyRange range, int limit, long nowMs) {
@@ -78,14 +77,14 @@ public final class LiveKeyCache {
     return found;
   }
 
-  /// Loads into the cache what a later [#get] of this key will need. Any thread may call this.
+  /// Caches a key's metadata, or its absence, for a later [#get]. Any thread may call this.
   public void prefetch(Bytes key, long nowMs) {
     if (cached(key, nowMs, store.applied().timestampMs()) == null) {
       var _ = readAndCache(key, key.next(), () -> List.of(lookUp(key)));
     }
   }
 
-  /// Loads into the cache what a later [#first] of this range will need. Any thread may call this.
+  /// Caches the first `limit` live keys of a range for a later [#first]. Any thread may call this.
   ///
   /// @param goesOn polled every few milliseconds; false stops the scan, and its results stay cached
   public void prefetch(KeyRange range, int limit, long nowMs, BooleanSupplier goesOn) {
@@ -129,7 +128,7 @@ public final class LiveKeyCache {
     return readAndCache(from, to, () -> scan(from, to, limit, nowMs));
   }
 
-  /// Reads a range and caches it. The read is registered first, so that it misses no write.
+  /// Reads a key range and caches the result, except for the keys that are written meanwhile.
   private List<Span> readAndCache(Bytes from, Bytes to, Supplier<List<Span>> reader) {
     var read = new Read(from, to, new ArrayList<>());
     synchronized (this) {
@@ -157,7 +156,8 @@ public final class LiveKeyCache {
         : new Span(key, key.next(), null, Long.MIN_VALUE, 1);
   }
 
-  /// Reads at least one span from the store. The spans are contiguous and begin at `from`.
+  /// Scans a first part of the range, and returns it as adjacent key ranges that begin at `from`.
+  /// Each has at most one live key, at its end.
   private List<Span> scan(Bytes from, Bytes to, int limit, long nowMs) {
     List<Span> found = new ArrayList<>();
     Bytes at = from;

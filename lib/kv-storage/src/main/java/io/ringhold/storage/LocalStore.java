@@ -323,7 +323,7 @@ public final class LocalStore implements AutoCloseable {
     return Versioned.living(shard.get(key), clock.millis());
   }
 
-  /// Returns a snapshot, which includes the expired values that no compaction has dropped yet.
+  /// Returns a read view of the store, which includes expired values that are not yet compacted.
   public Snapshot snapshot() {
     return shard.snapshot();
   }
@@ -364,7 +364,7 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
-  /// Stops the table rewrites that [#reclaim] has begun. See [Shard#stopReclaiming].
+  /// Stops the table rewrites that [#reclaim] began to free disk space. Normal compactions go on.
   public void stopReclaiming() {
     shard.stopReclaiming();
   }

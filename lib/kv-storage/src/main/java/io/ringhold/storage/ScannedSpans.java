@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class ScannedSpans {
   private static final int BYTES_AROUND_SPAN = 250;
 
-  /// The lowest cost of a span that a write splits in two. A cheaper span is dropped whole.
+  /// A write splits a cached key range in two if the range cost at least as much to read as this
+  /// many small entries. A cheaper range is dropped whole.
   private static final long DIVIDED_COST_MIN = 16;
 
-  /// The cap on a span's cost. Both parts of a split span keep its cost, so sums could overflow.
+  /// The cap on a cached range's read cost, which could overflow as ranges are split and joined.
   private static final long COST_MAX = 1 << 24;
 
   /// Says that no key from `from` up to, but without, `to` has a value, except perhaps the last.
@@ -58,7 +59,7 @@ final class ScannedSpans {
   private final AtomicLong bytes = new AtomicLong();
   private volatile long lowestRank = Long.MAX_VALUE;
 
-  /// @param evictedRank shared by all caches of a [LiveKeyBudget], so that ranks are comparable
+  /// @param evictedRank the highest eviction priority evicted so far, shared by an engine's caches
   ScannedSpans(AtomicLong evictedRank) {
     this.evictedRank = evictedRank;
   }
@@ -67,7 +68,7 @@ final class ScannedSpans {
     return bytes.get();
   }
 
-  /// Returns the rank of the span that would be evicted next, or [Long#MAX_VALUE] if there is none.
+  /// Returns the lowest eviction priority of any cached key range, or [Long#MAX_VALUE] if empty.
   long lowestRank() {
     return lowestRank;
   }
@@ -76,10 +77,10 @@ final class ScannedSpans {
     return byFrom.isEmpty();
   }
 
-  /// Returns the span that has this key and is valid at this time, or null.
+  /// Returns the cached key range that contains this key and is valid at `nowMs`, or null.
   ///
-  /// @param pastMs no later question is about an earlier time, so spans whose keys have expired by
-  ///   then are joined
+  /// @param pastMs no later lookup is for an earlier time, so a range whose keys have expired by
+  ///   then is joined with the next range
   @Nullable Span at(Bytes key, long nowMs, long pastMs) {
     if (!(containing(key) instanceof Ranked found) || found.span().validFromMs() > nowMs) {
       return null;
@@ -98,7 +99,7 @@ final class ScannedSpans {
     return span;
   }
 
-  /// Returns where the next span after this key begins, or `end` if that comes first.
+  /// Returns the start of the next cached key range after this key, or `end` if that comes first.
   Bytes nextFrom(Bytes key, Bytes end) {
     return byFrom.higherKey(key) instanceof Bytes next && next.compareTo(end) < 0 ? next : end;
   }
@@ -108,7 +109,7 @@ final class ScannedSpans {
     add(span);
   }
 
-  /// Removes one key from the span that covers it, because the key was written.
+  /// Cuts a key out of the cached key range that covers it, because the key was written.
   void invalidate(Bytes key) {
     if (containing(key) != null) {
       cut(key, key.next());

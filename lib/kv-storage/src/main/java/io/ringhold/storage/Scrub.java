@@ -27,7 +27,6 @@ final class Scrub {
 
   private final Collection<Shard> shards;
 
-  /// The tables that the current round has yet to verify.
   private final Queue<Unread> unread = new ArrayDeque<>();
 
   Scrub(Collection<Shard> shards) {

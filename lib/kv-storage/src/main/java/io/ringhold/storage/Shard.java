@@ -56,7 +56,7 @@ public final class Shard implements AutoCloseable {
   /// The lock for committing and publishing a manifest edit. Readers and the writer never take it.
   private final ReentrantLock commit = new ReentrantLock();
 
-  /// Guards the fields below it where they change together; never held during I/O.
+  /// Guards changes to the sealed memtables, the read view and the state. Never held during I/O.
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Condition changed = lock.newCondition();
@@ -97,8 +97,8 @@ public final class Shard implements AutoCloseable {
     beforeWrite = listener;
   }
 
-  /// Makes a cache that this shard's writes keep correct for as long as the shard is open. All
-  /// caches of the engine share one budget of memory.
+  /// Creates a cache of which keys have a value. This shard's writes keep it correct while the
+  /// shard is open. All such caches of the engine share one memory budget.
   public LiveKeyCache newLiveKeyCache() {
     return newLiveKeyCache(engine.liveKeyBudget());
   }
@@ -165,12 +165,12 @@ public final class Shard implements AutoCloseable {
     return visible;
   }
 
-  /// The opaque bytes given with the last durable flush; empty before the first.
+  /// Returns the opaque metadata that the caller saved with the last flush; empty before the first.
   public Bytes attachment() {
     return attachment;
   }
 
-  /// The newest value of a key, or null.
+  /// Returns the newest value of a key, even if it has expired, or null if it is absent or deleted.
   ///
   /// @throws StorageException.Corruption when the table that has it is damaged
   public @Nullable Versioned get(Bytes key) {
@@ -228,21 +228,21 @@ public final class Shard implements AutoCloseable {
     return wanted;
   }
 
-  /// Seals the memtable at [#applied] and flushes it in the background. The tables, position, last
-  /// sequence and attachment become durable in one step. The writer calls this between log entries.
-  /// It blocks while two sealed memtables are waiting for their flush.
+  /// Freezes the memtable and flushes it in the background. The tables, the applied log position,
+  /// the last sequence and `attachment` (the caller's metadata) become durable in one step. The
+  /// writer calls this between log entries. It blocks while two memtables await their flush.
   public void rotate(Bytes attachment) {
     var _ = seal(attachment, OnFullDisk.WAIT);
   }
 
-  /// Seals the memtable like [#rotate], but throws instead of waiting for free disk space.
+  /// Starts a flush of the memtable like [#rotate], but throws instead of waiting for disk space.
   ///
   /// @throws StorageException.DiskFull if two sealed memtables wait for room; nothing has changed
   void rotateIfThereIsRoom(Bytes attachment) {
     var _ = seal(attachment, OnFullDisk.REFUSE);
   }
 
-  /// Seals the memtable like [#rotate], and waits until it is flushed and durable.
+  /// Flushes the memtable with the caller's metadata `attachment`, and waits until it is durable.
   ///
   /// @throws StorageException.DiskFull if the disk is full; the flush is retried in the background
   public void flush(Bytes attachment) {
@@ -269,7 +269,7 @@ public final class Shard implements AutoCloseable {
     upkeep.reclaim();
   }
 
-  /// Stops the rewrites that [#reclaim] has begun, and leaves the rest to normal compactions.
+  /// Stops the table rewrites that [#reclaim] began to free disk space. Normal compactions go on.
   public void stopReclaiming() {
     upkeep.stopReclaiming();
   }
@@ -342,7 +342,7 @@ public final class Shard implements AutoCloseable {
     return upkeep.stats(now.memtableBytes(), now.sealed().size(), levels);
   }
 
-  /// Returns the size of all tables, or empty if `keys` rejects the first or last key of any table.
+  /// Returns the size of all SSTables, or empty if `keys` rejects the first or last key of any.
   public OptionalLong bytesOf(Predicate<Entry> keys) {
     var tables = view.version().tables().map(Table::info).toList();
     return tables.stream().allMatch(table -> table.endsIn(keys))
@@ -433,7 +433,7 @@ public final class Shard implements AutoCloseable {
     return diskFull != null;
   }
 
-  /// Records that the disk is full. The listener is told only once until an edit succeeds again.
+  /// Records that the disk is full. The listener is told once, until a flush or compaction commits.
   void diskIsFull(StorageException.DiskFull cause) {
     boolean already = diskIsFull();
     change(() -> diskFull = cause);

@@ -91,7 +91,7 @@ final class ShardFiles {
     return nextNumber.getAndIncrement();
   }
 
-  /// Returns a cache warmer for a table that an edit is about to add.
+  /// Returns a loader that fills the block cache from a new table before a compaction commits it.
   CacheWarmer warmer(TableInfo info) {
     return new CacheWarmer(table(info), cache);
   }
@@ -100,8 +100,7 @@ final class ShardFiles {
     return new Table(tableDirectory, info, cache);
   }
 
-  /// Makes an edit durable. The tables that it removes are deleted once no retained version has
-  /// them.
+  /// Commits a manifest edit. The tables that it removes are deleted once no reader retains them.
   ///
   /// @param warmers the cache warmers of the added tables, if any were prepared
   /// @return the version after the edit, which the caller must release
@@ -173,7 +172,6 @@ final class ShardFiles {
     manifest.close();
   }
 
-  /// Deletes a directory and the files in it, if it is there.
   static void deleteTree(FileSystem files, Path directory) throws IOException {
     if (files.exists(directory)) {
       for (var name : files.list(directory)) {

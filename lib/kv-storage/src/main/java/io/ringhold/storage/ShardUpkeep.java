@@ -35,7 +35,8 @@ final class ShardUpkeep {
   private final SerialTask flushing;
   private final SerialTask compacting;
 
-  /// Background work holds the read lock. Closing takes the write lock and never releases it.
+  /// Keeps the shard open during background work, which holds the read lock. Closing takes the
+  /// write lock and never releases it.
   private final ReentrantReadWriteLock running = new ReentrantReadWriteLock();
 
   private final LongAdder flushes = new LongAdder();
@@ -46,10 +47,10 @@ final class ShardUpkeep {
   /// full disk. Only [#compacting] uses it.
   private @Nullable Finished finished;
 
-  /// Whether the last compaction found too little free disk space. Only [#compacting] uses it.
+  /// Whether the last compaction found too little disk space. Only the compaction task uses it.
   private boolean waitsForRoom;
 
-  /// Whether this shard left its last turn to compact to another. Only [#compacting] uses it.
+  /// Whether the compaction task, its only user, last gave way to a shard with a larger level 0.
   private boolean hasYielded;
 
   private final AtomicBoolean isPassAsked = new AtomicBoolean();
@@ -100,7 +101,7 @@ final class ShardUpkeep {
     compacting.ask(Duration.ZERO);
   }
 
-  /// Requests a pass that rewrites the tables with dead entries. See [Shard#reclaim].
+  /// Requests background rewrites of the tables that have deleted, replaced or expired entries.
   void reclaim() {
     isReclaiming = true;
     isPassAsked.set(true);

@@ -37,7 +37,7 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
-  /// Returns a cursor over a range that includes expired values. It must be closed.
+  /// Returns a cursor over a range, which shows expired values too. The cursor must be closed.
   public Cursor scan(KeyRange range, Direction direction) {
     return scan(range, direction, Long.MIN_VALUE);
   }
@@ -64,8 +64,8 @@ public final class Snapshot implements AutoCloseable {
     return view.cursor(Direction.FORWARD.span(range), sequence);
   }
 
-  /// Returns a new snapshot, which must be closed, without the tables that have no write after
-  /// `version`. Its entries above that version equal this snapshot's. The others may be outdated.
+  /// Returns a new snapshot, which must be closed, without the SSTables that have no write after
+  /// the sequence `version`. Its newer entries equal this snapshot's. Older ones may be outdated.
   public Snapshot withoutTablesUpTo(long version) {
     checkOpen();
     var levels =

@@ -24,7 +24,6 @@ public final class StateDigest {
     }
   }
 
-  /// Adds the entry that the cursor is at.
   public void add(Cursor cursor) {
     Entry entry = cursor.current();
     checksum.reset();

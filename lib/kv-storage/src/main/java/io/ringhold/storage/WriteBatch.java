@@ -60,13 +60,11 @@ public final class WriteBatch {
     return operations.size();
   }
 
-  /// Returns the total size of the keys and values in the batch.
   public long bytes() {
     return bytes;
   }
 
-  /// Checks that the batch fits one log frame, which recovery reads into one array with its
-  /// segment.
+  /// Checks that the batch takes at most 1 GiB in the log, since recovery reads it into one array.
   ///
   /// @throws IllegalArgumentException if the batch is too large
   void checkThatALogCanHoldIt() {
@@ -106,7 +104,7 @@ public final class WriteBatch {
     }
   }
 
-  /// Reads the entries of a write-ahead log.
+  /// Decodes `count` operations, as the write-ahead log stores them, into a batch.
   ///
   /// @throws IndexOutOfBoundsException when these are not `count` entries
   static WriteBatch readFrom(byte[] entries, int count) {
@@ -131,7 +129,7 @@ public final class WriteBatch {
     return batch;
   }
 
-  /// Rejects [Versioned#NEVER] as the time of an expiring put: the writer encodes a plain put then.
+  /// Returns a decoded expiry time. It throws for "never", which is always stored as a plain put.
   private static long expiry(long expiresAtMs) {
     if (expiresAtMs == Versioned.NEVER) {
       throw new IndexOutOfBoundsException("a put that expires, and never does");

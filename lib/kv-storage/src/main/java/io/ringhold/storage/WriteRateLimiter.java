@@ -25,7 +25,7 @@ final class WriteRateLimiter {
   /// The clock time at which the rate limit will have covered all bytes charged so far.
   private long paidAtNanos;
 
-  /// The flushed bytes that no compaction has waited for yet, capped at one second's worth.
+  /// The flushed bytes that compactions have yet to be throttled for, at most one second's worth.
   private long owedBytes;
 
   /// @param bytesPerSecond 0 for no limit

@@ -56,8 +56,8 @@ public record Compaction(
         : new Compaction(level, level, oldest(stepTables), List.of(), false);
   }
 
-  /// Returns the next step through a backlog in level 0, oldest tables first. If that step would
-  /// rewrite more bytes than it takes from level 0, the result has all tables of level 0.
+  /// Returns a compaction of the oldest `stepTables` tables of level 0. It takes all upper tables
+  /// instead if that step would rewrite more bytes of the level below than it moves down.
   private Compaction ofBacklog(int stepTables, long skippedBytesMin) throws IOException {
     if (upper.size() > stepTables) {
       var step = of(oldest(stepTables), skippedBytesMin);
@@ -68,8 +68,8 @@ public record Compaction(
     return of(upper, skippedBytesMin);
   }
 
-  /// Returns this many of the oldest upper tables, and all that tie with them in their highest
-  /// sequence. If a tie were split, the output of one table could pass for newer than the other.
+  /// Returns this many of the oldest tables to move down, and all with the same highest sequence.
+  /// If a tie were split, the output of one table could pass for newer than the other.
   private List<Table> oldest(int tables) {
     long newest = sequenceMax(upper.get(Math.max(0, upper.size() - tables)));
     return upper.stream().filter(table -> sequenceMax(table) <= newest).toList();
@@ -79,7 +79,8 @@ public record Compaction(
     return table.info().properties().sequenceMax();
   }
 
-  /// Returns this compaction limited to the first `lowerBytes` of lower tables, but at least one.
+  /// Returns this compaction, limited to the first tables of the target level that fit into
+  /// `lowerBytes`, but at least one. Later keys stay in their level.
   private Compaction cutAfter(long lowerBytes) {
     int taken = 1;
     while (taken < lower.size() && bytes(lower.subList(0, taken + 1)) <= lowerBytes) {
@@ -90,7 +91,7 @@ public record Compaction(
         : new Compaction(level, target, upper, lower.subList(0, taken), skipped, false, true);
   }
 
-  /// Returns the level to which this compaction writes the entry with this key.
+  /// Returns the output level of a key: the target, or the source if a later step handles the key.
   int levelOf(byte[] key) {
     return isCut && Arrays.compareUnsigned(key, lower.getLast().info().lastKey()) > 0
         ? level
@@ -108,8 +109,8 @@ public record Compaction(
         : ofSkipped.toList();
   }
 
-  /// Divides all keys into ascending ranges, at most one per thread. Each range leaves a last table
-  /// that is not full, so a range is given at least two lower tables.
+  /// Divides the compaction into ascending key ranges, at most one per thread. Each range leaves a
+  /// last table that is not full, so a range is given at least two tables of the target level.
   List<Span> slices(int threads) {
     int count = Math.clamp(lower.size() / 2, 1, threads);
     var slices = new ArrayList<Span>();
@@ -157,7 +158,7 @@ public record Compaction(
     return Stream.concat(upper.stream(), lower.stream());
   }
 
-  /// Returns the input tables that most of the output comes from: the lower ones, if there are any.
+  /// Returns the input tables of the level below, or those of the source level if there are none.
   public List<Table> base() {
     return lower.isEmpty() ? upper : lower;
   }

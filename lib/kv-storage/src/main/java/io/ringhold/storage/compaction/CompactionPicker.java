@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
   private static final int RATIO = 10;
 
-  /// Returns the most urgent compaction, or null if no level is too large, no table is due to have
-  /// its dead entries dropped, and `kept` accepts the first and last key of every table.
+  /// Returns the most urgent compaction, or null if no level is too large, no table is due to lose
+  /// its tombstones and expired values, and `kept` accepts the first and last key of every table.
   public @Nullable Compaction pick(Version version, Predicate<Entry> kept, long nowMs) {
     int level = mostOverfull(version);
     if (level < 0) {
@@ -28,9 +28,9 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
     return down(version, level, upper, false);
   }
 
-  /// Returns a compaction of the first table that is due to lose its dead entries, or null. Such a
-  /// table moves down until nothing lies below it, and then all dead entries can go. Level 0 moves
-  /// as a whole, since its tables may overlap. Keys that `kept` rejects can be dropped in place.
+  /// Returns a compaction of the first table that is due to lose its tombstones and expired values,
+  /// or null. Such a table moves down until nothing lies below it, and then they can go. Level 0
+  /// moves as a whole, since its tables may overlap. Keys that `kept` rejects are dropped in place.
   private static @Nullable Compaction pickForDeadEntries(
       Version version, Predicate<Entry> kept, long nowMs) {
     for (int level = 0; level < Version.LEVELS; level++) {
@@ -69,7 +69,7 @@ public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
     return level.stream().filter(table -> table.info().overlaps(first, last)).toList();
   }
 
-  /// Returns the level that is furthest over its target, or -1. The last level has no target.
+  /// Returns the level that is furthest over its target size, or -1. The last level has no target.
   private int mostOverfull(Version version) {
     int worst = -1;
     double worstScore = 1;

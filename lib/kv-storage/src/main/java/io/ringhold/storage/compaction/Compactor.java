@@ -22,7 +22,6 @@ import java.util.function.Predicate;
 /// @param threads that may share one merge: the caller, and those of `others` that are idle
 public record Compactor(TableOutput flushed, TableOutput merged, int threads, Executor others) {
 
-  /// Writes a memtable to tables for level 0.
   public List<VersionEdit.Added> flush(Memtable memtable, long nowMs) throws IOException {
     return at(
         0, flushed.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), false, nowMs));

@@ -21,7 +21,7 @@ final class LiveEntryCursor extends EntryCursor {
   private final EntryCursor newest;
   private long skippedBytes;
 
-  /// @param tables one table of a deeper level, or all of level 0
+  /// @param tables the tables to iterate over: all of level 0, or one table of a deeper level
   LiveEntryCursor(Version version, int level, List<Table> tables, Predicate<Entry> kept, long nowMs)
       throws IOException {
     this.version = version;
@@ -47,7 +47,8 @@ final class LiveEntryCursor extends EntryCursor {
     return false;
   }
 
-  /// Returns the size of the entries skipped so far, except those that another input replaces.
+  /// Returns the size of the obsolete entries skipped so far. It does not count older versions of a
+  /// key whose newer version is in another of the cursor's tables.
   long skippedBytes() {
     return skippedBytes;
   }

@@ -46,7 +46,7 @@ public final class Reclaimer {
   private final Predicate<Table> isInCheckpoint;
   private final Deque<Step> pass = new ArrayDeque<>();
 
-  /// The tables found free of dead entries, so that later passes need not read them again.
+  /// The tables found free of obsolete entries, so that later passes need not read them again.
   private final Map<Table, Clean> clean = new WeakHashMap<>();
 
   private final List<Table> replaced = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class Reclaimer {
   private boolean wasPassCostly;
   private int backoffPasses;
 
-  /// @param enoughDeadBytes a pass that finds this many dead bytes ends the backoff
+  /// @param enoughDeadBytes a pass that can free this much rewrites even mostly live tables
   public Reclaimer(TableOutput output, long enoughDeadBytes, Predicate<Table> isInCheckpoint) {
     this.enoughDeadBytes = enoughDeadBytes;
     this.output = output;
@@ -87,7 +87,8 @@ public final class Reclaimer {
     pass.clear();
   }
 
-  /// Reads the next table that may have dead entries. Returns its rewrite, or null if it stays.
+  /// Reads the next table that may have deleted, replaced or expired entries, and plans its
+  /// rewrite. Returns null if the table is not worth rewriting, or no table is left.
   public @Nullable Rewrite next(Version version, Predicate<Entry> kept, long nowMs)
       throws IOException {
     while (pass.poll() instanceof Step(var level, var wanted)) {
@@ -156,7 +157,7 @@ public final class Reclaimer {
     return null;
   }
 
-  /// Writes the new tables. The edit is not yet committed.
+  /// Rewrites the tables with only their live entries, and returns the uncommitted manifest edit.
   public VersionEdit write(
       Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
       throws IOException {
@@ -168,7 +169,7 @@ public final class Reclaimer {
         null, compaction.inputs().map(table -> table.info().number()).toList(), added);
   }
 
-  /// Whether a snapshot still keeps a rewritten table on the disk.
+  /// Whether a snapshot still keeps the old file of a rewritten table, and so its disk space.
   public boolean isHeldUp() {
     replaced.removeIf(Table::isGone);
     return !replaced.isEmpty();

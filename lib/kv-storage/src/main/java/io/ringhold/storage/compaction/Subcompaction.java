@@ -26,8 +26,8 @@ final class Subcompaction {
     untaken = new AtomicReference<>(work);
   }
 
-  /// Writes all slices, and returns their tables once no slice is running. The calling thread
-  /// writes those that no other thread has begun, so it never waits for a busy pool.
+  /// Writes all key ranges of a compaction, and returns their tables once all have ended. The
+  /// calling thread writes those that no other has begun, so it never waits for a busy pool.
   ///
   /// @throws NoSpaceException or [CancelledException] after the tables of all slices are deleted
   static List<TableInfo> writeAll(List<Subcompaction> slices, Executor others, TableOutput output)
@@ -58,7 +58,7 @@ final class Subcompaction {
     return written;
   }
 
-  /// Writes this slice, unless another thread has claimed it or `failed` says that a slice failed.
+  /// Writes the tables of this key range, unless another thread took it or another range failed.
   private void write(AtomicBoolean failed) {
     var work = untaken.getAndSet(null);
     if (work == null) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
 /// The expiry time of a put is stored in front of its value. The reader, who knows the time,
 /// decides whether the put has expired.
 public class Entry {
-  /// The highest sequence that fits into a tag beside the eight bits of the entry's kind.
+  /// The highest sequence number, which must fit a `long` beside the 8 bits of an entry's kind.
   public static final long SEQUENCE_MAX = Long.MAX_VALUE >>> 8;
 
   /// The expiry time of a put that never expires.
@@ -35,7 +35,7 @@ public class Entry {
     return sequence << KIND_BITS | PUT;
   }
 
-  /// Returns the tag of a put that expires, whose value is stored as [#expiring] encodes it.
+  /// Returns the tag of a put that expires, which packs its sequence and its kind into one number.
   public static long expiringPut(long sequence) {
     return sequence << KIND_BITS | EXPIRING_PUT;
   }
@@ -48,7 +48,7 @@ public class Entry {
     return stored;
   }
 
-  /// Whether the tag has a known kind, and the stored length is valid for that kind.
+  /// Whether a stored entry is valid: its kind is known, and an expiring put has room for its time.
   public static boolean isStored(long tag, int storedLength) {
     return switch ((int) (tag & KIND_MASK)) {
       case DELETE, PUT -> true;
@@ -175,7 +175,7 @@ public class Entry {
     return keyLength + storedLength;
   }
 
-  /// Returns the eight bytes of the key that follow the prefix, packed by [Keys#head].
+  /// Returns the eight key bytes after the first `prefixLength`, as a number for fast comparisons.
   final long head(int prefixLength) {
     return Keys.head(keyBytes, keyAt + prefixLength, keyAt + keyLength);
   }
@@ -194,7 +194,6 @@ public class Entry {
         other.keyAt + other.keyLength);
   }
 
-  /// Compares this entry's key with `key`, as unsigned bytes.
   public final int compareKey(byte[] key) {
     return Arrays.compareUnsigned(keyBytes, keyAt, keyAt + keyLength, key, 0, key.length);
   }

@@ -11,7 +11,7 @@ public abstract class EntryCursor extends Entry {
   /// @return false at the end and ever after
   public abstract boolean next() throws IOException;
 
-  /// Returns the length of the prefix shared by the current key and its neighbours, if known.
+  /// Returns the length of the prefix that all keys of the current block share, or 0 if unknown.
   public int prefixLength() {
     return 0;
   }

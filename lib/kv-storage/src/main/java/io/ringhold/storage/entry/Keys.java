@@ -14,7 +14,7 @@ public final class Keys {
 
   private Keys() {}
 
-  /// Packs the first eight bytes from `from` up to `end` into a number, padded with zeros. Heads
+  /// Packs the first eight bytes from `from` up to `end` into a number, padded with zeros. Results
   /// that differ compare, as unsigned numbers, in the order of their keys.
   public static long head(byte[] bytes, int from, int end) {
     if (end - from >= Long.BYTES) {
@@ -27,7 +27,7 @@ public final class Keys {
     return head;
   }
 
-  /// Unpacks a [#head] into the array, which must have room for all eight bytes.
+  /// Writes the eight key bytes packed in `head` to the array, which must have room for all eight.
   public static void putHead(byte[] bytes, int at, long head) {
     BIG.set(bytes, at, head);
   }

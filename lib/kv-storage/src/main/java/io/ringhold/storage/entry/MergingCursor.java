@@ -19,7 +19,8 @@ public final class MergingCursor extends EntryCursor {
   private final boolean ascending;
   private final long[] heads;
 
-  /// The head given to keys without the current prefix. It sorts last, and other keys may have it.
+  /// Keys are first compared by the eight bytes after a shared prefix. This value stands in for
+  /// those bytes in keys without the prefix. It sorts last, and other keys may have it too.
   private final long farHead;
 
   private final boolean[] ended;
@@ -94,7 +95,8 @@ public final class MergingCursor extends EntryCursor {
     return length < PREFIX_MIN ? 0 : length;
   }
 
-  /// Adopts the prefix that the winner shares with its neighbours, and recomputes all heads.
+  /// Makes the key prefix of the winning source's block the one that comparisons skip, and
+  /// recomputes the eight bytes by which each source's key is compared.
   private void moveTo(EntryCursor winner) {
     prefixLength = prefixLengthOf(winner);
     if (prefix.length < prefixLength) {

@@ -14,7 +14,6 @@ public record Span(byte[] from, byte @Nullable [] to, Way way) {
     DESCENDING
   }
 
-  /// Returns the span of all keys in ascending order.
   public static Span all() {
     return new Span(new byte[0], null, Way.ASCENDING);
   }
@@ -35,7 +34,7 @@ public record Span(byte[] from, byte @Nullable [] to, Way way) {
     return endsBefore(from);
   }
 
-  /// Whether keys between `first` and `last`, both included, can lie in this span.
+  /// Whether the key range from `first` to `last`, both included, overlaps this span's key range.
   public boolean touches(byte[] first, byte[] last) {
     return !startsBehind(last) && !endsBefore(first);
   }

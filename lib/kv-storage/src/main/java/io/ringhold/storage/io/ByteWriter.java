@@ -31,7 +31,6 @@ public final class ByteWriter {
     return u8(rest);
   }
 
-  /// Returns how many bytes [#varint] writes for this value.
   public static int varintBytes(int value) {
     return (Integer.SIZE - Integer.numberOfLeadingZeros(value | 1) + 6) / 7;
   }
@@ -68,8 +67,7 @@ public final class ByteWriter {
     return u32(value.length).bytes(value);
   }
 
-  /// Appends a checksum of all bytes written so far, seeded with a file's id and their offset in
-  /// it.
+  /// Appends a checksum of all bytes written so far, seeded with a file id and a file offset.
   public ByteWriter seal(long idHigh, long idLow, long at) {
     return seal(idHigh, idLow, at, 0);
   }
@@ -84,7 +82,6 @@ public final class ByteWriter {
     return bytes;
   }
 
-  /// Discards the contents, and keeps the array for reuse.
   public void clear() {
     length = 0;
   }

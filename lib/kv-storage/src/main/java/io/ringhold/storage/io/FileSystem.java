@@ -29,7 +29,6 @@ public interface FileSystem {
   /// Renames atomically. It replaces a file at `to`, but moves a directory only to a free name.
   void rename(Path from, Path to) throws IOException;
 
-  /// Creates a hard link to an existing file.
   void link(Path existing, Path link) throws IOException;
 
   /// Deletes a file or an empty directory; nothing happens when there is none.

@@ -13,7 +13,7 @@ final class LevelCursor extends EntryCursor {
   private final Span span;
   private EntryCursor table = nothing();
 
-  /// @param tables ascending by key
+  /// @param tables the tables to iterate over, which do not overlap, in ascending key order
   LevelCursor(List<Table> tables, Span span) {
     this.tables = span.ascending() ? tables.iterator() : tables.reversed().iterator();
     this.span = span;

@@ -27,7 +27,8 @@ public final class Manifest implements Closeable {
   static final int FRAME_HEADER_BYTES = 8;
   static final int SEAL_BYTES = 12;
 
-  /// "RHMANIF" and "RHSEALED", read as little-endian numbers.
+  /// The magic numbers of the file header and of the mark after each synced edit: "RHMANIF" and
+  /// "RHSEALED", read as little-endian numbers.
   static final long MAGIC = 0x0046494e414d4852L;
 
   static final long SEAL = 0x44454c4145534852L;
@@ -55,7 +56,6 @@ public final class Manifest implements Closeable {
     this.number = number;
   }
 
-  /// Writes the first manifest of a directory that has none.
   public static Manifest create(FileSystem files, Path directory, LiveTables live)
       throws IOException {
     var manifest = new Manifest(files, directory, live, 0);
@@ -108,8 +108,8 @@ public final class Manifest implements Closeable {
     return live;
   }
 
-  /// Makes an edit durable. After any failure but a full disk nothing can be committed any more:
-  /// behind a broken frame no edit would be found again.
+  /// Makes an edit durable. After any failure but a full disk, all later commits fail too, because
+  /// recovery would not find an edit that follows a broken record.
   ///
   /// @throws NoSpaceException the edit is not acknowledged but may turn up after a crash, so its
   ///   tables must stay; the call may be repeated
@@ -194,7 +194,7 @@ public final class Manifest implements Closeable {
     stale.clear();
   }
 
-  /// Returns the next manifest number without a file. A failed roll may have left one behind.
+  /// Returns the next manifest number that has no file. A failed rollover may have left one.
   private long nextFreeNumber() {
     long next = number + 1;
     while (files.exists(directory.resolve(fileName(next)))) {

@@ -26,8 +26,7 @@ final class ManifestReader {
     this.bytes = bytes;
   }
 
-  /// @param sealed whether the file ends with a seal, so that everything in it is known to be
-  ///   durable
+  /// @param sealed whether the file ends with a seal, which proves that all of it is durable
   record Replay(LiveTables live, boolean sealed) {}
 
   static Replay read(FileSystem files, Path directory, long number) throws IOException {

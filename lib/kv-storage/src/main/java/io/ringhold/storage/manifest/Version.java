@@ -31,7 +31,7 @@ public final class Version {
 
   private final Table[][] levels;
 
-  /// The levels below level 0 that have tables, indexed for point lookups.
+  /// The levels from 1 on that have tables, each indexed by its tables' first keys for lookups.
   private final SortedRun[] runs;
 
   private final AtomicInteger holders = new AtomicInteger(1);
@@ -126,7 +126,7 @@ public final class Version {
     return false;
   }
 
-  /// Adds a cursor for each table of level 0, and each deeper level, that overlaps the span.
+  /// Adds a cursor for each table of level 0, and each deeper level, that overlaps the key range.
   public void addCursors(Span span, List<EntryCursor> cursors) throws IOException {
     for (var table : levels[0]) {
       if (touches(table, span)) {
@@ -161,7 +161,7 @@ public final class Version {
         .anyMatch(deeper -> deeper.info().overlaps(table));
   }
 
-  /// Returns the tables of a sorted, disjoint level that overlap a span, which must not be empty.
+  /// Returns the tables of a sorted, disjoint level that overlap a key range, which is not empty.
   private static List<Table> touched(Table[] level, Span span) {
     int from = firstNotEndingBefore(level, span.from());
     byte[] to = span.to();

@@ -32,7 +32,7 @@ final class Arena {
   private int used;
   private long bytes;
 
-  /// Adds a record.
+  /// Stores a key's version, with its sequence and kind in `tag`, linked to the `older` version.
   ///
   /// @return its reference, never [#NONE]
   int add(int older, long tag, byte[] key, byte[] value) {
@@ -66,7 +66,6 @@ final class Arena {
     count++;
   }
 
-  /// Returns the array that holds the record with this reference.
   byte[] chunk(int reference) {
     return chunks[reference >>> OFFSET_BITS];
   }
@@ -102,7 +101,6 @@ final class Arena {
     return Arrays.copyOfRange(chunk, keyAt(at), keyAt(at) + keyLength(chunk, at));
   }
 
-  /// Returns the total size of all records.
   long bytes() {
     return bytes;
   }

@@ -50,7 +50,6 @@ final class Inner extends Node {
     return i == separators.length ? null : separators[i];
   }
 
-  /// Returns the index of the child whose range contains the key.
   int childOf(byte[] key) {
     return upperBound(key, 0);
   }

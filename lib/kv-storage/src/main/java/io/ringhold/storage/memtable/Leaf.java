@@ -32,7 +32,7 @@ final class Leaf extends Node {
     return (int) order & SLOTS;
   }
 
-  /// Returns the arena reference of the newest version of a key.
+  /// Returns the address, in the memtable's arena, of the newest version of a key.
   ///
   /// @param place the key's position in sorted order, from 0
   int reference(long order, int place) {

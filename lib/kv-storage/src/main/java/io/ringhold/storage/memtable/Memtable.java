@@ -84,7 +84,7 @@ public final class Memtable {
     install(depth, left, separator, right);
   }
 
-  /// Replaces the node at this depth of the writer's path with its two halves, splitting upwards.
+  /// Replaces the node at this depth of the insert path with its halves, and splits full parents.
   private void install(int depth, Node left, byte[] separator, Node right) {
     if (depth == 0) {
       root = Inner.over(left, separator, right);
@@ -107,7 +107,7 @@ public final class Memtable {
     }
   }
 
-  /// Returns the lower key bound of the node at this depth of the writer's path, or null.
+  /// Returns the lower key bound of the node at this depth of the insert path, or null for none.
   private byte @Nullable [] low(int depth) {
     for (int above = depth - 1; above >= 0; above--) {
       byte[] low = path[above].lowOf(taken[above]);
@@ -142,7 +142,8 @@ public final class Memtable {
     return place >= 0 && visible(leaf.reference(order, place), sequenceMax, found);
   }
 
-  /// Points `found` at the newest version up to `sequenceMax` in a key's chain. False if none is.
+  /// Points `found` at a key's newest version up to `sequenceMax`, and returns false if there is
+  /// none. `newest` is the arena address at which the key's chain of versions begins.
   boolean visible(int newest, long sequenceMax, Entry found) {
     int reference = newest;
     while (reference != Arena.NONE) {

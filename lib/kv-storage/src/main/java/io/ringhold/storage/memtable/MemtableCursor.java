@@ -84,7 +84,6 @@ final class MemtableCursor extends EntryCursor {
     return false;
   }
 
-  /// Moves the cursor to the leaf whose range contains the key.
   private void enter(byte[] key) {
     low = null;
     high = null;
@@ -96,7 +95,8 @@ final class MemtableCursor extends EntryCursor {
     order = leaf.order();
   }
 
-  /// Moves past the end of the leaf for the keys just below `key`, or of the last leaf if null.
+  /// Prepares a descending scan: moves to the end of the leaf for the keys just below `key`, or of
+  /// the last leaf if `key` is null.
   private void enterBefore(byte @Nullable [] key) {
     low = null;
     high = null;

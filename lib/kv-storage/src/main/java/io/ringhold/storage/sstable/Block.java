@@ -131,7 +131,7 @@ final class Block {
         : Byte.compareUnsigned(bytes[HEADER_BYTES + differ], key[differ]);
   }
 
-  /// Compares the key of an entry with `key`, which must have the same prefix and the same head.
+  /// Compares an entry's key with `key`, given that the prefix and the next eight bytes match.
   private int compareSuffix(int index, byte[] key) {
     long suffix = varint(row(index) + Long.BYTES);
     int length = (int) suffix;
@@ -145,7 +145,7 @@ final class Block {
         bytes, tail, tail + length - Long.BYTES, key, prefixLength + Long.BYTES, key.length);
   }
 
-  /// Points `into` at an entry, using the caller's `key` instead of decoding the stored one.
+  /// Points `into` at entry `index`, using the caller's `key` instead of decoding the stored one.
   void read(int index, byte[] key, Entry into) {
     int row = row(index);
     long suffix = varint(row + Long.BYTES);
@@ -154,7 +154,7 @@ final class Block {
     into.at(tag(row), key, 0, key.length, bytes, valueAt, (int) value);
   }
 
-  /// Points `into` at an entry, whose key is assembled in `buffer`.
+  /// Points `into` at entry `index`, whose prefix-compressed key is reassembled in `buffer`.
   void read(int index, KeyBuffer buffer, Entry into) {
     int row = row(index);
     long suffix = varint(row + Long.BYTES);
@@ -194,12 +194,12 @@ final class Block {
     return entry.copyOfKey();
   }
 
-  /// Returns the packed sequence and kind of the row that begins at this offset.
+  /// Returns the sequence and kind (put or delete), in one number, of the entry at offset `row`.
   long tag(int row) {
     return LittleEndian.getLong(bytes, row);
   }
 
-  /// Returns the eight bytes of a key that follow the block's prefix, packed by [Keys#head].
+  /// Returns the eight key bytes after the block's shared prefix, as a number for fast comparisons.
   private long headOf(byte[] key) {
     return Keys.head(key, prefixLength, key.length);
   }

@@ -10,7 +10,7 @@ final class BlockBuilder {
   private static final int COUNT_MAX = 0xffff;
   private static final int PREFIX_MAX = 0xffff;
 
-  /// The estimated overhead of an entry in a block: tag, head, offset, sequence and lengths.
+  /// The estimated bytes that a block needs for each entry in addition to its key and value.
   private static final int ROW_BYTES = 1 + Long.BYTES + Short.BYTES + Long.BYTES + 2;
 
   private final boolean tagged;
@@ -55,7 +55,6 @@ final class BlockBuilder {
     count++;
   }
 
-  /// Returns the estimated size of the block that [#finish] would write.
   int bytes() {
     return keys.length() + values.length() + count * ROW_BYTES;
   }
@@ -80,7 +79,7 @@ final class BlockBuilder {
     return index == 0 ? 0 : valueEnds[index - 1];
   }
 
-  /// Writes the block without its trailer, and resets the builder.
+  /// Encodes the block to `out`, without the codec and checksum after it, and resets the builder.
   void finish(ByteWriter out) {
     int prefix = prefix();
     int[] offsets = new int[count];

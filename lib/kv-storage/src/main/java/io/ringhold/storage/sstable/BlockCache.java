@@ -65,20 +65,20 @@ public final class BlockCache {
     }
   }
 
-  /// Whether blocks can be added without evicting others.
+  /// Whether the cache is less than 15/16 full, so that blocks can be added without evictions.
   synchronized boolean hasRoom() {
     return smallBytes + largeBytes < bytesMax / 16 * 15;
   }
 
-  /// Adds an entry that is known to be in demand straight to the large queue.
+  /// Adds an entry that is known to be in demand to the main queue, skipping the probationary one.
   synchronized void addUsed(Cached cached) {
     large.add(cached);
     largeBytes += cached.bytes();
     shrink();
   }
 
-  /// Records that a closed table has removed this many bytes. Their entries are swept out of the
-  /// queues only once they add up to 1/16 of the cache, because a sweep visits every block.
+  /// Records that this many cached bytes belonged to a table that has closed. Such entries leave
+  /// the eviction queues only once they add up to 1/16 of the cache, as a sweep visits every block.
   synchronized void dropped(long bytes) {
     droppedBytes += bytes;
     if (droppedBytes > bytesMax / 16) {

@@ -22,7 +22,7 @@ final class BlockCheck {
     this.end = end;
   }
 
-  /// Validates all rows of the block. `rows` is the offset of the first row.
+  /// Validates the offsets, lengths and key order of all entries. The first is at offset `rows`.
   void run(int rows) {
     int at = rows;
     for (int i = 0; i < block.count(); i++) {

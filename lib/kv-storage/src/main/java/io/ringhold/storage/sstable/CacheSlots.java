@@ -20,7 +20,7 @@ abstract class CacheSlots<T> {
   private final long identity;
   private final @Nullable Object[] slots;
 
-  /// The approximate number of uses of each slot, capped at [#USES_MAX].
+  /// How often each cached block or page was read, roughly, up to [#USES_MAX]. It guides eviction.
   private final byte[] uses;
 
   /// A block or page in the cache. It is replaced in its slot by null when it leaves.
@@ -61,7 +61,7 @@ abstract class CacheSlots<T> {
     }
   }
 
-  /// @param at the offset in the table's file of the first block or page
+  /// @param at the file offset of the first block or page that these slots cache
   CacheSlots(BlockCache cache, TableId table, long at, int count) {
     this.cache = cache;
     identity = (table.high() ^ table.low()) + at;
@@ -87,8 +87,8 @@ abstract class CacheSlots<T> {
     }
   }
 
-  /// Returns a slot's use count after one more use. For a page that is the maximum at once, because
-  /// a page is small and a miss costs extra reads.
+  /// Returns a cache entry's use count after one more read. An index or filter page gets the
+  /// maximum at once, so it is evicted late: it is small, and a miss costs extra reads.
   byte afterUse(byte before) {
     return USES_MAX;
   }
@@ -111,7 +111,7 @@ abstract class CacheSlots<T> {
     }
   }
 
-  /// Empties all slots when the table closes, and returns their size for [BlockCache#dropped].
+  /// Removes these blocks or pages from the cache when their table closes, and returns their size.
   long clear() {
     long bytes = 0;
     for (int number = 0; number < slots.length; number++) {

@@ -11,7 +11,7 @@ public final class CacheWarmer implements Closeable {
   private final Table table;
   private final BlockCache cache;
 
-  /// The blocks that replace cached ones, but for which the cache had no room during [#prepare].
+  /// The new table's blocks that replace cached ones, but did not fit into the cache at first.
   private final BitSet wanted = new BitSet();
 
   public CacheWarmer(Table table, BlockCache cache) {
@@ -24,7 +24,7 @@ public final class CacheWarmer implements Closeable {
     return table;
   }
 
-  /// Finds the new table's blocks whose keys are cached from `before`, and loads those that fit.
+  /// Caches the new table's blocks whose keys are cached in the old tables `before`, if they fit.
   public void prepare(List<Table> before) throws IOException {
     var opened = table.opened();
     for (int number = 0; number < opened.index().pages(); number++) {

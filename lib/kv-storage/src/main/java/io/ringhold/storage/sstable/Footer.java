@@ -38,7 +38,7 @@ record Footer(TableId id, long dataBytes, long filterBytes, int indexBytes, int 
     return propertiesAt() + propertiesBytes;
   }
 
-  /// Whether the lengths of the parts are valid, and add up to the footer's offset `at`.
+  /// Whether the lengths of data, filter, index and properties add up to the footer's offset `at`.
   private boolean isOf(long at) {
     return dataBytes >= 0
         && dataBytes <= at

@@ -23,8 +23,7 @@ final class FuseFilter {
   record Shape(long seed, int segmentLength, int segments) {
     /// Reads the header of the filter that [FuseFilter#write] wrote to the bytes before `end`.
     ///
-    /// @throws IllegalArgumentException or [IndexOutOfBoundsException] if it does not fit their
-    ///   length
+    /// @throws IllegalArgumentException or [IndexOutOfBoundsException] if the sizes do not match
     static Shape read(byte[] bytes, int end) {
       int segmentLength = LittleEndian.getInt(bytes, 8);
       int segments = LittleEndian.getInt(bytes, 12);
@@ -58,7 +57,6 @@ final class FuseFilter {
     this.fingerprints = fingerprints;
   }
 
-  /// Returns the estimated size of a filter for this many keys.
   static long bytes(int keys) {
     return HEADER_BYTES + keys * 9L / 8;
   }

@@ -11,12 +11,13 @@ final class KeyBuffer {
   private byte[] halves = NONE;
   private @Nullable Block block;
 
-  /// The number of halves into which the current block's prefix has yet to be copied.
+  /// How many of the buffer's two halves still lack the key prefix of the current block.
   private int foreign;
 
   private int at;
 
-  /// Switches to the other half, and gives it the block's prefix and room for a key of this size.
+  /// Switches to the buffer's other half, so the previous key stays readable. That half gets the
+  /// block's key prefix, and room for a key of this size.
   void turn(Block block, int bytes) {
     if (2 * bytes > halves.length) {
       halves = new byte[2 * (bytes + SPARE)];

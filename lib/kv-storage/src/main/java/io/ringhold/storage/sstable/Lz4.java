@@ -10,8 +10,7 @@ import java.util.Arrays;
 /// distance u16 | more of the second number
 /// ```
 ///
-/// 15 in four bits goes on in bytes, up to one that is not 255. The last sequence has literals
-/// only.
+/// A length of 15 continues in bytes, up to one below 255. The last sequence has only literals.
 final class Lz4 {
   private static final int MATCH_MIN = 4;
 

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads keys and blocks from an open SSTable file. Opening checks its filter and index as a whole;
 /// from then on they are read in pages, through the cache.
 final class OpenTable implements Closeable {
-  /// After this many uncached gets in a row found their key, a get skips uncached filter pages.
+  /// After this many uncached gets in a row found their key, a get reads the data block without
+  /// first loading the table's filter, which saves reads only for absent keys.
   private static final int FOUND_IN_A_ROW_MAX = 4;
 
   private final PartReader parts;
@@ -117,7 +118,8 @@ final class OpenTable implements Closeable {
     return filter == null ? PagedFilter.Answer.MAYBE : filter.askCache(hash);
   }
 
-  /// Looks for a key as [Table#get] does. `answer` is what [#askCache] returned for its hash.
+  /// Points `found` at the key's entry, and returns whether there is one. `answer` is what the
+  /// cached pages of the table's filter said about the key's hash.
   boolean get(byte[] key, long hash, PagedFilter.Answer answer, Entry found) throws IOException {
     int number = index.pageOf(key);
     if (filter == null || answer != PagedFilter.Answer.NOT_CACHED) {
@@ -192,7 +194,7 @@ final class OpenTable implements Closeable {
     return block;
   }
 
-  /// Whether the index maps the key to this block. If so for all blocks' ends, the table is sorted.
+  /// Whether the index maps the key to the block at `slot` of `page`. It detects misplaced blocks.
   private boolean isAt(IndexPage page, int slot, byte[] key) {
     return info.covers(key) && index.pageOf(key) == page.number() && page.floor(key) == slot;
   }

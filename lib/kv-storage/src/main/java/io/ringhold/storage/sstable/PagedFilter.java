@@ -17,7 +17,8 @@ final class PagedFilter extends CacheSlots<byte[]> {
   private final FuseFilter.Shape shape;
   private final PageReader pages;
 
-  /// Builds the filter at file offset `at` from its verified bytes before `end`, and keeps none.
+  /// Indexes the pages of the filter at file offset `at`, whose verified bytes end at `end`. It
+  /// does not keep the bytes: pages are read again on demand.
   PagedFilter(PartReader parts, long at, byte[] bytes, int end, BlockCache cache) {
     super(cache, parts.id(), at, count(end));
     shape = FuseFilter.Shape.read(bytes, end);

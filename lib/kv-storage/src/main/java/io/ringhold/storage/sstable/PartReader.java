@@ -28,8 +28,8 @@ record PartReader(Path path, ReadFile file, TableId id) {
     T decode(byte[] bytes, int end);
   }
 
-  /// Reads, verifies, decompresses and decodes a part. An [IndexOutOfBoundsException] or
-  /// [IllegalArgumentException] from the decoder is reported as a corrupt file.
+  /// Reads, verifies, decompresses and decodes a block or another part of an SSTable. An
+  /// [IndexOutOfBoundsException] or [IllegalArgumentException] in decoding means a corrupt file.
   <T> T read(long offset, int length, Decoder<T> decoder) throws IOException {
     if (length < TRAILER_BYTES) {
       throw new CorruptFileException(path, offset, "a part of " + length + " bytes");
@@ -55,7 +55,7 @@ record PartReader(Path path, ReadFile file, TableId id) {
     }
   }
 
-  /// Reads a part like [#read], but rejects a compressed one, as its pages are read singly later.
+  /// Reads an SSTable's index or filter. It must be uncompressed, to be read page by page later.
   <T> T readRaw(long offset, int length, Decoder<T> decoder) throws IOException {
     return read(
         offset,

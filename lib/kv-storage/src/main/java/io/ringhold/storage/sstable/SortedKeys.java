@@ -8,7 +8,7 @@ import java.util.List;
 /// Ascending keys, searched by the eight bytes behind what all of them share. So keys with long
 /// prefixes are told apart by numbers that lie side by side, and a search touches few cache lines.
 sealed class SortedKeys permits IndexPage {
-  /// The number of 8-byte heads in one cache line of the processor.
+  /// The number of 8-byte key fragments, which a search compares, in one processor cache line.
   private static final int LINE = 8;
 
   private static final int FEW = 8 * LINE;
@@ -20,14 +20,14 @@ sealed class SortedKeys permits IndexPage {
   /// The bytes that all keys begin with: the prefix, and what all suffixes have in common.
   private final byte[] shared;
 
-  /// The first eight bytes of `shared`. Often that is all, and a search need not fetch the array.
+  /// The first eight bytes of the prefix of all keys, as a number, which often saves an array read.
   private final long sharedHead;
 
   private final int sharedLength;
 
   private final long[] heads;
 
-  /// @param suffixes what each key has behind the prefix, one after the other
+  /// @param suffixes the bytes of each key after the prefix, concatenated
   /// @param starts where each suffix begins, and where the last one ends
   SortedKeys(byte[] prefix, byte[] suffixes, int[] starts) {
     prefixLength = prefix.length;

@@ -7,7 +7,7 @@ public final class SortedRun {
   private final Table[] tables;
   private final SortedKeys firstKeys;
 
-  /// @param tables at least one
+  /// @param tables at least one table, in ascending key order and without overlaps
   public SortedRun(List<Table> tables) {
     this.tables = tables.toArray(Table[]::new);
     firstKeys =

@@ -71,8 +71,7 @@ public final class Table {
     return new TableCursor(opened(), CachePolicy.ASKED, span);
   }
 
-  /// Returns a cursor that does not fill the block cache, so that a compaction evicts no hot
-  /// blocks.
+  /// Returns a cursor that does not fill the block cache, so that compactions evict no hot blocks.
   public EntryCursor cursorPastCache(Span span) throws IOException {
     return new TableCursor(opened(), CachePolicy.ONCE, span);
   }
@@ -97,7 +96,7 @@ public final class Table {
     }
   }
 
-  /// Whether the last version that listed this table has been released.
+  /// Whether the table is closed, because neither the shard nor any snapshot refers to it any more.
   public boolean isGone() {
     return gone;
   }
@@ -112,7 +111,7 @@ public final class Table {
     }
   }
 
-  /// Marks the table as removed by a durable edit, so that the last release deletes its file.
+  /// Marks the table as removed from the manifest, so that the last release deletes its file.
   public void becomeObsolete() {
     obsolete = true;
   }

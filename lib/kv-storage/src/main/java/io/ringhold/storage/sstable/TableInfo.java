@@ -24,7 +24,7 @@ public record TableInfo(long number, TableId id, long bytes, TableProperties pro
     return properties.lastKey();
   }
 
-  /// Whether some key could lie in both tables.
+  /// Whether the key ranges of the two tables overlap.
   public boolean overlaps(TableInfo other) {
     return overlaps(other.firstKey(), other.lastKey());
   }

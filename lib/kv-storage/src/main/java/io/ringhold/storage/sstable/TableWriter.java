@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class TableWriter implements Closeable {
   private static final int WRITE_BYTES_MIN = 256 << 10;
 
-  /// How long a dead entry may stay in a table before the table is compacted for that reason alone.
+  /// How long a tombstone or expired value may stay before its table is compacted for that alone.
   private static final long DEAD_MS_MAX = Duration.ofDays(7).toMillis();
 
-  /// The number of consecutive tombstones that count as a deleted range, which slows down scans.
+  /// This many tombstones in a row slow down scans, and so make the table due for compaction.
   private static final int TOMBSTONE_RUN_MAX = 1_000;
 
   /// After this many blocks in a row did not compress, only one block in this many is tried.
@@ -37,12 +37,11 @@ public final class TableWriter implements Closeable {
   private final BlockBuilder index = new BlockBuilder(false);
   private final BlockBuilder block = new BlockBuilder(true);
 
-  /// The encoded bytes that have not been written to the file yet.
   private final ByteWriter pending = new ByteWriter();
 
   private final ByteWriter scratch = new ByteWriter();
 
-  /// The total size of the finished parts, including those that are still buffered.
+  /// The size of the file so far: all finished blocks and metadata, including those still buffered.
   private long written;
 
   private int rawInARow;
@@ -183,8 +182,8 @@ public final class TableWriter implements Closeable {
     sequenceMax = Math.max(sequenceMax, entry.sequence());
   }
 
-  /// Returns when half of the entries will be dead, or the first one will have been for a week.
-  /// Returns 0 if a range of keys is deleted.
+  /// Returns when the table is due for compaction: when half of its entries are deleted or expired,
+  /// or one has been for a week. It is 0 if half are tombstones, or a long run of them is.
   private long mergeAtMs(long nowMs) {
     int expired = (entries + 1) / 2 - tombstones;
     if (expired <= 0 || hasDeletedRange) {
@@ -238,7 +237,7 @@ public final class TableWriter implements Closeable {
     return end(from, PartReader.RAW, part.length());
   }
 
-  /// Adds the trailer to the buffered part that begins at `from`, and returns the part's length.
+  /// Appends codec, raw length and checksum to the block buffered at `from`. Returns its length.
   private int end(int from, int codec, int raw) throws IOException {
     pending.u8(codec).u32(raw).seal(id.high(), id.low(), written, from);
     int length = pending.length() - from;

@@ -37,12 +37,12 @@ public record Frame(long at, long firstSequence, long synced, int count, byte[] 
     return at + bytes(entries.length);
   }
 
-  /// Bytes of a frame with this many bytes of entries.
+  /// Returns the size on disk, with header and padding, of a frame with this many bytes of entries.
   static long bytes(int entryBytes) {
     return ((long) HEADER_BYTES + entryBytes + ALIGNMENT - 1) & -ALIGNMENT;
   }
 
-  /// Leaves room for the header of a frame, whose entries are to be written next.
+  /// Clears the buffer and reserves room for a frame's header. The entries are written next.
   static void begin(ByteWriter out) {
     out.clear();
     out.u64(0).u64(0).u64(0).u32(0);

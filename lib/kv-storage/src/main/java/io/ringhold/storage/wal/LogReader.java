@@ -75,7 +75,7 @@ public final class LogReader {
     return SegmentReader.open(segments.files(), segments.path(number));
   }
 
-  /// Replays one segment. `next` is the header of the following segment, or null if there is none.
+  /// Replays one log segment. `next` is the following segment's header, or null if there is none.
   private void replay(SegmentReader segment, SegmentHeader header, @Nullable SegmentHeader next)
       throws IOException {
     var begun = next != null && next.number() == header.number() + 1 ? next : null;

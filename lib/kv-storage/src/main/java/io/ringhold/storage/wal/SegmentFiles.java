@@ -14,7 +14,7 @@ record SegmentFiles(FileSystem files, Path directory) {
   private static final Pattern NAME = Pattern.compile("([0-9]{12})\\.wal");
   private static final Pattern SPARE = Pattern.compile("[0-9]{12}\\.spare");
 
-  /// The most released segments kept for reuse: a few more than one flush releases.
+  /// The most obsolete log segments that are kept for reuse: a few more than one flush frees.
   private static final int SPARES_MAX = 4;
 
   private static final String UNFINISHED = "unfinished.wal";
@@ -83,7 +83,7 @@ record SegmentFiles(FileSystem files, Path directory) {
     return null;
   }
 
-  /// Returns the released segment files that are kept for reuse, oldest first.
+  /// Returns the obsolete segment files that are kept for reuse, oldest first.
   private List<Path> spares() throws IOException {
     return files.list(directory).stream()
         .filter(name -> SPARE.matcher(name).matches())

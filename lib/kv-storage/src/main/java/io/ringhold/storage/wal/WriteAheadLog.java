@@ -146,7 +146,7 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// Releases the finished segments that end at or before this sequence, which must be in tables.
+  /// Recycles or deletes the full segments that end at or before this sequence, which is flushed.
   public void release(long sequence) throws IOException {
     while (!whole.isEmpty() && whole.getFirst().lastSequence() <= sequence) {
       long released = whole.getFirst().number();
@@ -158,7 +158,7 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// Deletes the released segments that were kept for reuse.
+  /// Deletes the obsolete segment files that were kept for reuse, to free disk space.
   public void deleteSpares() throws IOException {
     segments.deleteSpares();
   }
@@ -216,7 +216,8 @@ public final class WriteAheadLog implements Closeable {
     return new IOException("the write-ahead log has failed before");
   }
 
-  /// Marks the log as failed. The result never means a full disk, as segments are preallocated.
+  /// Marks the log as failed, and returns the exception to throw. That never reports a full disk,
+  /// because segments are preallocated.
   private IOException failed(Throwable e) {
     failed = true;
     return new IOException("the write-ahead log has failed: " + e.getMessage(), e);
