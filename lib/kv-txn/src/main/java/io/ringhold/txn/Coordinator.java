@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinator implements TxnStateMachine {
   /// How a transaction of several shards is committed. Each retry may choose a different plan.
   public enum Plan {
-    /// All shards prepare, and then the anchor's shard decides. Range conditions are not allowed.
+    /// All shards prepare, and then one records the decision. It allows no range conditions.
     PREPARE_ALL,
-    /// The other shards prepare, then the anchor's shard applies its part and decides in one entry.
+    /// All shards but the one that records the decision prepare. That one then applies its part and
+    /// commits in one log entry.
     ANCHOR_LAST,
-    /// Like [#ANCHOR_LAST], after a check of the conditions in the anchor's shard. It is for a
-    /// transaction that is likely to fail there, which then locks nothing.
+    /// Checks the conditions in the shard that records the decision first, and then goes on as
+    /// [#ANCHOR_LAST]. A transaction that is likely to fail there then locks nothing.
     CHECK_FIRST
   }
 
@@ -53,7 +54,7 @@ public final class Coordinator implements TxnStateMachine {
   private Phase phase = Phase.PREPARING;
   private TxnAnswer.Committed votes = NO_VOTES;
 
-  /// The keys in the anchor's shard that are not prepared, but handled by the entry that decides.
+  /// The keys that skip the prepare, as the log entry that records the decision handles them too.
   private List<Bytes> lastKeys = List.of();
 
   /// The keys at which this attempt may hold locks that must be resolved after the decision.
@@ -70,7 +71,7 @@ public final class Coordinator implements TxnStateMachine {
   /// The state of a committed transaction while some shards have yet to report their writes.
   private record Finishing(TxnAnswer answer, TxnResolver resolver, Set<Bytes> unheard) {}
 
-  /// @param call a number that no other coordinator of this transaction ever uses
+  /// @param call a number that tells this coordinator from all others of the same transaction
   public Coordinator(TxnRoutes routes, TxnLimits limits, TxnId id, long call, Txn txn, Plan plan) {
     if (plan == Plan.PREPARE_ALL && !txn.ranges().isEmpty()) {
       throw new IllegalArgumentException("a range cannot be prepared");
@@ -115,7 +116,7 @@ public final class Coordinator implements TxnStateMachine {
     return prepares(heldKeys).<TxnAction>map(TxnAction.Send::new).toList();
   }
 
-  /// Returns the keys in the anchor's shard. Range starts are among them even if the routes change.
+  /// Returns the keys in the shard that records the decision, and always the starts of all ranges.
   private List<Bytes> keysAtTheAnchor() {
     Set<Bytes> bound = new HashSet<>(List.of(attempt.anchor()));
     txn.ranges().forEach(range -> bound.add(range.key()));
@@ -152,7 +153,8 @@ public final class Coordinator implements TxnStateMachine {
     };
   }
 
-  /// Gives up because the deadline is near. The outcome is reported after at most one more reply.
+  /// Gives up on the transaction because its deadline is near, and aborts it unless it has
+  /// committed. The outcome is reported after at most one more reply.
   public List<TxnAction> expire() {
     if (phase == Phase.RESOLVING) {
       phase = Phase.DONE;
@@ -163,9 +165,8 @@ public final class Coordinator implements TxnStateMachine {
     return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(TxnFailureReason.DEADLINE);
   }
 
-  /// Gives up. The caller must know that no command has committed this attempt, and that none still
-  /// can. So the anchor need not record an abort, and shards that no prepare has reached write
-  /// nothing.
+  /// Gives up and reports "not applied", without recording an abort. The caller must know that no
+  /// command has committed this attempt or still can. Only the locks at `reached` are released.
   ///
   /// @param reached the keys of all prepares that a shard may have applied, or may apply later
   public List<TxnAction> withdraw(List<Bytes> reached) {
@@ -196,7 +197,7 @@ public final class Coordinator implements TxnStateMachine {
         };
   }
 
-  /// Returns the keys that this attempt has asked to lock or commit, and is still waiting for.
+  /// Returns the keys whose shards have yet to answer this attempt's prepare or commit.
   public List<Bytes> awaitedKeys() {
     return switch (phase) {
       case PREPARING -> heldKeys.stream().filter(unprepared::contains).toList();
@@ -224,14 +225,15 @@ public final class Coordinator implements TxnStateMachine {
             attempt, txn.part(lastKeys), votes.recorded(limits), votes.bytes(), heldKeys));
   }
 
-  /// Asks the anchor's shard to record the answer, even a failure, as another call could commit.
+  /// Asks the deciding shard to record the result, even a failure, as a retry could commit.
   private List<TxnAction> decide(TxnAnswer answer) {
     phase = Phase.DECIDING;
     mayCommit = answer instanceof TxnAnswer.Committed;
     return send(new TxnLogCommand.Decide(attempt, answer, keys));
   }
 
-  /// Resolves and reports a recorded decision, which may be that of another attempt or call.
+  /// Acts on the transaction's recorded decision, which another attempt may have reached: has the
+  /// staged writes applied or dropped, and reports the outcome.
   private List<TxnAction> finish(TxnRow.Decision decision) {
     var verdict = new TxnReply.Decided(decision);
     boolean isOwn = decision.attempt().equals(attempt);
@@ -313,7 +315,7 @@ public final class Coordinator implements TxnStateMachine {
     return send(new TxnLogCommand.Abort(attempt));
   }
 
-  /// Ends the call when the anchor's shard has not confirmed the abort. The outcome may be unknown.
+  /// Ends after an unconfirmed abort: "unknown" if a commit was sent, and otherwise "not applied".
   private List<TxnAction> endUnconfirmed(TxnFailureReason reason) {
     return mayCommit
         ? end(new TxnOutcome.Unknown(reason), null)

@@ -25,7 +25,7 @@ final class LockTable {
   private final NavigableMap<Bytes, SortedMap<Attempt, TxnRow.Lock>> byKey = new TreeMap<>();
   private final SortedMap<Attempt, SortedMap<Bytes, TxnRow.Lock>> byAttempt = new TreeMap<>();
 
-  /// The number of write intents for each prepare time.
+  /// The number of prepared, unresolved writes for each prepare time.
   private final SortedMap<Long, Integer> staged = new TreeMap<>();
 
   private long bytes;
@@ -49,13 +49,13 @@ final class LockTable {
     }
   }
 
-  /// Returns the attempts that have an intent or a claim in this shard, oldest first.
+  /// Returns the transaction attempts that hold or wait for a lock in this shard, oldest first.
   Set<Attempt> attempts() {
     return byAttempt.keySet();
   }
 
-  /// Returns null if the attempt may lock the claimed keys at once. Otherwise it queues the claims,
-  /// if there is room, and returns the reply. The attempt's earlier claims must have been dropped.
+  /// Returns null if the attempt may take the requested locks at once. Otherwise it queues the
+  /// requests, if there is room, and returns "blocked". Drop its earlier requests first.
   TxnReply.@Nullable Blocked queue(
       Attempt attempt, List<TxnRow.Claim> claims, boolean heedsClaims, long nowMs) {
     if (!mustWait(claims, heedsClaims, nowMs)) {
@@ -66,7 +66,8 @@ final class LockTable {
     return new TxnReply.Blocked(younger);
   }
 
-  /// Whether any of the claims is blocked: by an intent, or also by older claims if `heedsClaims`.
+  /// Whether any of the lock requests must wait: for a held lock, for an overdue lease to end, or,
+  /// if `heedsClaims`, for the queued request of an older transaction.
   boolean mustWait(List<TxnRow.Claim> claims, boolean heedsClaims, long nowMs) {
     return !byKey.isEmpty()
         && claims.stream()
@@ -80,7 +81,7 @@ final class LockTable {
     return bytes < bytesMax;
   }
 
-  /// Whether the claim must wait for an overdue lease to end, which new intents would delay.
+  /// Whether a lock request must wait for its key's expired lease to end, which new locks delay.
   private boolean awaitsALease(TxnRow.Claim claim) {
     return rows.isDue(claim.key()) && !hasIntent(claim);
   }
@@ -109,13 +110,13 @@ final class LockTable {
         && (other instanceof TxnRow.Intent || other.attempt().isOlderThan(claim.attempt()));
   }
 
-  /// Whether the lock is an intent on a value that has since expired. Its attempt saw the value, so
-  /// it must be ordered before everyone who sees the key absent.
+  /// Whether the lock is held on a value whose time to live has since run out. Its transaction saw
+  /// the value, so it must be ordered before everyone who sees the key absent.
   static boolean hasExpired(TxnRow.Lock lock, long nowMs) {
     return lock instanceof TxnRow.Intent intent && intent.expiresAtMs() <= nowMs;
   }
 
-  /// Stores the locks, except where their attempt has an intent. Returns false if there is no room.
+  /// Stores the locks that their attempts do not hold yet. Returns false if the table is full.
   boolean take(List<? extends TxnRow.Lock> locks) {
     var missing = locks.stream().filter(lock -> !hasIntent(lock)).toList();
     if (!hasRoom() && !missing.isEmpty()) {
@@ -138,7 +139,7 @@ final class LockTable {
     }
   }
 
-  /// Whether a value has expired while this attempt held an intent on it.
+  /// Whether the time to live of a value has run out while this attempt held a lock on its key.
   boolean hasOutlivedAValue(Attempt attempt, long nowMs) {
     return of(attempt).values().stream().anyMatch(lock -> hasExpired(lock, nowMs));
   }
@@ -175,12 +176,12 @@ final class LockTable {
     return only(TxnRow.Intent.class, within.values().stream().flatMap(at -> at.values().stream()));
   }
 
-  /// Returns the earliest prepare time of any write intent, or [Long#MAX_VALUE] if there is none.
+  /// Returns the earliest prepare time of any unresolved write, or [Long#MAX_VALUE] if none.
   long stagedFromMs() {
     return staged.isEmpty() ? Long.MAX_VALUE : staged.firstKey();
   }
 
-  /// Returns the attempts that have had a lock since `sinceMs`, or that block an older attempt.
+  /// Returns the attempts with a lock from `sinceMs` or earlier, or that block an older attempt.
   Stream<LockHolder> inTheWay(long sinceMs, long nowMs) {
     var abandoned =
         attempts().stream()

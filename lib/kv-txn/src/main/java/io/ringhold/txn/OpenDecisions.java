@@ -27,7 +27,7 @@ final class OpenDecisions {
     return bytes;
   }
 
-  /// Returns the committed attempts whose intents may still be unresolved, oldest first.
+  /// Returns the committed attempts whose writes some shard may not have applied yet, oldest first.
   Set<Attempt> attempts() {
     return open.keySet();
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Its in-memory state is derived from its stored rows and watermarks. After a restart, a transfer
 /// or a split, the shard builds a new participant from those.
 public final class Participant {
-  /// The youngest possible attempt. It stands for a plain write that is not queued yet.
+  /// The youngest possible attempt, as which a write outside a transaction is checked for locks.
   private static final Attempt NEWCOMER =
       new Attempt(new TxnId(Long.MAX_VALUE, Bytes.EMPTY, 0), Bytes.EMPTY, 0, 0);
 
@@ -53,7 +53,7 @@ public final class Participant {
         });
   }
 
-  /// Advances the clocks at the start of a log entry.
+  /// Advances the shard's clocks for expiry and transaction timeouts at the start of a log entry.
   ///
   /// @param shardTimeMs the shard's wall-clock time, which may be wrong
   /// @param sinceLastEntryMs measured by a monotonic clock, so that timeouts end in any case
@@ -63,8 +63,8 @@ public final class Participant {
     elapsedMs += sinceLastEntryMs;
   }
 
-  /// Sets whether claims block all writes in this log entry, as they do below feature level 12.
-  /// Normally they block only prepares, because any other write takes one step and delays nobody.
+  /// Sets whether queued lock requests block all writes in this log entry, as below feature level
+  /// 12. Normally they block only prepares, as any other write takes one step and delays nobody.
   public void letClaimsStopAll(boolean stopAll) {
     claimsStopAll = stopAll;
   }
@@ -106,8 +106,8 @@ public final class Participant {
     };
   }
 
-  /// Runs `step` unless the transaction is decided or forgotten, or the attempt aborted. The
-  /// decision is checked first: a commit also leaves end markers, and an open one never expires.
+  /// Runs `step` unless the transaction is decided or too old, or the attempt was aborted. The
+  /// decision comes first: a commit also marks keys as ended, and is kept until it is applied.
   private TxnReply unlessOver(Attempt attempt, List<Bytes> keys, Supplier<TxnReply> step) {
     // An attempt that still has to wait claims its keys again.
     locks.dropClaims(attempt);
@@ -125,7 +125,8 @@ public final class Participant {
     return step.get();
   }
 
-  /// Returns a row, or null. A finished row past its retention is null even if it is still stored.
+  /// Returns a stored lock, end marker or decision of a transaction, or null. One that needs no
+  /// more work and is past its retention is null even if it is still stored.
   private @Nullable TxnRow find(TxnRow.Name name) {
     TxnRow row = rows.get(name);
     return row != null && row.isFinished() && isForgotten(name.txn()) ? null : row;
@@ -205,7 +206,8 @@ public final class Participant {
     return rows.withoutBytes(key) instanceof Value value ? value.expiresAtMs() : Value.NEVER;
   }
 
-  /// Checks the locks, then evaluates a part. Under an intent, a condition could see an old value.
+  /// Computes this shard's vote on its part of a transaction: checks locks, then conditions, then
+  /// computes writes and reads. Locks come first, as a locked key may show an outdated value.
   private Vote vote(Attempt attempt, Txn txn, List<Bytes> keys, boolean heedsClaims) {
     if (hasLocks()
         && locks.queue(attempt, claims(attempt, txn, keys), heedsClaims, nowMs)
@@ -260,7 +262,7 @@ public final class Participant {
     return new TxnReply.Voted(new TxnAnswer.Committed(timeMs, found));
   }
 
-  /// Records the transaction's decision, and resolves its intents in this shard in the same entry.
+  /// Records the transaction's decision, and applies or drops its staged writes in this shard.
   private TxnReply decide(Attempt attempt, TxnAnswer answer, List<Bytes> keys) {
     boolean commits = answer instanceof TxnAnswer.Committed;
     Map<Boolean, List<Bytes>> here =
@@ -327,7 +329,7 @@ public final class Participant {
     return written;
   }
 
-  /// Returns claims on the keys, and read claims on all keys with intents in the checked ranges.
+  /// Returns lock requests for the keys, and read requests for locked keys in the checked ranges.
   private List<TxnRow.Claim> claims(Attempt attempt, Txn txn, List<Bytes> keys) {
     Set<Bytes> used = new TreeSet<>(keys);
     txn.disjointRanges().forEach(range -> locks.intents(range).map(TxnRow::key).forEach(used::add));
@@ -352,14 +354,14 @@ public final class Participant {
     return locks.queue(place, claims(place, keys, written), claimsStopAll, nowMs) == null;
   }
 
-  /// Whether an intent on this key would block a new write of it, or a read if `writes` is false.
+  /// Whether a transaction's lock on this key would block a write, or a read if `writes` is false.
   public boolean isLocked(Bytes key, boolean writes) {
     return locks.mustWait(
         List.of(new TxnRow.Claim(NEWCOMER, key, writes, elapsedMs)), false, nowMs);
   }
 
-  /// Whether a blocked attempt should retry. That is so when its claims are no longer blocked, or
-  /// when it has none although there is room for them: then it was aborted, and should learn that.
+  /// Whether a blocked transaction attempt should retry: its queued lock requests can be granted,
+  /// or it has none although there is room for them. Then it was aborted, and should learn that.
   public boolean isTurnOf(Attempt attempt, boolean prepares) {
     List<TxnRow.Claim> claims = locks.claimsOf(attempt);
     return claims.isEmpty()
@@ -383,8 +385,8 @@ public final class Participant {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the intents that may extend the life of a value that appears expired. Reads must take
-  /// them into account, because a value that was once found expired must never reappear.
+  /// Returns the staged writes that may extend the life of a value that appears expired. Reads must
+  /// take them into account, because a value that was once found expired must never reappear.
   public List<TxnRow.Intent> prolonging(KeyRange range) {
     return locks
         .intents(range)
@@ -399,12 +401,12 @@ public final class Participant {
     return locks.intents(range);
   }
 
-  /// Returns the attempts whose commit is recorded here, and that may still have intents elsewhere.
+  /// Returns the attempts whose commit is recorded here, but may not be applied in all shards yet.
   public Set<Attempt> unsettled() {
     return Set.copyOf(open.attempts());
   }
 
-  /// Returns what an attempt wrote at a key, or null if that is unresolved, forgotten or no write.
+  /// Returns the result of an attempt's write of a key, or null if not applied or forgotten.
   public @Nullable TxnWriteResult writtenBy(Attempt attempt, Bytes key) {
     return find(TxnRow.Name.of(attempt, key)) instanceof TxnRow.Ended ended
         ? ended.written()
@@ -421,8 +423,8 @@ public final class Participant {
     return !locks.attempts().isEmpty();
   }
 
-  /// Whether there is no lock and no open decision. While there is one, an idle leader writes empty
-  /// log entries, so that time advances and it can become overdue.
+  /// Whether no key is locked and all commits recorded here are applied everywhere. Until then an
+  /// idle leader writes empty log entries, so that time advances and abandoned ones time out.
   public boolean isAtRest() {
     return !hasLocks() && open.attempts().isEmpty();
   }

@@ -53,7 +53,7 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
         preferred.isEmpty() ? keys() : preferred, Comparator.comparingInt(Bytes::length));
   }
 
-  /// Returns the conditions on key ranges. All those ranges must lie in the anchor's shard.
+  /// Returns the conditions on key ranges. All must lie in the shard that records the decision.
   public List<TxnCondition.IfCount> ranges() {
     List<TxnCondition.IfCount> ranges = new ArrayList<>();
     for (TxnCondition condition : conditions) {
@@ -64,7 +64,7 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
     return ranges;
   }
 
-  /// Returns sorted ranges that cover the same keys as [#ranges], but do not overlap.
+  /// Returns the key ranges of the range conditions, sorted and trimmed so that none overlap.
   List<KeyRange> disjointRanges() {
     List<TxnCondition.IfCount> ranges = ranges();
     ranges.sort(Comparator.comparing(TxnCondition::key));

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// A shard's vote or a transaction's result. Once recorded at the anchor, each retry gets it.
 public sealed interface TxnAnswer {
   /// @param timeMs the commit time of all writes, in all shards
-  /// @param found the values read, without the absent keys. Null if they were too large to be
-  ///   recorded
+  /// @param found the values read, without absent keys; null if they were too large to record
   record Committed(long timeMs, @Nullable Map<Bytes, Value> found) implements TxnAnswer {
     static final Committed NO_VOTES = new Committed(Long.MIN_VALUE, Map.of());
 
@@ -29,7 +28,7 @@ public sealed interface TxnAnswer {
       return new Committed(laterMs, both);
     }
 
-    /// Returns the answer as it is stored: without large reads, which could fill the disk.
+    /// Returns this result as it is stored for retries: without the values read, if too large.
     Committed recorded(TxnLimits limits) {
       return bytes() > limits.recordedBytes() ? new Committed(timeMs, null) : this;
     }
@@ -40,10 +39,11 @@ public sealed interface TxnAnswer {
   /// @param place the index of the condition among those of the key, or one of the constants
   /// @param version the version of the key's value, 0 if it had none
   record Failed(Bytes key, int place, long version) implements TxnAnswer {
-    /// The `place` of a write that would end a lease, and so delete keys that it has not locked.
+    /// The failure code of a write that would end a lease, and so delete keys it has not locked.
     public static final int ENDS_A_LEASE = -1;
 
-    /// The `place` of an edit that is [TxnWrite.Impossible]. Then `version` holds the cause.
+    /// The failure code of an edit, such as an increment, that cannot be applied to the key's
+    /// value. The `version` field then holds the cause.
     public static final int CANNOT_EDIT = -2;
   }
 

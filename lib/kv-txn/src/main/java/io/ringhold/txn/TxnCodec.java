@@ -38,17 +38,17 @@ public final class TxnCodec {
     return new TxnEncoder().name(name).done();
   }
 
-  /// Returns the lower bound of the row names of transactions issued at this time or later.
+  /// Returns the store key at which the records of transactions issued at this time or later begin.
   public static Bytes firstName(long issuedAtMs) {
     return new TxnEncoder().issuedAt(issuedAtMs).done();
   }
 
-  /// Returns the [TxnRow#key] that is encoded in a row's name.
+  /// Extracts the user's key from the store key of a transaction's lock, end marker or decision.
   public static Bytes keyIn(Bytes name) {
     return TxnDecoder.whole(name, TxnDecoder::name).key();
   }
 
-  /// Encodes a row as its value in the store, which omits what the row's name already holds.
+  /// Encodes a lock, end marker or decision as a store value, without what its store key holds.
   public static Bytes encode(TxnRow row) {
     return new TxnEncoder().row(row).done();
   }

@@ -29,7 +29,7 @@ public sealed interface TxnCondition {
     }
   }
 
-  /// False if the key's value alone shows that the condition does not hold.
+  /// Returns false if the key's value alone (null if absent) shows that the condition fails.
   default boolean fits(@Nullable Value current) {
     return switch (this) {
       case IfVersion(var _, var version) -> current != null && current.version() == version;

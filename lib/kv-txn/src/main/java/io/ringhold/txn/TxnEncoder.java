@@ -59,7 +59,8 @@ final class TxnEncoder {
     };
   }
 
-  /// Encodes a row's name without the anchor, which may be long and is stored in the row's value.
+  /// Encodes the store key of a lock, end marker or decision. It omits the attempt's anchor key,
+  /// which may be long and is stored in the value.
   TxnEncoder name(TxnRow.Name name) {
     id(name.txn());
     return (name.attempt() instanceof Attempt attempt ? u8(1).call(attempt) : u8(0))

@@ -4,10 +4,10 @@ package io.ringhold.txn;
 public enum TxnFailureReason {
   DEADLINE,
 
-  /// A shard has no room for more intents or open decisions.
+  /// A shard has no room for more locks, or for more commits that other shards have yet to apply.
   FULL,
 
-  /// The values that the transaction reads are above the limit.
+  /// The values that the transaction reads, or that its edits produce, exceed the size limit.
   TOO_LARGE,
 
   /// A shard has forgotten transactions of this age. An earlier call may have been applied.

@@ -19,19 +19,19 @@ public final class TxnResolver implements TxnStateMachine {
     this(routes, holder, null);
   }
 
-  /// @param verdict the reply that the anchor's shard would give, or null to ask it
+  /// @param verdict the transaction's decision or abort if known, or null to ask the deciding shard
   TxnResolver(TxnRoutes routes, LockHolder holder, @Nullable TxnReply verdict) {
     this.routes = routes;
     this.holder = holder;
     this.verdict = verdict;
   }
 
-  /// Returns the attempt and keys to resolve. Two resolvers with the same holder do the same work.
+  /// Returns the transaction attempt and the keys at which this resolver releases its locks.
   public LockHolder holder() {
     return holder;
   }
 
-  /// Whether the attempt's outcome was known from the start, so the anchor's shard is not asked.
+  /// Whether commit or abort was known from the start, so that the deciding shard is not asked.
   public boolean knowsResolution() {
     return verdict != null;
   }

@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 public interface TxnRoutes {
   int shardOf(Bytes key);
 
-  /// Groups the keys by shard, and returns one list for each shard.
   default List<List<Bytes>> divide(List<Bytes> keys) {
     return List.copyOf(
         keys.stream()

@@ -30,7 +30,7 @@ public sealed interface TxnRow {
   sealed interface Lock extends TxnRow {
     boolean writes();
 
-    /// Returns when the lock was taken, on the shard's clock of elapsed time.
+    /// Returns when the lock was taken, in ms of the shard's monotonic time, summed over its log.
     long sinceMs();
   }
 
@@ -95,7 +95,7 @@ public sealed interface TxnRow {
     };
   }
 
-  /// Whether the row needs no more work, and is kept only to answer late or repeated commands.
+  /// Whether this is an end marker or a fully applied decision, kept only to answer late commands.
   default boolean isFinished() {
     return switch (this) {
       case Lock _ -> false;
@@ -104,7 +104,7 @@ public sealed interface TxnRow {
     };
   }
 
-  /// Returns the estimated size of the row, which counts against [TxnLimits#openBytes].
+  /// Returns the row's estimated size, which counts against a shard's transaction memory limit.
   default long bytes() {
     long content =
         switch (this) {

@@ -2,8 +2,7 @@ package io.ringhold.txn;
 
 import java.util.List;
 
-/// Turns shard replies into the next [TxnAction]s, without I/O. It can safely be dropped at any
-/// time.
+/// Turns shard replies into the next [TxnAction]s, without I/O. It is safe to drop at any time.
 public sealed interface TxnStateMachine permits Coordinator, TxnResolver {
   List<TxnAction> start();
 

@@ -13,13 +13,13 @@ public interface TxnStorage {
   /// It may be true for keys that were never the shard's own, because nobody sends those to it.
   boolean owns(Bytes key);
 
-  /// Returns the key's value, or null if it is absent or has expired by [TxnWatermarks#nowMs].
+  /// Returns the key's value, or null if it is absent or has expired by the shard's time.
   @Nullable Value value(Bytes key);
 
   /// Returns the key's version and expiry like [#value], but without reading the value's bytes.
   @Nullable Value withoutBytes(Bytes key);
 
-  /// Counts the keys of the range that have a [#value], but no more than `atMost`.
+  /// Counts the keys of the range that have an unexpired value, but stops at `atMost`.
   int count(KeyRange range, int atMost);
 
   boolean isLease(Bytes key);
@@ -27,11 +27,11 @@ public interface TxnStorage {
   /// Whether the key is a lease with attached keys, which a write of the key would delete.
   boolean hasAttachedKeys(Bytes key);
 
-  /// Whether the key belongs to a lease that has run out. The shard ends such a lease as soon as
-  /// none of its keys has an intent.
+  /// Whether the key belongs to a lease that has run out. The shard ends such a lease as soon as no
+  /// transaction holds a lock on any of its keys.
   boolean isDue(Bytes key);
 
-  /// Computes the result of an edit from the key's current value, without changing anything.
+  /// Computes what an edit, such as an increment, would make of the key's value. It writes nothing.
   TxnWrite.Effect effect(TxnWrite.Edit edit);
 
   /// Applies the writes atomically, with new versions, and returns their results in order.
@@ -39,7 +39,8 @@ public interface TxnStorage {
   /// @param writes the writes, with each edit replaced by its effect
   List<TxnWriteResult> write(List<TxnWrite> writes, TxnId txn, long timeMs);
 
-  /// Returns a row, or null. A finished row may be gone [TxnLimits#keepMs] after its issue time.
+  /// Returns a transaction's lock, end marker or decision, or null. One that needs no more work may
+  /// be gone [TxnLimits#keepMs] after the transaction was issued.
   @Nullable TxnRow get(TxnRow.Name name);
 
   /// Stores a row, replacing any row of the same name.
@@ -47,6 +48,6 @@ public interface TxnStorage {
 
   void remove(TxnRow.Name name);
 
-  /// Visits the rows at the shard's own keys whose transactions were issued at this time or later.
+  /// Visits this shard's locks, end markers and decisions of transactions issued from this time on.
   void scan(long issuedFromMs, Consumer<TxnRow> visitor);
 }

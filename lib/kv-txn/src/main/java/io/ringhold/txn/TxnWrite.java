@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TxnWrite {
   Bytes key();
 
-  /// Returns the value that this write carries, or null if it has none.
   default @Nullable Bytes value() {
     return null;
   }
