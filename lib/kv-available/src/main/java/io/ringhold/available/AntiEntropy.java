@@ -58,7 +58,7 @@ final class AntiEntropy {
     contents.sweep(dot -> all.values().stream().allMatch(status -> status.seen().covers(dot)));
   }
 
-  /// Returns the status of all members, or empty until a round with each other member is complete.
+  /// Returns the status of all replicas, or empty until this one has pulled from each other once.
   private Optional<Map<Actor, Reply.Status>> statusOfAll() {
     var all = new TreeMap<Actor, Reply.Status>();
     all.put(self, contents.status());

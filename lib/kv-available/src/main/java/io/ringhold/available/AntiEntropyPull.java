@@ -15,8 +15,8 @@ final class AntiEntropyPull {
   /// The limit on the bytes in flight, because the requests of clients share the connection.
   private static final long BYTES_AT_ONCE = 256 << 10;
 
-  /// A round that had no room for a key is repeated only after this many steps, or when there is
-  /// room, because it fetches the same values again.
+  /// If a repair round skipped a key for lack of room, the next round waits for this many calls of
+  /// [#step], or until there is room, because it fetches the same values again.
   private static final int STEPS_WITHOUT_ROOM = 60;
 
   private record Skipped(Bytes key, Siblings siblings) {}
@@ -31,7 +31,7 @@ final class AntiEntropyPull {
   private final Deque<Difference> differences = new ArrayDeque<>();
   private int awaited;
 
-  /// The estimated size of the next page with its request: that of the largest recent one.
+  /// The estimated size of the next request for keys plus its reply, from the largest recent ones.
   private long pageBytes = BYTES_AT_ONCE;
 
   /// The last key that this round skipped for lack of room. While set, the round is incomplete.
@@ -50,7 +50,7 @@ final class AntiEntropyPull {
     this.contents = contents;
   }
 
-  /// Returns the peer's status from the start of the last complete round, or null before the first.
+  /// Returns the peer's status from the start of the last complete repair round, or null if none.
   Reply.@Nullable Status completed() {
     return completed;
   }
@@ -63,7 +63,7 @@ final class AntiEntropyPull {
     hasNewRound = false;
   }
 
-  /// Begins a round, or repeats the failed requests of the current one. Replies trigger the rest.
+  /// Begins a round of repair from the peer, or repeats failed requests. Replies trigger the rest.
   void step() {
     hasFailed = false;
     if (awaited == 0 && differences.isEmpty()) {

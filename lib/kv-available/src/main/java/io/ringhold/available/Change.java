@@ -4,7 +4,7 @@ import io.ringhold.bytes.Bytes;
 
 /// A client's write to one key of an AVAILABLE keyspace, such as a put or an increment.
 public sealed interface Change {
-  /// Returns the versions that the client had read before this write, from [CausalContexts#open].
+  /// Returns the causal context: the versions that the client had read before this write.
   default VersionVector context() {
     return VersionVector.EMPTY;
   }

@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 
 /// How an AVAILABLE keyspace resolves concurrent writes to a key. It is chosen once.
 public enum ConflictPolicy {
-  /// All concurrent values are kept, until a write supersedes those that its context covers.
+  /// All concurrent values are kept, until a write replaces those that its client had read.
   SIBLINGS("put or delete"),
   /// The write with the latest time is kept, even if its clock was wrong. Contexts are ignored.
   LAST_WRITE_WINS_MAY_LOSE_DATA("put or delete"),
-  /// Increments add up. There is no delete: a concurrent increment would bring back its actor's
-  /// whole sum.
+  /// The key is a counter, whose increments add up. There is no delete: a concurrent increment
+  /// would bring back the whole sum of its replica.
   COUNTER("increment; to reset a counter, subtract what you have read"),
-  /// The key is a set, in which a remove takes away only the adds that its context covers.
+  /// The key is a set, in which a remove takes away only the adds that its client had read.
   ADD_WINS_SET("add, remove or delete");
 
   private static final Comparator<Sibling> BY_TIME =
@@ -60,7 +60,8 @@ public enum ConflictPolicy {
                 "use " + operations));
   }
 
-  /// Returns the siblings after a change. `before` must have all earlier writes of the dot's actor.
+  /// Returns a key's versions after the write with the id `dot`. `before` must include all earlier
+  /// writes of the replica that issued the id.
   Siblings apply(Siblings before, Change change, Dot dot, long nowMs) {
     // Tombstones are not collected while a replica is away, and must not fill the key meanwhile.
     var replaced = replacedBy(change, dot).or(before::isSpent);

@@ -56,7 +56,7 @@ public final class Gossip {
   private final Map<String, Member> others = new LinkedHashMap<>();
   private final List<String> unprobed = new ArrayList<>();
 
-  /// The tick at which each unanswered probe began.
+  /// The members whose probe is still unanswered, each with the tick at which the probe began.
   private final Map<String, Long> probes = new LinkedHashMap<>();
 
   private long incarnation;

@@ -8,8 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Hinted handoff: a [QuorumCoordinator] queues the writes that replicas missed, and delivers them
-/// later.
+/// Queues the writes that replicas missed, for a [QuorumCoordinator] to deliver later.
 ///
 /// A hint only saves time: it never counts for W, and anti-entropy does without it. So hints stay
 /// in memory, and may be dropped.

@@ -78,7 +78,7 @@ public enum OperationContract {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /// Returns the whole contract as a Markdown table.
+  /// Returns a Markdown table of all operations, and what each keyspace mode guarantees or refuses.
   public static String markdown() {
     var table = new StringBuilder("| verb | STRONG | AVAILABLE |\n|---|---|---|\n");
     for (var verb : values()) {

@@ -36,7 +36,7 @@ public final class QuorumCoordinator {
     return repairs;
   }
 
-  /// Drops the hints that are too old, and tries to deliver the others.
+  /// Tries to deliver the writes that replicas have missed (hints), and drops those that are stale.
   public void handOff(long nowMs) {
     hints.handOff(group, nowMs);
   }

@@ -17,10 +17,10 @@ final class QuorumRead {
   private final Runnable onRepair;
   private final Consumer<Outcome> then;
 
-  /// The digest of each replica whose siblings are in `merged`, and that counts for the quorum.
+  /// The replicas that count for the read quorum, each with the hash of its versions of the key.
   private final Map<Actor, Long> counted = new TreeMap<>();
 
-  /// Digests that match none of the values which have arrived.
+  /// The replicas that answered with a hash that matches none of the values received so far.
   private final Map<Actor, Reply.Digest> unmatched = new TreeMap<>();
 
   private final Map<Long, List<Sibling>> byDigest = new HashMap<>();

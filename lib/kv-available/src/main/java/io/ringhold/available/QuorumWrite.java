@@ -28,7 +28,8 @@ final class QuorumWrite {
   private final Consumer<Outcome> then;
   private final Deque<Actor> untried;
 
-  /// The replicas that answered that they are catching up, each with the ticket that it gave.
+  /// The replicas that have not been repaired from all peers since their start, each with the
+  /// single-use ticket that it gave for this write. They issue the write only if no other can.
   private final SequencedMap<Actor, Long> catchingUp = new LinkedHashMap<>();
 
   private final List<Actor> stored = new ArrayList<>();
@@ -90,7 +91,7 @@ final class QuorumWrite {
         });
   }
 
-  /// Copies the other replicas' siblings of the key to the issuer, and then asks it for the dot.
+  /// Copies the key's versions from the other replicas to `issuer`, then has it apply the write.
   private void catchUp(Actor issuer, long ticket, Deque<Actor> others) {
     if (others.isEmpty()) {
       issue(issuer, ticket);

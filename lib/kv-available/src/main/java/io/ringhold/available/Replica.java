@@ -20,7 +20,7 @@ public final class Replica {
               .formatted(SIBLINGS_MAX, KEY_BYTES_MAX),
           "read the key and write with its context, or use more keys");
 
-  /// The size limit of a restored key, which must fit into a message between nodes (16 MiB).
+  /// The size limit of all values of a key from a backup, which must fit a message between nodes.
   private static final long RESTORED_KEY_BYTES_MAX = 15 << 20;
 
   private static final Refusal TOO_LARGE_TO_RESTORE =
@@ -41,7 +41,7 @@ public final class Replica {
   private ReplicaSetClient group;
   private AntiEntropy antiEntropy;
 
-  /// Reads all keys, to build the Merkle tree.
+  /// Opens the replica, and reads all its keys to build the Merkle tree for anti-entropy.
   ///
   /// @param store has never belonged to another actor
   /// @param treeDepth the tree has 16 to this power leaves; the same for all replicas, for ever
@@ -130,7 +130,7 @@ public final class Replica {
     return antiEntropy.isSettled();
   }
 
-  /// Switches to a newer replica set, which must be on disk so that a restart cannot undo this.
+  /// Switches to a newer membership, which must be on disk so that a restart cannot undo this.
   public void adopt(ReplicaSet set) {
     if (set.epoch() > group.set().epoch()) {
       group = new ReplicaSetClient(group.policy(), withMember(self, set), group.peers());
@@ -168,7 +168,7 @@ public final class Replica {
     return new Reply.State(after);
   }
 
-  /// Whether a write grows a key above a limit. A key that merges have taken above one may shrink.
+  /// Whether a write grows a key above its limit of values or bytes. One above it may still shrink.
   private static boolean growsBeyondLimits(Siblings before, Siblings after) {
     return after.live().count() > Math.max(SIBLINGS_MAX, before.live().count())
         || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes());

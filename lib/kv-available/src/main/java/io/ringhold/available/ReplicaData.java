@@ -23,15 +23,17 @@ import java.util.function.Predicate;
 final class ReplicaData {
   private static final long PAGE_BYTES = 256 << 10;
 
-  /// A sweep ends when it has read this much. Each key counts [#KEY_COST_BYTES] extra.
+  /// One pass of tombstone collection reads about this much. A key counts [#KEY_COST_BYTES] extra.
   private static final long SWEEP_BYTES = 2 << 20;
 
   private static final long KEY_COST_BYTES = 4 << 10;
 
-  /// The least cost of a leaf that keeps tombstones, so sweeps stay short while a replica is down.
+  /// The least that a Merkle leaf whose tombstones cannot go yet counts against the byte budget of
+  /// tombstone collection. It keeps the passes short while a replica is down.
   private static final long FRUITLESS_LEAF_COST_BYTES = SWEEP_BYTES / 16;
 
-  /// The dots reserved per millisecond. One thread issues fewer, so the counter trails the clock.
+  /// After a start, the counter that numbers this replica's writes jumps to the time in ms times
+  /// this. One thread issues fewer writes per ms, so the counter trails the clock.
   private static final long DOTS_PER_MS = 1_000;
 
   private final Actor self;
@@ -72,7 +74,8 @@ final class ReplicaData {
     return isCatchingUp;
   }
 
-  /// Ends catching up after a pull from all others, and skips the own dots that they have seen.
+  /// Marks the replica as caught up after a pull from all others, and raises its write counter past
+  /// all of its own writes that they have seen.
   void caughtUp(Collection<Reply.Status> others) {
     others.forEach(status -> skipTo(status.seen().listed(self)));
     isCatchingUp = false;
@@ -130,7 +133,8 @@ final class ReplicaData {
     return new Request.GetPage(leaf, from, digests);
   }
 
-  /// Returns a leaf's differing keys, even those only the asker has, which `seen` may supersede.
+  /// Returns a page of the keys of a Merkle leaf whose hashes differ from the asking replica's. It
+  /// includes keys that only the asker has, since this replica may have collected their delete.
   Reply.Page page(Request.GetPage request) {
     var keys = new TreeSet<>(keys(request.leaf(), request.from()));
     keys.addAll(request.digests().keySet());
@@ -163,7 +167,7 @@ final class ReplicaData {
     return new Reply.Page(keys, bytes[0] < 0 ? keys.pollLastEntry().getKey() : null);
   }
 
-  /// Removes the confirmed tombstones from the next leaves that have any, within a budget of bytes.
+  /// Removes tombstones that all replicas have (`confirmed`), leaf by leaf, within a byte budget.
   void sweep(Predicate<Dot> confirmed) {
     long cost = 0;
     for (int left = leavesToSweep.cardinality(); left > 0 && cost < SWEEP_BYTES; left--) {
@@ -171,7 +175,7 @@ final class ReplicaData {
     }
   }
 
-  /// Removes the confirmed tombstones from the next marked leaf, and returns the cost in bytes.
+  /// Removes tombstones that all replicas have from the next Merkle leaf. Returns the byte cost.
   private long sweepNextLeaf(Predicate<Dot> confirmed) {
     int next = leavesToSweep.nextSetBit(sweptLeaf + 1);
     sweptLeaf = next >= 0 ? next : leavesToSweep.nextSetBit(0);

@@ -25,7 +25,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return new ReplicaSet(epoch, actors, actors);
   }
 
-  /// Returns a set that begins a move to these stores, or adds stores to the running move.
+  /// Returns a membership that begins a move to these disks, or adds disks to the running move.
   public ReplicaSet moveTo(long nextEpoch, Collection<String> stores) {
     var wanted =
         stores.stream().map(store -> actorOn(store).orElse(new Actor(store, nextEpoch))).toList();
@@ -35,7 +35,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return next(nextEpoch, from, wanted);
   }
 
-  /// Returns the set that ends the move, once a replica [is settled][Replica#isSettled] in it.
+  /// Returns the membership with only the new replicas, for when they have all earlier writes.
   public ReplicaSet finish(long nextEpoch) {
     return next(nextEpoch, to, to);
   }
@@ -74,7 +74,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return count;
   }
 
-  /// Returns the next replica set. Steps can share an epoch if nobody sees the sets in between.
+  /// Returns the next membership. Steps can share an epoch if nobody sees those in between.
   private ReplicaSet next(long nextEpoch, List<Actor> nextFrom, List<Actor> nextTo) {
     if (nextEpoch < epoch) {
       throw new IllegalArgumentException("epoch " + nextEpoch + " does not follow " + epoch);

@@ -24,12 +24,13 @@ public interface ReplicaStore {
   /// Visits the keys of a range in its order, until the visitor returns false.
   void scan(Range range, BiPredicate<Bytes, Siblings> visitor);
 
-  /// Returns the saved counter of this replica's dots, or 0 on a new disk.
+  /// Returns the saved counter that numbers this replica's writes, or 0 on a new disk.
   long counter();
 
   void saveCounter(long counter);
 
-  /// Returns the saved vector of the writes seen for all keys; [VersionVector#EMPTY] on a new disk.
+  /// Returns the saved version vector of the writes, to any key, that this replica has or knows to
+  /// be superseded. It is empty on a new disk.
   VersionVector seen();
 
   void saveSeen(VersionVector seen);

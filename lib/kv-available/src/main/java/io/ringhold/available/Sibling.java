@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Sibling {
   Dot dot();
 
-  /// Returns the write's time by the coordinator's clock. Only last write wins decides by it.
+  /// Returns the write's time: the coordinator's clock, raised above the times of the key's earlier
+  /// versions. Only last write wins decides by it.
   long timeMs();
 
   /// A value, an element of a set, or the sum of one actor's increments.

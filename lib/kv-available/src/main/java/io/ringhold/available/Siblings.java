@@ -48,8 +48,8 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return all.stream().filter(Sibling.Value.class::isInstance).map(Sibling.Value.class::cast);
   }
 
-  /// Whether the sibling is a tombstone that adds nothing to the vector, because all writes that it
-  /// removes have arrived. Any later write can take its place.
+  /// Whether the sibling is a tombstone that is no longer needed, because the key's version vector
+  /// covers all writes that it removes. Any later write can take its place.
   boolean isSpent(Sibling sibling) {
     return sibling instanceof Sibling.Tombstone tombstone && vector.covers(tombstone.observed());
   }
@@ -77,8 +77,8 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return kept.removeIf(gone) ? new Siblings(vector, kept) : this;
   }
 
-  /// Returns a hash of the key and the dots, which identify the values, or 0 without siblings. It
-  /// leaves out the vector, which can differ between replicas with the same data.
+  /// Returns a hash of the key and the write ids (dots) of its siblings, or 0 without siblings. It
+  /// leaves out the version vector, which can differ between replicas with the same data.
   long digest(Bytes key) {
     long hash = all.isEmpty() ? 0 : Murmur3.hash64(key.array(), 0, key.length());
     for (var sibling : all) {
@@ -91,7 +91,7 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return hash;
   }
 
-  /// Returns the size that counts against limits: the payloads, and an estimate for each dot.
+  /// Returns the size that counts against a key's limit: the values, and 64 bytes for each sibling.
   public long bytes() {
     long bytes = 0;
     for (var sibling : all) {

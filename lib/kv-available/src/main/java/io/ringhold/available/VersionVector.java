@@ -53,14 +53,14 @@ public record VersionVector(long epoch, List<Dot> newest) {
     return new VersionVector(Math.max(epoch, other.epoch), joined);
   }
 
-  /// Returns the counter that the vector lists for an actor, or 0 if the actor is not listed.
+  /// Returns the highest write number that the vector lists for a replica, or 0 if it lists none.
   long listed(Actor actor) {
     long counter = counter(actor);
     return counter == Long.MAX_VALUE ? 0 : Math.max(0, counter);
   }
 
-  /// Returns an actor's highest covered counter: [Long#MAX_VALUE] if it has retired, and -1 if it
-  /// is unknown. That is not 0, because an actor listed with 0 must stay listed or it would retire.
+  /// Returns a replica's highest covered write number: [Long#MAX_VALUE] if it has left, and -1 if
+  /// it is unknown. Not 0: a replica listed with 0 must stay listed, or it would count as gone.
   private long counter(Actor actor) {
     for (var dot : newest) {
       if (dot.actor().compareTo(actor) == 0) {
