@@ -32,7 +32,6 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes[index] & 0xff;
   }
 
-  /// Returns a copy of the bytes.
   public byte[] toArray() {
     return bytes.clone();
   }

@@ -12,7 +12,6 @@ public record Arc(long start, long end) {
         && (end == 0 || Long.compareUnsigned(hash, end) < 0);
   }
 
-  /// Whether every hash of another arc lies in this one.
   public boolean covers(Arc other) {
     return Long.compareUnsigned(other.start, start) >= 0
         && (end == 0 || (other.end != 0 && Long.compareUnsigned(other.end, end) <= 0));
@@ -29,12 +28,12 @@ public record Arc(long start, long end) {
     return start + parts * Long.divideUnsigned(end - start - 1, of) + 1;
   }
 
-  /// Returns the part of this arc before a hash.
+  /// Returns the part of this hash range before `border`, exclusive.
   public Arc before(long border) {
     return new Arc(start, border);
   }
 
-  /// Returns the part of this arc from a hash on, inclusive.
+  /// Returns the part of this hash range from `border` on, inclusive.
   public Arc from(long border) {
     return new Arc(border, end);
   }

@@ -11,7 +11,7 @@ import java.util.List;
 /// Consistent hashing after Karger et al. (STOC 1997): a node that joins or leaves changes only the
 /// ranges that end at its own places.
 final class HashRing {
-  /// The places of each node on the ring. The nodes' shares then differ by about 8 % (1/sqrt(150)).
+  /// The points of each node on the ring. The nodes' shares then differ by about 8 % (1/sqrt(150)).
   static final int VIRTUAL_NODES = 150;
 
   // A place carries the number of its node in its low bits, so that sorting the places sorts the
@@ -22,7 +22,6 @@ final class HashRing {
   private final int nodes;
   private final long[] places;
 
-  /// Creates the ring of these nodes. Their order in the list does not matter.
   HashRing(List<Node> unsorted) {
     if (unsorted.size() > NODE_MASK) {
       throw new IllegalArgumentException("a ring takes at most " + NODE_MASK + " nodes");

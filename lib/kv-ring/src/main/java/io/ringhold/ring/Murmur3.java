@@ -4,8 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// MurmurHash3 x64 128 (Austin Appleby, public domain), seed 0, of which the first 64 bits are
-/// kept.
+/// The first 64 bits of MurmurHash3 x64 128 (Austin Appleby, public domain), with seed 0.
 ///
 /// These bits decide the shard of each key, so they must never change.
 public final class Murmur3 {

@@ -102,8 +102,8 @@ final class PlacementBuilder {
     return least;
   }
 
-  /// Moves replicas from nodes with many to nodes with few until no move makes the loads more
-  /// equal. Each move lowers the sum of the squared loads, so the loop ends.
+  /// Moves replicas from nodes with many to nodes with few until no move makes the counts more
+  /// equal. Each move lowers the sum of the squared counts, so the loop ends.
   void level() {
     var byLoad = new ArrayList<>(IntStream.range(0, nodes.size()).boxed().toList());
     do {
@@ -173,8 +173,8 @@ final class PlacementBuilder {
     return walk;
   }
 
-  /// Returns the hash at which a shard's walk around the ring begins. These are evenly spaced,
-  /// whatever arcs of keys the shards own.
+  /// Returns the point of the hash ring from which nodes are sought for a shard's replicas. These
+  /// points are evenly spaced, whatever key hashes the shards own.
   private static long placeOf(int shard, int shards) {
     return Long.divideUnsigned(-1L, 2L * shards) * (2L * shard + 1);
   }

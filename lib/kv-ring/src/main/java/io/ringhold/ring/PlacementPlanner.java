@@ -13,7 +13,6 @@ import java.util.List;
 public final class PlacementPlanner {
   private PlacementPlanner() {}
 
-  /// Returns the initial placement of a new cluster.
   public static Placement plan(List<Node> nodes, int shards, int replication) {
     return replan(new Placement(0, unplaced(shards)), nodes, replication);
   }

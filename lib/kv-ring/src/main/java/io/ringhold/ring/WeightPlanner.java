@@ -71,7 +71,8 @@ public final class WeightPlanner {
       return of(weight) > mean + slack;
     }
 
-    /// Whether a node may change like this. It may grow to just below the limit, to avoid flapping.
+    /// Whether a node's bytes or load may change like this: it must not grow, or must end well
+    /// below the limit for rebalancing, which avoids flapping.
     boolean allows(NodeWeight before, NodeWeight after) {
       return of(after) <= Math.max(of(before), mean + slack * 3 / 4);
     }
@@ -102,7 +103,8 @@ public final class WeightPlanner {
     return step.isPresent();
   }
 
-  /// Returns the step with the fewest copies, and of those the one that evens the two nodes most.
+  /// Returns the best exchange of replicas or leaderships between an overloaded node and another:
+  /// the one that copies the fewest replicas, and of those the one that evens the two nodes most.
   private Optional<Step> best(Node heavy, Measure uneven, Measure other) {
     Comparator<Step> order =
         Comparator.comparingInt(Step::copies)
@@ -160,7 +162,8 @@ public final class WeightPlanner {
         && Zones.staySpread(replicas.get(shard), from, to, nodes);
   }
 
-  /// Whether replica and leader counts stay even: each is unchanged, or its surplus of one moves.
+  /// Whether an exchange keeps two nodes' counts of replicas and of leaders even: each is
+  /// unchanged, or the node that has one more hands one over.
   private boolean keepsCounts(Step step) {
     NodeWeight more = on(step.heavy()).minus(on(step.light()));
     return keeps(step.given().replicas(), more.replicas())
@@ -171,8 +174,8 @@ public final class WeightPlanner {
     return given == 0 || (given == more && Math.abs(given) == 1);
   }
 
-  /// Whether a step is worth making, by margins above the noise of measurements: it relieves the
-  /// node noticeably, does not just shift the excess, and exchanges no nearly equal shards.
+  /// Whether an exchange between two nodes gains more than the noise of measurements: it relieves
+  /// the heavy node noticeably, does not just shift the excess, and swaps no nearly equal shards.
   private boolean pays(Step step, Measure uneven) {
     long before = uneven.of(on(step.heavy()));
     long given = uneven.of(step.given());
