@@ -292,18 +292,18 @@ public final class RaftNode implements AutoCloseable {
         .ifPresent(replica -> elections.closed(replica, last.getRequestorId().toStringUtf8()));
   }
 
-  /// See [ReplicaLifecycle#open].
+  /// Opens this node's replica of a shard and joins its Raft group; see [ReplicaLifecycle#open].
   public void addShard(ShardGroup group) {
     local(group).open(group);
   }
 
-  /// See [ReplicaLifecycle#copy].
+  /// Creates a replica of a shard from the node that `source` names; see [ReplicaLifecycle#copy].
   public void copyShard(ShardGroup group, Supplier<@Nullable String> source)
       throws IOException, InterruptedException {
     local(group).copy(group, source);
   }
 
-  /// Returns the lifecycle of this node's replica of a shard, and creates an absent one if needed.
+  /// Returns the lifecycle of this node's replica of a shard. A new one begins in state `Absent`.
   public ReplicaLifecycle local(ShardGroup group) {
     return locals.of(group);
   }
@@ -350,7 +350,7 @@ public final class RaftNode implements AutoCloseable {
     return replicas().stream().flatMap(replica -> replica.view().followerIds().stream()).toList();
   }
 
-  /// See [LogSupervisor#backlogs].
+  /// Returns the log retention and rate limits that this node's replicas ask of their peers.
   public List<ReplicaBacklog> backlogs() {
     return logSupervisor.backlogs();
   }
@@ -359,7 +359,7 @@ public final class RaftNode implements AutoCloseable {
     return peerDisks;
   }
 
-  /// Returns how far this node's clock is ahead of the median clock, or zero if it is about right.
+  /// Returns this node's clock minus the median clock of its peers and itself, or zero within 5 s.
   public Duration clockAhead() {
     return clocks.ahead();
   }

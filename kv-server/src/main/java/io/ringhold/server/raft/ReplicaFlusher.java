@@ -41,9 +41,9 @@ public final class ReplicaFlusher {
     return unflushed;
   }
 
-  /// Flushes a replica, and returns whether all that it had applied is in tables. It retries,
-  /// because Ratis 3.3.0 can join a request to a snapshot that began without a flush, or end it at
-  /// an earlier request's timeout. The tries are limited because a full disk allows no flush.
+  /// Flushes a replica's memtable, and returns whether all that it had applied is in SSTables. It
+  /// retries, because Ratis 3.3.0 can join a request to a snapshot that began without a flush, or
+  /// end it at an earlier request's timeout. Tries are limited, as a full disk allows no flush.
   boolean flush(Replica replica) {
     long applied = replica.appliedIndex();
     int tries = 0;

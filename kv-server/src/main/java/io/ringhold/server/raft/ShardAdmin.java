@@ -107,7 +107,7 @@ public final class ShardAdmin {
     }
   }
 
-  /// Gives the leadership of a shard to a peer. For `toFit`, see [LeadershipTransfer#passToFit].
+  /// Transfers a shard's leadership to a peer; with `toFit`, to another if that peer is not ready.
   public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
     Replica replica = raft.replica(shard);
     if (replica != null && toFit) {

@@ -22,10 +22,10 @@ import java.util.function.Predicate;
 public final class SpaceRecovery {
   private static final Logger LOG = System.getLogger(SpaceRecovery.class.getName());
 
-  /// The age to which the history is cut on a full disk. Readers that keep up lose nothing.
+  /// On a full disk, a shard's change history (read by watches and backups) is cut to this age.
   static final Duration HISTORY_KEPT = Duration.ofSeconds(15);
 
-  /// The rounds without room before the history is cut, which can end a watch or a backup.
+  /// How many periodic checks in a row may find a disk full before the change history is truncated.
   static final int ROUNDS_BEFORE_HISTORY = 2;
 
   private static final Duration ENTRY_WITHIN = Duration.ofSeconds(2);
@@ -34,7 +34,7 @@ public final class SpaceRecovery {
   private final Predicate<DiskUse> hasRoom;
   private final ChangeHistory.Bounds history;
 
-  /// For each shard, the number of rounds in a row in which it had no room.
+  /// For each shard, how many periodic checks in a row have found no disk space for its writes.
   private final Map<Integer, Long> fullRounds = new HashMap<>();
 
   /// @param history the limits of the change history that apply while there is room
@@ -72,7 +72,7 @@ public final class SpaceRecovery {
     }
   }
 
-  /// On the leader, expires values and later cuts the history, which frees room on all replicas.
+  /// On a leader, lets values expire and, after enough `rounds` without space, cuts the history.
   private void expire(Replica replica, long rounds) throws InterruptedException {
     if (replica.shard() != ShardGroup.META && replica.leads()) {
       advance(replica);
@@ -93,7 +93,8 @@ public final class SpaceRecovery {
     }
   }
 
-  /// Lowers the history's age limit and restores it. If that fails, a later round or reader does.
+  /// Drops old change history by lowering its age limit, and then restores the limit. If the second
+  /// write fails, a later call or a reader of the history restores it.
   private void cutHistory(Replica leader) throws InterruptedException {
     for (long ageMs : List.of(HISTORY_KEPT.toMillis(), history.ageMs())) {
       var _ = write(leader, new Command.KeepHistory(0, 0, ageMs, history.bytes()));

@@ -45,10 +45,10 @@ public final class CheckpointProvider implements AutoCloseable {
   /// A checkpoint that nobody has used for so long is idle, and stays only if it costs little.
   private static final Duration IDLE_AFTER = Duration.ofSeconds(60);
 
-  /// A checkpoint waits this long for a silent reader before it is deleted.
+  /// A checkpoint for another node is deleted at the latest when nobody has used it for this long.
   private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
-  /// The store name of a backup's checkpoints. It names no shard, so a long backup holds no log.
+  /// The store name of a backup's checkpoints. It names no shard, so no Raft log is kept for them.
   private static final String BACKUP = "backup";
 
   /// The directory of a checkpoint for another node is named by its store, its group and its id.
@@ -163,9 +163,9 @@ public final class CheckpointProvider implements AutoCloseable {
     }
   }
 
-  /// Finds the oldest kept checkpoint that reaches far enough, so that a copy that goes on finds
-  /// the same files. An idle one is given only to a reader that asks for its exact index, because
-  /// it would leave a new reader with a long way through the log.
+  /// Returns the id of the oldest checkpoint that reaches `indexMin`, or null, and adds the reader.
+  /// A resumed copy so finds the same files. One unused for a minute must have exactly that index,
+  /// because it would leave a new reader with a long way through the log.
   public synchronized @Nullable String existing(String store, long indexMin, String reader) {
     Kept found =
         kept.values().stream()
@@ -190,7 +190,7 @@ public final class CheckpointProvider implements AutoCloseable {
     return keep(new Kept(id, storeName, group, directory), reader);
   }
 
-  /// Makes a checkpoint that holds no log and outlasts no restart, and returns its id.
+  /// Makes a backup's checkpoint, and returns its id. It retains no Raft log; a restart deletes it.
   public String openForBackup(Shard store, Runnable flush, String reader) {
     String id = UUID.randomUUID().toString();
     Path directory = root.resolve(id);
@@ -204,7 +204,7 @@ public final class CheckpointProvider implements AutoCloseable {
     return made.id;
   }
 
-  /// Returns the contents of a checkpoint, and keeps it from becoming idle for another minute.
+  /// Returns a checkpoint's file list and log position, and restarts its idle timeout.
   public Checkpoint use(String id) throws IOException {
     Kept one = find(id);
     touch(one);
@@ -227,7 +227,7 @@ public final class CheckpointProvider implements AutoCloseable {
   /// @param readers the names of the nodes that read it
   public record InUse(String id, long index, Set<String> readers) {}
 
-  /// The checkpoints of a store that have readers.
+  /// Returns the checkpoints of a store that are not deleted, each with its readers.
   public synchronized List<InUse> inUse(String store) {
     return kept.values().stream()
         .filter(one -> one.store.equals(store) && !one.deleted)
@@ -240,7 +240,7 @@ public final class CheckpointProvider implements AutoCloseable {
     find(id).isUrgent = isUrgent;
   }
 
-  /// Hands a file over in pieces, not faster than the node's transfers may send together.
+  /// Streams a checkpoint's file to `pieces`, within the node's rate limit unless it is urgent.
   public void read(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
     Kept one = find(id);
@@ -255,7 +255,7 @@ public final class CheckpointProvider implements AutoCloseable {
         });
   }
 
-  /// Hands a file over in pieces without the speed limit, as for a backup, which sets its own.
+  /// Streams a checkpoint's file without the rate limit, as for a backup, which sets its own.
   public void readUnthrottled(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
     Kept one = find(id);
@@ -313,7 +313,7 @@ public final class CheckpointProvider implements AutoCloseable {
   }
 
   /// Removes a reader, and deletes the checkpoint if it was the last. Unknown ids are ignored. The
-  /// log stays held for a while only if the checkpoint was read to its end.
+  /// Raft log after the checkpoint is retained for a while only if it was read to its end.
   public synchronized void close(String id, String reader) {
     Kept one = kept.get(id);
     if (one == null || one.deleted) {
@@ -349,7 +349,7 @@ public final class CheckpointProvider implements AutoCloseable {
     }
   }
 
-  /// Returns a hold for each checkpoint of this store that is being read, or was taken lately.
+  /// Returns the index of each current or recent checkpoint of a store. The log after it is kept.
   public List<LogHold> holds(String store) {
     return kept.values().stream()
         .filter(one -> one.store.equals(store))

@@ -93,7 +93,7 @@ public final class CheckpointStaging {
     installed = root.resolve("installed");
   }
 
-  /// Deletes a partial copy if the store has reached its index in another way.
+  /// Deletes a partial download if the local store has been flushed up to its log index anyway.
   public void clearIfStale(LogPosition durable) throws IOException {
     List<String> lines = read(target, TARGET_HEADER);
     if (lines == null || Long.parseLong(value(lines.get(1))) <= durable.index()) {
@@ -115,7 +115,7 @@ public final class CheckpointStaging {
         value(lines.get(2)), value(lines.get(3)), Long.parseLong(value(lines.get(1))), bytes);
   }
 
-  /// Prepares for a checkpoint: keeps what arrived of it earlier and drops everything else.
+  /// Prepares to download a checkpoint: keeps its files from earlier tries and deletes all others.
   void begin(String node, CheckpointDescriptor remote) throws IOException {
     if (Files.exists(commit)) {
       throw new IOException("an installed state waits in " + root + " to be finished");
@@ -200,7 +200,8 @@ public final class CheckpointStaging {
     commit(Checkpoint.read(new DiskFileSystem(), store).position(), Log.DISCARD, false);
   }
 
-  /// Commits the new state. The shard must be closed, and may be opened only after [#finish].
+  /// Durably marks the staged store as the shard's new state. The shard must be closed, and may be
+  /// opened only after [#finish].
   ///
   /// @param votes whether this replica has a stored term and vote
   public void commit(LogPosition position, Log log, boolean votes) throws IOException {
@@ -218,7 +219,7 @@ public final class CheckpointStaging {
     return Files.exists(commit);
   }
 
-  /// Puts a committed state in its place; does nothing when there is none.
+  /// Replaces the shard's store with the staged one, if that was marked complete by [#commit].
   public void finish(Engine engine, String shard, LogEraser eraser) throws IOException {
     List<String> lines = read(commit, COMMIT_HEADER);
     if (lines == null) {
@@ -237,7 +238,7 @@ public final class CheckpointStaging {
     clear();
   }
 
-  /// The state that was last installed here, if any.
+  /// Returns the log position of the checkpoint that last replaced the store, if still recorded.
   public @Nullable Installed installed() throws IOException {
     List<String> lines = read(installed, INSTALLED_HEADER);
     return lines == null
@@ -255,14 +256,14 @@ public final class CheckpointStaging {
         List.of(INSTALLED_HEADER, "term=" + state.term(), "index=" + state.index(), "votes=true"));
   }
 
-  /// Deletes the record of the installation, after which a log without entries is an error.
+  /// Deletes the record that a checkpoint was just installed. An empty Raft log is then an error.
   public void forgetInstalled() throws IOException {
     if (Files.deleteIfExists(installed)) {
       DirectoryTrees.force(root);
     }
   }
 
-  /// Deletes the files of a transfer, unless it is committed. The record of an installation stays.
+  /// Deletes a download's files, unless it is complete and awaits installation. `installed` stays.
   public void clear() throws IOException {
     if (Files.exists(root) && !Files.exists(commit)) {
       for (Path child : DirectoryTrees.children(root)) {

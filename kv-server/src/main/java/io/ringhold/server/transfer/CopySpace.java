@@ -42,12 +42,12 @@ public final class CopySpace {
     }
   }
 
-  /// Whether the node is below its reserve.
+  /// Whether the free disk space is below the reserve, under which the node takes no writes.
   boolean isShort() {
     return freeBytes.getAsLong() < reserveBytes.getAsLong();
   }
 
-  /// Whether so many bytes would fit if no other copy ran.
+  /// Whether so many bytes fit on the disk above the space kept free, ignoring other downloads.
   public boolean fitsAlone(long bytes, boolean mayUseReserve) {
     return bytes <= freeBytes.getAsLong() - keptFree(mayUseReserve);
   }
@@ -70,8 +70,8 @@ public final class CopySpace {
     return claimedBytes > 0;
   }
 
-  /// Checks that a copy fits beside the running ones. A copy that may use the reserve ignores them,
-  /// because a shard waits for it; they stop at their next file if the disk fills up.
+  /// Checks that a download fits on the disk beside the running ones. With `mayUseReserve` it
+  /// ignores them, as a shard waits for it; they stop at their next file if the disk fills up.
   public synchronized void require(Need need, boolean mayUseReserve) throws NoRoom {
     long free = freeBytes.getAsLong();
     long keptFree = keptFree(mayUseReserve);

@@ -52,7 +52,7 @@ public record RestoreUploads(Path root) {
     }
   }
 
-  /// Marks an upload as complete. Fails unless it is a whole checkpoint with a higher version.
+  /// Marks an upload as complete. Fails unless it is a whole checkpoint with data above `version`.
   public void seal(long version) throws IOException {
     if (Checkpoint.read(new DiskFileSystem(), arriving(version)).lastSequence() <= version) {
       throw new IOException("the upload has no version above " + version);
@@ -61,7 +61,7 @@ public record RestoreUploads(Path root) {
     rename(arriving(version), sealed(version));
   }
 
-  /// Deletes an upload that is not sealed, and will not be.
+  /// Deletes an unfinished upload, which will never be completed.
   public void giveUp(long version) throws IOException {
     if (Files.exists(arriving(version))) {
       // It is renamed to the unused version 0 first, or a half-deleted upload could be sealed.
@@ -75,7 +75,7 @@ public record RestoreUploads(Path root) {
     return Files.exists(sealed(version));
   }
 
-  /// Commits a sealed upload as the shard's state at this log position. The shard must be closed.
+  /// Marks a complete upload as the shard's state at this log position. The shard must be closed.
   public void commit(long version, LogPosition position, Bytes attachment) throws IOException {
     new CheckpointEdits(new DiskFileSystem(), sealed(version)).placeAt(position, attachment);
     rename(sealed(version), committed());
@@ -85,8 +85,8 @@ public record RestoreUploads(Path root) {
     return Files.exists(committed());
   }
 
-  /// Puts a committed state in its place, if there is one. Also deletes the files that lack their
-  /// last piece: a crash may have left holes in them.
+  /// Replaces the shard's store with the upload that [#commit] marked, if there is one. Also
+  /// deletes the files that lack their last piece: a crash may have left holes in them.
   public void finish(Engine engine, String shard) throws IOException {
     if (Files.exists(root)) {
       for (Path upload : DirectoryTrees.children(root)) {

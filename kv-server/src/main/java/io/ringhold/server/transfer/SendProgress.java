@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A request for a file does not name its reader. But each reader asks for one file at a time, in
 /// the order of the list, so a request continues the reader that has stopped nearest before it.
 final class SendProgress {
-  /// A reader is active this long after its last piece. One piece takes less, even at 32 KiB/s.
+  /// A reader counts as active for this long after its last chunk, which is enough at 32 KiB/s.
   private static final long ACTIVE_MS = 10_000;
 
   /// The rate is measured over one to two periods of this length.
@@ -47,7 +47,7 @@ final class SendProgress {
     return reader;
   }
 
-  /// See [LogHold#remaining].
+  /// Returns the estimated time until the slowest active reader has all files, or null if unknown.
   synchronized @Nullable Duration remaining() {
     return readers.stream()
         .filter(Reader::isActive)

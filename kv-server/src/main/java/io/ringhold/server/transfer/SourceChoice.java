@@ -17,12 +17,12 @@ public final class SourceChoice {
   /// The speed that is assumed for a copy without a limit.
   private static final long FULL_BYTES_PER_SECOND = 128L << 20;
 
-  /// A copy waits for its source this many times as long as fetching its files again would take.
+  /// A stalled download waits for its source this many times as long as starting over would cost.
   private static final int WAIT_FACTOR = 4;
 
   private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
-  /// The longest wait if the shard takes no writes meanwhile. It covers a restart of the source.
+  /// The longest wait for a download's source if the shard takes no writes. It covers a restart.
   private static final Duration URGENT_WAIT_MAX = Duration.ofSeconds(20);
 
   /// Since when the attempts have found a partial copy unchanged.
@@ -38,7 +38,7 @@ public final class SourceChoice {
     this.nanos = nanos;
   }
 
-  /// Returns what the next attempt asks for.
+  /// Returns the node and index to download next: those of the partial copy, or else `fresh`.
   ///
   /// @param fresh what a new start would ask for
   /// @param isUrgent whether the shard takes no writes until the copy has ended

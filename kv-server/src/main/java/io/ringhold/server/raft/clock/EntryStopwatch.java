@@ -23,8 +23,8 @@ public final class EntryStopwatch {
     return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos(term));
   }
 
-  /// Returns the elapsed milliseconds for an entry that is being proposed, and restarts the count.
-  /// A fraction of a millisecond carries over, or no time would pass in a busy shard.
+  /// Returns the milliseconds since the previous log entry, for the next one, and restarts the
+  /// count. A fraction of a millisecond carries over, or no time would pass in a busy shard.
   synchronized long lap(long term) {
     long beganAtNanos = beganAtNanos(term);
     long elapsedMs = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos);

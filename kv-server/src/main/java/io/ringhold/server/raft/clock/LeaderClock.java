@@ -23,14 +23,15 @@ import java.util.stream.Collectors;
 /// and it never runs backwards. So it must not depend on one clock: the voters' clocks are asked
 /// when a leadership begins, and again when this node's own clock has jumped.
 public final class LeaderClock {
-  /// A larger change of this node's clock is a jump. Slow answers and hours of drift cause less.
+  /// If the wall clock shifts by more against the monotonic clock, the voters are asked again.
   private static final long JUMP_MS = 1_000;
 
   /// How long to wait for the clocks of all voters before a majority is enough. More clocks are
   /// better, but a machine that has just failed does not answer.
   private static final long ALL_ANSWER_MS_MAX = 250;
 
-  /// The most time that leases pass unlogged. A leader's restart can prolong a lease by this much.
+  /// While leases exist, an idle leader logs the elapsed time at least this often. A restart of the
+  /// leader loses the unlogged time, and so can prolong a lease by this much.
   static final long UNWRITTEN_MS_MAX = 5_000;
 
   private final String self;
@@ -59,7 +60,7 @@ public final class LeaderClock {
     this.clocks = clocks;
   }
 
-  /// Blocks until the time is known. Returns false if no majority of the voters could be asked.
+  /// Blocks until this leader has read the clocks of a majority of voters. Returns false if not.
   public boolean await(LeadershipStatus.Claim claim, Deadline deadline)
       throws InterruptedException {
     if (isKnown(claim)) {

@@ -12,7 +12,8 @@ public record MedianTime(long earliestMs, long latestMs) {
   /// milliseconds, but reading one over the network can be wrong by half of this.
   public static final long TOLERANCE_MS = 1_000;
 
-  /// How far a shard's time may be ahead of a correct clock. Released builds allow it 5 s.
+  /// A clock that is further behind a shard's last log timestamp is taken to be wrong. Released
+  /// builds may stamp entries up to 5 s ahead.
   private static final long LOG_AHEAD_MS_MAX = 10_000;
 
   /// Returns this node's own time, or the median of all clocks if its own is far from that.

@@ -43,7 +43,7 @@ public final class PeerClocks implements AutoCloseable {
   /// How far each peer's clock is ahead of this process' monotonic clock, by peer id.
   private final Map<String, Long> aheadOfSteadyMs = new ConcurrentHashMap<>();
 
-  /// The peer ids of this node's neighbours at the last poll.
+  /// The peer ids of the nodes that shared a shard with this one at the last poll.
   private volatile Set<String> near = Set.of();
 
   private volatile long aheadMs;
@@ -164,8 +164,8 @@ public final class PeerClocks implements AutoCloseable {
     }
   }
 
-  /// Forgets the wrong clocks of silent nodes, which may have been corrected since. An old reading
-  /// must not form a majority with the next clock that goes wrong.
+  /// Forgets the readings of nodes that did not answer and were far from the median. Their clocks
+  /// may be right by now, and must not form a majority with the next clock that goes wrong.
   private void forgetWrong(Set<String> silent, MedianTime time) {
     long rightMs = time.earliestMs() - steadyMs();
     aheadOfSteadyMs

@@ -11,10 +11,11 @@ import java.util.function.LongSupplier;
 
 /// Remembers the last [ReplicaBacklog] that each replica of another node has reported.
 public final class PeerBacklogs {
-  /// The rate limits in a report apply only for this long, because its node may be down.
+  /// A peer's reported rate limits are ignored after this long, because its node may be down.
   static final Duration FRESH = Duration.ofSeconds(3);
 
-  /// How long a silent node's log holds are kept. A copy continues when its source has restarted.
+  /// How long a peer's request to retain log entries is honoured after its last report. It is long,
+  /// so that a shard copy from that peer can continue after the peer restarts.
   static final Duration HOLDS_KEPT = Duration.ofMinutes(5);
 
   private record Key(String peerId, int shard) {}
@@ -40,7 +41,7 @@ public final class PeerBacklogs {
     reports.values().removeIf(report -> now - report.atNanos() > HOLDS_KEPT.toNanos());
   }
 
-  /// Returns the last report of each of these peers for a shard, by peer id.
+  /// Returns the log retention and rate limits that these peers last asked for, by peer id.
   public Map<String, ReplicaBacklog> of(int shard, Collection<String> peerIds) {
     long now = nanos.getAsLong();
     Map<String, ReplicaBacklog> backlogs = new HashMap<>();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers the free disk space of the nodes that share shards with this one, for [VoterDisks].
 public final class PeerDisks {
-  /// A peer counts as silent after so many missed polls. One miss must not lead to refused writes.
+  /// A peer counts as down after so many missed polls. One miss must not lead to refused writes.
   static final int MISSES_UNTIL_SILENT = 3;
 
   private final String self;
@@ -35,7 +35,7 @@ public final class PeerDisks {
     publish();
   }
 
-  /// Records a peer's answer to a poll. `room` is null if the peer has not answered.
+  /// Records the disk space that a peer reported in a poll. `room` is null if it did not answer.
   void note(String peer, @Nullable DiskRoom room) {
     if (room != null) {
       misses.remove(peer);

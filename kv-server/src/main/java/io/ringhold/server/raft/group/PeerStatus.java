@@ -6,6 +6,6 @@ import java.util.List;
 ///
 /// @param backlogs one for each of its open replicas
 public record PeerStatus(DiskRoom disk, List<ReplicaBacklog> backlogs) {
-  /// The status of a node of an older build, which reports none: it has room and no backlogs.
+  /// The status assumed for an older build: its disk has room, and it asks nothing of its peers.
   public static final PeerStatus NOTHING = new PeerStatus(DiskRoom.ROOM, List.of());
 }

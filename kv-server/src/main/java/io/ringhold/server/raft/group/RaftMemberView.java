@@ -117,7 +117,7 @@ public final class RaftMemberView implements LeadershipView {
     return group == null ? List.of() : RaftVoters.peerIds(group.getRaftConf());
   }
 
-  /// The store ids of [#voters]. The list is built only when the voters have changed.
+  /// Returns the voters' store ids, which identify their disks. The list is cached.
   public List<String> voterStoreIds() {
     RaftServer.Division group = divisionIfOpen();
     return group == null ? List.of() : voters(group.getRaftConf()).storeIds();

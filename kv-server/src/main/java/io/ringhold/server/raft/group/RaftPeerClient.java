@@ -21,7 +21,7 @@ public interface RaftPeerClient {
   /// @param peerId names the node and the disk, because only that disk's votes count
   CompletableFuture<long[]> terms(String peerId, int[] shards);
 
-  /// Whether a peer is up and has finished opening the shard. It may follow its leader earlier.
+  /// Asks a peer whether it has finished opening the shard. False if it does not answer in time.
   default boolean serves(String peerId, int shard) throws InterruptedException {
     try {
       return terms(peerId, new int[] {shard}).get(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)[0] >= 0;
@@ -41,7 +41,7 @@ public interface RaftPeerClient {
                     new ElectionCandidate(peerId, 0, -1, true, false)));
   }
 
-  /// Asks each peer for its [#candidate] report, and returns those that arrive in half a second.
+  /// Asks peers for their log position and fitness to lead. Returns the answers given within 0.5 s.
   default List<ElectionCandidate> candidates(List<String> peerIds, int shard) {
     List<CompletableFuture<Stream<ElectionCandidate>>> answers =
         peerIds.stream()
@@ -56,7 +56,7 @@ public interface RaftPeerClient {
   /// Asks for a peer's time, in ms since 1970. The result is empty if its build does not report it.
   CompletableFuture<OptionalLong> clock(String peerId);
 
-  /// Asks a peer for its disk space and backlogs. The default reports nothing, like an older build.
+  /// Asks a peer for its disk space, and for the log retention and rate limits that it needs.
   default CompletableFuture<PeerStatus> status(String peerId) {
     return CompletableFuture.completedFuture(PeerStatus.NOTHING);
   }

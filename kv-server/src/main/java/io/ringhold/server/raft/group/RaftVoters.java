@@ -33,7 +33,7 @@ public final class RaftVoters {
     return peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toSet());
   }
 
-  /// Whether the peers in `some` are a majority in each half of a configuration.
+  /// Whether `some` has a majority of each voter set. A joint configuration has two such `halves`.
   public static boolean majorityIn(List<Set<String>> halves, Set<String> some) {
     return halves.stream()
         .allMatch(voters -> voters.stream().filter(some::contains).count() * 2 > voters.size());

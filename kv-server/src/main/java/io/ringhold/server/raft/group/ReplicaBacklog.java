@@ -12,8 +12,8 @@ import java.util.List;
 ///   apply what it has before it gets any entry
 public record ReplicaBacklog(
     int shard, List<LogHold> holds, long bytesPerSecondMax, long logBytesPerSecondMax) {
-  /// The log rate for a follower that has not reported its room, because it has just started or
-  /// runs an older build. An older build keeps its whole backlog on the heap.
+  /// The catch-up rate for a follower that has not reported how fast it can take log entries: it
+  /// has just started, or runs an older build, which keeps all unapplied entries on the heap.
   public static final long LOG_BYTES_PER_SECOND_UNTOLD = 16 << 20;
 
   public ReplicaBacklog {

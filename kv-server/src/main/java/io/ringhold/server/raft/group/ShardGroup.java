@@ -29,7 +29,7 @@ public record ShardGroup(int shard, UUID id, List<Member> members) {
     return shard == META ? "meta" : String.format(Locale.ROOT, "shard-%03d", shard);
   }
 
-  /// The inverse of [#storeName].
+  /// Returns the shard number in a store's name, such as 7 for `shard-007`, or [#META] for `meta`.
   public static int shardOf(String storeName) {
     return storeName.equals("meta")
         ? META

@@ -68,8 +68,8 @@ public final class ElectionPolicy {
         hasLostLeader(replica));
   }
 
-  /// Whether the replica has lost its leader. Silence does not count while the replica asks for
-  /// real votes, because a rival would split them.
+  /// Whether the leader's connection has just closed, or no leader was heard for a timeout. That is
+  /// not so for a candidate that asks for real votes, because a rival would split them.
   private boolean hasLostLeader(Replica replica) throws IOException {
     return (losses.get(replica.shard()) instanceof Loss(var term, var atNanos)
             && term == replica.term()
@@ -115,8 +115,8 @@ public final class ElectionPolicy {
             .orElse(true);
   }
 
-  /// Looks for a successor in each shard whose leader is silent or unknown. Ratis checks only once
-  /// per election timeout, so it may need two timeouts to notice a silence.
+  /// Checks for an early election in each shard whose leader is unheard or unknown. Ratis checks
+  /// only once per election timeout, so it may need two timeouts to notice a lost leader.
   void poll(Iterable<Replica> replicas) {
     for (Replica replica : replicas) {
       if (replica.view().leaderId() instanceof String leader) {
@@ -130,8 +130,8 @@ public final class ElectionPolicy {
     }
   }
 
-  /// Whether a voter that knows no leader has waited long enough to stand. It first leaves some
-  /// time to a successor chosen by [FirstElection] or [LeadershipTransfer]. If it knows of an
+  /// Whether a voter that knows no leader has waited long enough to start an election. It leaves
+  /// some time to a successor chosen by [FirstElection] or [LeadershipTransfer]. If it knows of an
   /// election since its last entry, it waits a whole timeout, so that a slow election can finish.
   private boolean mayStandWithoutLeader(Replica replica) {
     try {
@@ -152,7 +152,7 @@ public final class ElectionPolicy {
     preferredLeaders = Map.copyOf(peerIds);
   }
 
-  /// Looks for a successor if the peer whose replication stream has closed was the leader.
+  /// Handles the end of a peer's AppendEntries stream. If it was the leader, an election may start.
   public void closed(Replica replica, String peerId) {
     if (peerId.equals(replica.view().leaderId())) {
       losses.put(replica.shard(), new Loss(replica.term(), System.nanoTime()));

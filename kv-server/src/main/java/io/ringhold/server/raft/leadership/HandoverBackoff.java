@@ -20,10 +20,10 @@ final class HandoverBackoff {
     this.timing = timing;
   }
 
-  /// Notes a leader's progress, and returns whether it may hand over. It is not thread-safe.
+  /// Whether a slow leader may hand over: it has led for a while, has stopped applying entries, or
+  /// keeps clients waiting for seconds. Each call records its progress. It is not thread-safe.
   ///
-  /// @param clientsWait shows a hung node that still commits its own entries, such as those that
-  ///   end leases
+  /// @param clientsWait how long requests queue on the node. A hung node may still commit entries
   boolean allows(long currentTerm, long currentIndex, Duration clientsWait, long nowNanos) {
     if (currentTerm != term || currentIndex != appliedIndex) {
       appliedIndex = currentIndex;

@@ -25,7 +25,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 public final class LeaderBalancer {
   private static final Logger LOG = System.getLogger(LeaderBalancer.class.getName());
 
-  /// The good checks that a transfer needs. They take longer than a stopping node stays open.
+  /// In how many checks in a row the preferred leader must be caught up and ready before it gets
+  /// the leadership. So many checks take longer than a stopping node stays open.
   private static final int CHECKS_IN_A_ROW = 10;
 
   private static final int CHECKS_MORE_A_TURN = 3;
@@ -95,14 +96,14 @@ public final class LeaderBalancer {
         && isFit(peerId, replica);
   }
 
-  /// Asks the peer whether it is fit. An overloaded node may replicate in time and serve late.
+  /// Asks the peer whether it could serve clients at once, which timely replication does not prove.
   private boolean isFit(String peerId, Replica replica) {
     return peers.candidates(List.of(peerId), replica.shard()).stream()
         .anyMatch(ElectionCandidate::isFit);
   }
 
-  /// Returns how many good checks in a row a shard needs before its transfer. The number is
-  /// staggered among the shards that go to one node, whose leaders do not know of each other. A new
+  /// Returns in how many checks in a row a shard's preferred leader must be ready before it takes
+  /// over. The number is staggered among the shards that `wishes` assigns to one node. A new
   /// process leads slowly at first, so the shards would otherwise stall together, and for longer.
   static int checksBefore(int shard, Map<Integer, List<String>> wishes) {
     Optional<String> to = wishes.getOrDefault(shard, List.of()).stream().findFirst();

@@ -52,7 +52,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
     }
   }
 
-  /// Hands a shard that this node leads to a fit follower, or else to any follower that answers.
+  /// Hands a shard to a follower that can serve clients at once, or else to any that answers.
   void handOver(Replica replica) {
     fit(replica)
         .findFirst()
@@ -60,12 +60,12 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .ifPresent(to -> give(replica, to));
   }
 
-  /// Hands a shard to a fit follower. Returns the node that took over, or empty if none did.
+  /// Hands a shard to a follower that can serve clients at once. Returns its node, or empty.
   Optional<String> handOverToFit(Replica replica) {
     return fit(replica).findFirst().filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
   }
 
-  /// Hands a shard to the wanted follower if that is fit, and otherwise to another fit one.
+  /// Hands a shard to `wanted` if it can serve clients at once, or else to a follower that can.
   ///
   /// @throws IOException if no follower is fit or the transfer fails
   public void passToFit(Replica replica, String wanted) throws IOException {
@@ -76,8 +76,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
     transfer(replica, RaftPeerId.valueOf(fit.contains(wanted) ? wanted : fit.getFirst()));
   }
 
-  /// Returns the fit followers that have nearly caught up. A successor that lags would stop all
-  /// writes until it has the whole log.
+  /// Returns the followers that have nearly caught up and report that they can serve clients. A
+  /// successor that lags would stop all writes until it has the whole log.
   private Stream<String> fit(Replica replica) {
     return peers.candidates(alive(replica, RaftMemberView.NEAR), replica.shard()).stream()
         .filter(ElectionCandidate::isFit)

@@ -17,7 +17,7 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 final class PeerOutageLogger {
   private static final Logger LOG = System.getLogger(PeerOutageLogger.class.getName());
 
-  /// A shorter silence is part of every rolling restart, and gets no warning.
+  /// A peer that is unreachable for longer gets a warning. A rolling restart takes less.
   private static final long RESTART_MS_MAX = 60_000;
 
   private final long silenceMsMax;

@@ -40,21 +40,21 @@ public final class PeerReconnector {
     this.startedAtNanos = nanos.getAsLong();
   }
 
-  /// Notes that a follower answered in Raft `agoMs` ago. That never ends a silence that has begun:
-  /// heartbeats have their own connection, and the one for log entries may still be stuck.
+  /// Notes that a follower answered in Raft `agoMs` ago. After an outage this does not cancel the
+  /// reconnect: heartbeats have their own connection, and the one for entries may still be stuck.
   void followed(String peerId, long agoMs) {
     long answered = nanos.getAsLong() - Duration.ofMillis(agoMs).toNanos();
     heardAtNanos.computeIfPresent(
         peerId, (_, last) -> answered - last > silenceNanosMax ? last : Math.max(last, answered));
   }
 
-  /// Whether a peer has never answered, or will get a new connection when it answers again.
+  /// Whether a peer has never answered, or not for so long that its connection will be replaced.
   boolean isSilent(String peerId) {
     Long last = heardAtNanos.get(peerId);
     return last == null || nanos.getAsLong() - last > silenceNanosMax;
   }
 
-  /// Notes that a peer has answered an RPC, and replaces its connection if it had been silent.
+  /// Notes that a peer has answered an RPC, and replaces its connection if that ends an outage.
   public void heard(String peerId) {
     long now = nanos.getAsLong();
     Long last = heardAtNanos.put(peerId, now);

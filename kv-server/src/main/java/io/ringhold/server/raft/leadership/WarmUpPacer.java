@@ -22,7 +22,7 @@ public final class WarmUpPacer {
   /// A shard is busy if it applies so many entries between two polls.
   private static final long BUSY_ENTRIES = 5;
 
-  /// Shards are declined for so many polls after a slow one, so that every balancer notices.
+  /// After a poll finds this node slow, it refuses to lead more busy shards for so many polls.
   private static final int POLLS_DECLINED = 4;
 
   /// @param lags whether the replica has not applied all that was committed at the poll before
@@ -58,7 +58,7 @@ public final class WarmUpPacer {
     declined = pollsToDecline > 0 ? busy : Set.of();
   }
 
-  /// Returns the replica's report for other nodes, marked as unfit if the shard is declined.
+  /// Returns the replica's election report, marked unfit if this new node declines to lead it yet.
   public ElectionCandidate paced(int shard, ElectionCandidate own) {
     return declined.contains(shard) && !own.hasLostLeader()
         ? new ElectionCandidate(own.peerId(), own.lastTerm(), own.lastIndex(), false, false)

@@ -13,10 +13,10 @@ public final class ApplyRateTracker {
   /// writers. Its shard goes on without it, as it does when a node is down.
   static final long BYTES_PER_SECOND_MIN = 1 << 20;
 
-  /// Writers get this share of the rate at which a follower applies its backlog.
+  /// A lagging follower limits the shard's writes to this share of its apply rate, to catch up.
   static final double WRITERS_SHARE = 0.6;
 
-  /// The shortest measurement that counts, because a compaction can stop the applying for seconds.
+  /// The shortest window for measuring the apply rate, because a compaction can stall for seconds.
   static final Duration MEASURED_MIN = Duration.ofSeconds(4);
 
   static final Duration MEASURED_MAX = Duration.ofSeconds(20);
@@ -53,7 +53,7 @@ public final class ApplyRateTracker {
     return Double.isInfinite(rate) ? NO_LIMIT : Math.max(Math.round(rate), writersShare());
   }
 
-  /// Returns the writers' share of the measured apply rate, or 0 if that rate is not known yet.
+  /// Returns 60 % of the follower's measured apply rate in bytes a second, or 0 if it is unknown.
   private long writersShare() {
     long nanos = samples.isEmpty() ? 0 : samples.getLast().atNanos() - samples.getFirst().atNanos();
     if (nanos < MEASURED_MIN.toNanos()) {

@@ -15,7 +15,7 @@ final class BatchDelay {
   private static final long TOTAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(3);
   private static final long TOTAL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// The entry is proposed early when no command has come for this long.
+  /// The least time without a new command after which a batch is proposed although it is not full.
   private static final long GAP_NANOS_MIN = TimeUnit.MICROSECONDS.toNanos(600);
 
   /// The newest sample has a weight of 1/SMOOTHING in the moving averages.

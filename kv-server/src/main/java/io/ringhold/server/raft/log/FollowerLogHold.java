@@ -19,7 +19,7 @@ public final class FollowerLogHold {
   private final Deque<Flushed> recentlyFlushed = new ArrayDeque<>();
   private boolean wasLongAtOpening;
 
-  /// Returns the index from which the log is kept.
+  /// Returns the index from which a follower keeps its log, in case the leader has a checkpoint.
   public long index(LogSizes sizes, long firstIndex, long durableIndex, long nowNanos) {
     if (recentlyFlushed.isEmpty()) {
       wasLongAtOpening = sizes.bytes() > LogLimits.BYTES_MIN;

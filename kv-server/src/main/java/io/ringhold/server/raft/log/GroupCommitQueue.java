@@ -41,7 +41,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// as queueing the command.
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// How long a transaction's clean-up, which nobody waits for, waits to share another entry.
+  /// How long a finished transaction's clean-up command waits to share a log entry with others.
   private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   public interface Proposer {
@@ -109,7 +109,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   /// The time before which backpressure holds back the next entry.
   private volatile long pausedUntilNanos = System.nanoTime();
 
-  /// The newest lease renewal. It overrides backpressure until answered, or its lease could end.
+  /// The newest lease renewal. While it is queued, backpressure is ignored, or the lease could end.
   private @Nullable Waiting renewal;
 
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
@@ -391,12 +391,12 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// See [BatchDelay#stepIntervalNanos].
+  /// Returns the expected time between commits under mostly cross-shard transactions, or else 0.
   public long stepIntervalNanos() {
     return stepIntervalNanos;
   }
 
-  /// Waits until the cool-down after the last pause is over, so that a [#hold] can begin at once.
+  /// Waits out the cool-down that follows each pause of proposals, so that [#hold] need not wait.
   public void awaitRest() throws InterruptedException {
     lock.lock();
     try {
@@ -423,7 +423,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Lowers the limit that a holder gave to [#hold]. It still counts from the pause's beginning.
+  /// Shortens the longest pause of proposals that `holder` asked for, counted from its beginning.
   public void shortenHold(Object holder, Duration longest) {
     lock.lock();
     try {

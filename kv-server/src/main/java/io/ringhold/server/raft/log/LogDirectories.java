@@ -54,17 +54,17 @@ public record LogDirectories(Path served, Path parked) {
     DirectoryTrees.force(served);
   }
 
-  /// Whether a parked log has entries. A dropped replica leaves a log with only its term and vote.
+  /// Whether a closed group's log has segment files. A dropped replica keeps only term and vote.
   public boolean hasEntries(UUID group) throws IOException {
     return !segments(parkedFiles(group)).isEmpty();
   }
 
-  /// Whether a parked log has the file with its replica's term and vote.
+  /// Whether a closed group's log directory has the file with the replica's term and vote.
   public boolean hasVotes(UUID group) {
     return Files.exists(parkedFiles(group).resolve(VOTES));
   }
 
-  /// Creates the parked log of a new group that starts from an existing state, without entries.
+  /// Creates the log directory of a new group that starts from an existing state, without entries.
   ///
   /// @param term the last term that wrote to that state. The first leader is elected in a later one
   /// @param configuration an encoded Ratis log entry that names the first voters
@@ -96,8 +96,7 @@ public record LogDirectories(Path served, Path parked) {
     Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /// Truncates a torn write at the end of a served log and syncs the rest, before the log is
-  /// opened.
+  /// Truncates a torn write at the end of a group's log and syncs the rest, before it is opened.
   ///
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
   /// @return the number of bytes that were removed
@@ -117,14 +116,14 @@ public record LogDirectories(Path served, Path parked) {
     return tail.torn();
   }
 
-  /// Repairs the newest segment. A closed segment counts as synced, because it is synced first.
+  /// Truncates a torn write in the newest segment. All entries of a closed segment count as synced.
   private static LogTailRepair.Tail repairTail(Segment newest, long synced) throws IOException {
     boolean closed = newest.last() != Long.MAX_VALUE;
     return LogTailRepair.repair(newest.file(), newest.first(), closed ? newest.last() : synced);
   }
 
-  /// Restores the voters file of a served log if a full disk has emptied it. Voters that came with
-  /// a snapshot notice get an index before all entries of the log.
+  /// Restores the voters file of a group's log if a full disk has emptied it. Voters that came with
+  /// an InstallSnapshot request get an index before all entries of the log.
   ///
   /// Ratis 3.3.0 stores such voters under their index in the leader's log, which this log may not
   /// have reached. An entry before that index would make Ratis go back to the initial voters. An
@@ -146,7 +145,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Stores these voters with a served log, unless it has them or newer ones.
+  /// Writes this Raft configuration to the group's voters file, unless that is as new or newer.
   void keepVoters(UUID group, RaftConfiguration voters) throws IOException {
     long index = voters.getLogEntryIndex();
     LogEntryProto stored = votersFile(group).read();
@@ -155,7 +154,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Returns the files with the entries of a served log, oldest first.
+  /// Returns the segment files of a group's log in Ratis' storage directory, oldest first.
   public List<Path> segmentFiles(UUID group) throws IOException {
     return segments(servedFiles(group)).stream().map(Segment::file).toList();
   }
@@ -169,13 +168,13 @@ public record LogDirectories(Path served, Path parked) {
     DirectoryTrees.force(servedFiles(group));
   }
 
-  /// Records the index up to which a served log is synced and will never be overwritten.
+  /// Records in a file the index up to which a group's log is synced and will never be overwritten.
   public void noteSynced(UUID group, long index) throws IOException {
     ChecksummedFile.write(
         servedFiles(group).resolve(SYNCED), List.of(SYNCED_HEADER, "index=" + index));
   }
 
-  /// Returns the index that [#noteSynced] last recorded, or -1 if there is no readable record.
+  /// Returns the index up to which a group's log was last recorded as synced, or -1 if unknown.
   public long synced(UUID group) throws IOException {
     try {
       List<String> lines =
@@ -186,7 +185,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Rewrites and syncs all segments of a parked log. After a failed fsync, the kernel may return
+  /// Rewrites and syncs a closed group's log segments. After a failed fsync, the kernel may return
   /// bytes that are not on the disk, so the log can be trusted only once it has been written again.
   public void rewriteEntries(UUID group) throws IOException {
     for (Segment segment : segments(parkedFiles(group))) {
@@ -199,20 +198,20 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Deletes all entries of a parked log; its votes, its voters and its [JoinPoint] stay.
+  /// Deletes all entries of a closed group's log; its term, vote, voters and [JoinPoint] stay.
   public void discardEntries(UUID group) throws IOException {
     deleteAllBut(
         parkedFiles(group), Set.of(VOTES, VotersFile.NAME, VotersFile.COPY, JoinPoint.NAME));
   }
 
-  /// Deletes a parked log except its term and vote, so that this disk never votes twice in a term.
+  /// Deletes a closed group's log except its term and vote, which prevent a second vote in a term.
   public void discardAllButVotes(UUID group) throws IOException {
     deleteAllBut(parkedFiles(group), Set.of(VOTES));
     // A group that failed to start may still hold this lock file, and the next one needs its own.
     Files.deleteIfExists(parked.resolve(group.toString()).resolve("in_use.lock"));
   }
 
-  /// Repairs the term and vote file of a served log, which Ratis 3.3.0 leaves empty on a full disk.
+  /// Repairs a group's term and vote file, which Ratis 3.3.0 leaves empty on a full disk.
   ///
   /// The last vote is then unknown, so the next one must be in a term that no election can have
   /// reached. An election takes over a millisecond, so the time in ms since 1970 is such a term.
@@ -280,7 +279,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Returns the sizes of the segments of a served log, or none while it is being closed.
+  /// Returns the sizes of the segments of an open group's log, or none while it is being closed.
   public LogSizes sizes(UUID group) {
     try {
       return new LogSizes(
@@ -292,7 +291,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Moves a closed log out of Ratis' storage directory, into the directory of parked logs.
+  /// Moves a closed group's log out of Ratis' storage directory, so that Ratis does not open it.
   public void park(UUID group) throws IOException {
     Path log = served.resolve(group.toString());
     if (Files.isDirectory(log)) {
@@ -309,8 +308,8 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Syncs the directories of a served log. Ratis syncs none, so a power cut could otherwise lose
-  /// the log of a new group that has already voted.
+  /// Syncs the directories of an open group's log. Ratis syncs none, so a power cut could otherwise
+  /// lose the log of a new group that has already voted.
   public void force(UUID group) throws IOException {
     Path log = served.resolve(group.toString());
     DirectoryTrees.force(log.resolve(FILES));
@@ -318,7 +317,7 @@ public record LogDirectories(Path served, Path parked) {
     DirectoryTrees.force(served);
   }
 
-  /// Returns the size of a served log's files, or 0 if they cannot be listed.
+  /// Returns the size of an open group's log files, or 0 if they cannot be listed.
   public long bytes(UUID group) {
     try {
       return DirectoryTrees.children(servedFiles(group)).stream()
@@ -329,7 +328,6 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Returns the size of a file, or 0 if it has just been deleted.
   private static long size(Path file) {
     return file.toFile().length();
   }

@@ -21,7 +21,7 @@ public record LogRetention(
     List<Long> holds,
     long copyBytes,
     LogBudget budget) {
-  /// The index of a replica that this one has not heard of since its start.
+  /// Stands for the commit index of a peer that this replica has not heard of since its start.
   public static final long UNKNOWN = -1;
 
   /// How many entries are kept before the last one that all replicas have. Ratis needs one to

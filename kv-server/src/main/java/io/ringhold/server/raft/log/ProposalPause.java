@@ -9,7 +9,7 @@ import java.util.Map;
 /// one moment, or the next leader can catch up. Each pause is short, and is followed by a cool-down
 /// of the same length. Times are in nanoseconds.
 final class ProposalPause {
-  /// How long each holder lets the pause last, from its beginning.
+  /// The longest pause that each requester allows, in nanoseconds from the pause's beginning.
   private final Map<Object, Long> holders = new HashMap<>();
 
   private long since;
@@ -25,7 +25,7 @@ final class ProposalPause {
     return Math.max(0, until - now);
   }
 
-  /// Returns the remaining cool-down that a new holder must wait for, or 0 during a pause.
+  /// Returns the nanoseconds of cool-down left before another pause may begin, or 0 during a pause.
   long rest(long now) {
     return left(now) > 0 ? 0 : Math.max(0, until + (until - since) - now);
   }

@@ -5,11 +5,11 @@ package io.ringhold.server.raft.log;
 final class ReplayBacklog {
   private static final long BYTES_MAX = 24L * 1024 * 1024;
 
-  /// The flush limit for a slow stream of small writes. They take minutes to reach [#BYTES_MAX],
-  /// and a new JVM would take many seconds to replay that many.
+  /// A flush is due after 1,000 writes that span 30 s. Slow, small writes take minutes to reach
+  /// [#BYTES_MAX], and a new JVM would take many seconds to replay that many.
   private static final Limit SLOW_WRITES = new Limit(1_000, 30_000);
 
-  /// The flush limit for large batches of tiny writes, of which too many would build up in 30 s.
+  /// A flush is also due after 10,000 writes that span 5 s, as 30 s of them would replay slowly.
   private static final Limit FAST_WRITES = new Limit(10_000, 5_000);
 
   /// A flush is due when both the count and the time span are reached, so that tables are not tiny.

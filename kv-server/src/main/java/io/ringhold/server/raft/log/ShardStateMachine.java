@@ -215,7 +215,7 @@ public final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Ends the pauses between entries, because Ratis applies the last ones before it closes.
+  /// Turns off a follower's backpressure delays, so that Ratis applies the last entries and closes.
   public void beginToClose() {
     isClosing = true;
   }
@@ -305,7 +305,7 @@ public final class ShardStateMachine extends BaseStateMachine
     closed.complete(null);
   }
 
-  /// Makes the next [#takeSnapshot] or [#publishAside] flush first.
+  /// Makes the next [#takeSnapshot] or [#publishAside] flush the memtable first.
   public void requestFlush() {
     flushRequested = true;
   }
@@ -391,10 +391,10 @@ public final class ShardStateMachine extends BaseStateMachine
     truncatedIndex = index;
   }
 
-  /// Does the work of [#takeSnapshot] for a replica that is not a voter yet, of which Ratis 3.3.0
-  /// takes no snapshot. A leader whose log begins after the replica's tables would otherwise offer
-  /// it a snapshot for ever, although it has applied enough. The call does nothing while an entry
-  /// is being applied, which may wait for disk space; the leader asks again.
+  /// Tells Ratis how far the flushed tables reach, for a replica that is not a voter yet, of which
+  /// Ratis 3.3.0 takes no snapshot. A leader whose log begins after those tables would otherwise
+  /// offer it a snapshot for ever, although it has applied enough. The call does nothing while an
+  /// entry is being applied, which may wait for disk space; the leader asks again.
   public void publishAside(RaftLog log) {
     if (writing.tryLock()) {
       try {
@@ -447,7 +447,7 @@ public final class ShardStateMachine extends BaseStateMachine
             : new DurableState(TermIndex.valueOf(durable.term(), durable.index()));
   }
 
-  /// Starts a catch-up. A leader also sends this to a healthy replica after it has lost contact.
+  /// Starts to fetch the shard's state, unless the replica has applied enough for the leader's log.
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {

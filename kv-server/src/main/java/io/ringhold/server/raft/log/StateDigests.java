@@ -62,7 +62,7 @@ public final class StateDigests {
         });
   }
 
-  /// Waits for the digest at a marked index. Returns null if it is not kept, has failed or is late.
+  /// Waits for the hash of the state at a log index. Returns null if it is unknown, failed or late.
   public @Nullable Digest await(long index, Deadline deadline) throws InterruptedException {
     CompletableFuture<Digest> digest = byIndex.get(index);
     try {

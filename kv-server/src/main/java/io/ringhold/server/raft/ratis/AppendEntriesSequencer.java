@@ -47,7 +47,7 @@ final class AppendEntriesSequencer {
   /// The term of the leader whose entries arrived last.
   private long term;
 
-  /// The last index that is being written.
+  /// The highest log index among the entries that have arrived and are being written.
   private long last;
 
   /// Completes when no entry is being written.
@@ -88,8 +88,8 @@ final class AppendEntriesSequencer {
     return written.thenCompose(_ -> reply);
   }
 
-  /// Runs a vote, an election or a snapshot notice once all entries that have arrived are in the
-  /// log. Later entries wait until it ends.
+  /// Runs a RequestVote, an election order or an InstallSnapshot request once all entries that have
+  /// arrived are in the log. Later entries wait until it ends.
   Object between(Election election) throws IOException {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<?> before;

@@ -39,17 +39,18 @@ public final class Appender extends GrpcLogAppender {
   /// The longest pause between two catch-up requests. By then a newer rate is known.
   private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
-  /// How often held-back entries are rechecked. Ratis wakes no appender for another's answer.
+  /// How often entries withheld during a voter change are rechecked, as no other event wakes this.
   private static final long HELD_BACK_POLL_MS = 5;
 
-  /// The shortest time without a commit after which entries stop being batched for a follower.
+  /// Batching of entries for a follower ends when commits have stalled for at least this long.
   private static final long STALL_NANOS_MIN = Duration.ofMillis(5).toNanos();
 
   /// How long after a follower read entries are sent without batching. It is short, because the
   /// Java client tries a follower a few times a second even if it reads from the leader.
   private static final long READING_NANOS = Duration.ofMillis(50).toNanos();
 
-  /// The voters at the election. A new leader's first entry ends a change, even an uncommitted one.
+  /// The configuration when this leader was elected. It applies until the leader's first entry
+  /// commits, as that entry ends a change of the voters, even an uncommitted one.
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
   private final WakeupSignal wakeup = new WakeupSignal();
@@ -120,8 +121,8 @@ public final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Waits while the others commit without this follower, so that one request and one sync serve
-  /// several entries. See ADR 31.
+  /// Delays sending while the other voters commit without this follower, so that one request and
+  /// one sync serve several entries. See ADR 31.
   private void gather() {
     isGathering = true;
     try {
@@ -203,7 +204,7 @@ public final class Appender extends GrpcLogAppender {
     return super.stopAsync();
   }
 
-  /// See [Appenders#stopForRemovedVoters].
+  /// Stops this appender if its follower is neither a voter nor being added to the group.
   void stopIfRemoved() {
     if (!isJoining() && getServer().getRaftConf().getPeer(getFollowerId()) == null) {
       // Ratis drops this appender, and starts another one only for a voter.
@@ -299,8 +300,8 @@ public final class Appender extends GrpcLogAppender {
             .build();
   }
 
-  /// Whether [JointConsensusOrder] limits what this follower is sent. It also does for a follower
-  /// that leaves a single voter behind, as that last entry must not overtake the leader's disk.
+  /// Whether entries for this follower may be withheld ([JointConsensusOrder]): in joint consensus,
+  /// or if its removal leaves one voter, as that entry must not overtake the leader's disk.
   private boolean isOrdered(RaftConfiguration conf) {
     return RaftVoters.isJoint(conf)
         || (conf.getPeer(getFollowerId()) == null

@@ -17,8 +17,7 @@ public final class Appenders {
     Appenders appenders();
   }
 
-  /// Rate limits expire after this time unless renewed, as the shard may need the follower to
-  /// commit.
+  /// The followers' catch-up rate limits expire unless renewed, as commits may need a follower.
   private static final Duration LIMITS_LAST = Duration.ofSeconds(5);
 
   private final Map<RaftPeerId, Appender> byFollower = new ConcurrentHashMap<>();
@@ -67,10 +66,9 @@ public final class Appenders {
     byFollower.remove(appender.getFollowerId(), appender);
   }
 
-  /// A leader that is elected while a voter is removed ends that change with its first entry, but
-  /// Ratis 3.3.0 keeps the appender of that voter. Adding the same disk again would fail, and so
-  /// would every later change of the voters in that term. Call this when the first entry is
-  /// committed.
+  /// Stops the appenders of removed voters. Call it when a new leader's first entry is committed.
+  /// That entry ends a pending removal, but Ratis 3.3.0 keeps the voter's appender. Adding the same
+  /// disk again would fail, and so would every later change of the voters in that term.
   public void stopForRemovedVoters() {
     byFollower.values().forEach(Appender::stopIfRemoved);
   }
@@ -79,7 +77,7 @@ public final class Appenders {
     return byFollower.values().stream();
   }
 
-  /// See [Appender#tell].
+  /// Sends a heartbeat at once to each follower that does not know this commit index yet.
   public void tell(long committed) {
     byFollower.values().forEach(appender -> appender.tell(committed));
   }

@@ -31,7 +31,8 @@ public final class JoinPoint {
 
   private JoinPoint() {}
 
-  /// Stores the position from the notice that a leader sends first to every replica that it adds.
+  /// Stores the log position that a new replica must reach before it may vote. It comes from the
+  /// InstallSnapshot request that a leader sends first to every replica that it adds.
   ///
   /// @param notice has no voters if its leader is deposed, see [SnapshotNoticeFilter]
   static void store(RaftServer.Division replica, InstallSnapshotRequestProto notice)
@@ -63,8 +64,8 @@ public final class JoinPoint {
         && last.compareTo(point) >= 0;
   }
 
-  /// Refuses a request for a vote, from or to this replica, if neither it nor the candidate has
-  /// reached the join point. A copy that catches up may pass old entries that name it as a voter.
+  /// Refuses a vote request, from or to a new replica, if neither its log nor the candidate's has
+  /// reached the position at which it was added. Older entries may name its disk as a voter.
   static void requireReached(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
     if (read(replica) instanceof TermIndex point

@@ -23,7 +23,7 @@ record JointConsensusOrder(
   /// The longest that entries are held back from a new voter, as nothing is committed meanwhile.
   static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
-  /// Returns the last index that a follower may be sent, given the first one that it needs.
+  /// Returns the last index that a follower may be sent during a voter change. It needs `next`.
   long lastFor(String follower, long next, Duration waited) {
     Set<String> staying = Sets.intersection(before, after);
     if (after.contains(follower) && waited.compareTo(WAIT_MAX) >= 0) {

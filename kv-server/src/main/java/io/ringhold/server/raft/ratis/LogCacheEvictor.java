@@ -55,16 +55,15 @@ public final class LogCacheEvictor {
 
   private LogCacheEvictor() {}
 
-  /// Lets Ratis evict the stored segments. After a start it evicts none beyond the tables until it
-  /// has written a new one, so a replay would fill the heap. Call this before the log takes
-  /// entries.
+  /// Lets Ratis drop cached log segments from the heap. After a start it drops none beyond the last
+  /// flush until it writes a new one, so a replay would fill the heap. Call this before any append.
   public static void allowForStoredSegments(RaftLog log) {
     long lastClosed = (Long) reflect(() -> LAST_CLOSED_INDEX.invoke(CACHE.get(log)));
     var evictable = (RaftLogIndex) reflect(() -> EVICTABLE_INDEX.get(WRITER.get(log)));
     var _ = evictable.updateToMax(lastClosed, _ -> {});
   }
 
-  /// Evicts contexts and surplus cached segments. Takes the log's lock if there is such a segment.
+  /// Drops cached log segments and per-entry contexts from the heap. It may take the log's lock.
   public static void evict(RaftServer.Division replica) {
     contexts(replica).clear();
     RaftLog log = replica.getRaftLog();

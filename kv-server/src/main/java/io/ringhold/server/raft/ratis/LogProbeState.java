@@ -9,7 +9,7 @@ final class LogProbeState {
 
   private volatile @Nullable Mismatch last;
 
-  /// Returns whether the search has moved. A follower that is fetching a state repeats its answer.
+  /// Notes a follower's rejection of an append, and returns whether it differs from the last one.
   ///
   /// @param nextIndex what the follower asks for
   /// @param matchIndex what it has confirmed so far

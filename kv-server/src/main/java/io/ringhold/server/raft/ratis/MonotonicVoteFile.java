@@ -22,7 +22,7 @@ public final class MonotonicVoteFile implements RaftStorageMetadataFile {
     this.file = file;
   }
 
-  /// Installs the wrapper, for which Ratis has no public API. Call this before the group starts.
+  /// Makes Ratis store term and vote through this class. Call this before the group starts.
   @SuppressWarnings("unchecked") // Ratis uses the content of the reference only by its interface.
   public static void guard(RaftStorage storage) {
     try {

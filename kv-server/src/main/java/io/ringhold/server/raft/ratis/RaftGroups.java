@@ -72,7 +72,6 @@ public final class RaftGroups {
     return RaftPeer.newBuilder().setId(id).setAddress(address).build();
   }
 
-  /// Encodes these voters as a configuration entry of Ratis' log.
   public static byte[] configuration(long term, long index, List<Command.Voter> voters) {
     RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
     for (Command.Voter voter : voters) {
@@ -95,9 +94,9 @@ public final class RaftGroups {
     }
   }
 
-  /// Waits for [#beginRemoval], even when interrupted, because nobody may reopen a group before it
-  /// is closed. The wait is bounded: closing a log of Ratis 3.3.0 can wait for its cache thread,
-  /// which waits for the log's lock.
+  /// Waits until a group has closed, even when interrupted, because nobody may reopen it earlier.
+  /// The wait is bounded: closing a log of Ratis 3.3.0 can wait for its cache thread, which waits
+  /// for the log's lock.
   public static void await(CompletableFuture<Void> removal) throws NotClosed {
     try {
       Uninterruptibles.getUninterruptibly(removal, CLOSE_TIME_MAX);
@@ -109,7 +108,7 @@ public final class RaftGroups {
     }
   }
 
-  /// Closes a group and leaves its files as they are.
+  /// Closes a group in the background, and leaves its files as they are.
   public CompletableFuture<Void> beginRemoval(RaftGroupId groupId) {
     GroupManagementRequest request =
         GroupManagementRequest.newRemove(
@@ -161,7 +160,7 @@ public final class RaftGroups {
     }
   }
 
-  /// Has the applying thread publish what is durable, and blocks until it has.
+  /// Has the state machine tell Ratis how far its flushed tables reach, and blocks until it has.
   public void takeSnapshot(RaftGroupId groupId) throws IOException {
     server.snapshotManagement(
         SnapshotManagementRequest.newCreate(

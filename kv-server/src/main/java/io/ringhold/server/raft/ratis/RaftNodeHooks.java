@@ -15,8 +15,8 @@ public interface RaftNodeHooks {
     return Duration.ZERO;
   }
 
-  /// Whether this node has made sure that a peer remembers no later state of this node's disk.
-  /// Until then it neither answers that peer's Raft calls nor asks for its vote. Must not block.
+  /// Whether a comparison with this peer has shown that this node's disk was not rolled back. Until
+  /// then the node neither answers that peer's Raft calls nor asks for its vote. Must not block.
   default boolean isClearedBy(String peerId) {
     return true;
   }
@@ -30,12 +30,12 @@ public interface RaftNodeHooks {
     return false;
   }
 
-  /// Whether a call of this method carries many requests.
+  /// Whether this gRPC method is a bidirectional stream, and not a unary call.
   default boolean isStream(String method) {
     return false;
   }
 
-  /// Answers a call of one of the [#questions], and must not block. `headers` returns the value of
-  /// a header, or an empty string.
+  /// Answers one of the node's own gRPC calls on the Raft port, and must not block. `headers`
+  /// returns the value of a header, or an empty string.
   CompletableFuture<byte[]> answer(String method, UnaryOperator<String> headers, byte[] request);
 }

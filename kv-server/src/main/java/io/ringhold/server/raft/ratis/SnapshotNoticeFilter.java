@@ -13,7 +13,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 final class SnapshotNoticeFilter {
   private SnapshotNoticeFilter() {}
 
-  /// Removes the voters from a stale notice. No entry may be written until the notice is handled.
+  /// Removes the voters from an InstallSnapshot request if its leader is deposed or the replica has
+  /// newer ones. No entry may be written until the request is handled.
   static InstallSnapshotRequestProto withoutOldVoters(
       RaftServer.Division replica, InstallSnapshotRequestProto notice) throws IOException {
     boolean isDeposed = notice.getLeaderTerm() < replica.getInfo().getCurrentTerm();

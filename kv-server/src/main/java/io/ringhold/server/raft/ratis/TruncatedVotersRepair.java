@@ -35,9 +35,9 @@ final class TruncatedVotersRepair {
 
   private TruncatedVotersRepair() {}
 
-  /// Returns a reply that comes after the repair, so that [AppendEntriesSequencer] lets no vote,
-  /// election or other leader in before it. A request that truncates nothing needs the repair too,
-  /// because one before it may still have been truncating.
+  /// Sets the voters in an append's entries again once it is written, as a truncation makes Ratis
+  /// forget them. The returned reply waits for that, so no vote or other leader comes in between.
+  /// An append that truncates nothing needs this too, as an earlier one may have been truncating.
   static CompletableFuture<AppendEntriesReplyProto> after(
       CompletableFuture<AppendEntriesReplyProto> reply,
       RaftServer.Division replica,

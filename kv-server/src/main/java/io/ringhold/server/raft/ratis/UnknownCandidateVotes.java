@@ -24,7 +24,7 @@ final class UnknownCandidateVotes {
     RequestVoteReplyProto answer(RequestVoteRequestProto vote) throws IOException;
   }
 
-  /// The last term in which this process has used a vote in its own name.
+  /// Each group's last term in which this node voted for itself, or for an unknown candidate.
   private final Map<RaftGroupIdProto, Long> spentTerms = new HashMap<>();
 
   RequestVoteReplyProto answer(
@@ -46,8 +46,8 @@ final class UnknownCandidateVotes {
         && last.compareTo(TermIndex.valueOf(vote.getCandidateLastEntry())) < 0;
   }
 
-  /// Passes a vote request to Ratis in the replica's own name. A real vote for `term`, the
-  /// replica's own, or an earlier term passes unchanged, because the replica may have voted in it.
+  /// Passes an unknown candidate's vote request to Ratis as if the replica itself had sent it. A
+  /// real vote for the current `term` or an earlier one passes unchanged, as it may have been cast.
   RequestVoteReplyProto inOwnName(long term, RequestVoteRequestProto vote, Voter voter)
       throws IOException {
     if (!vote.getPreVote() && vote.getCandidateTerm() <= term) {

@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.Context.CancellableContext;
 final class VoteRequestCanceller {
   private final Map<CancellableContext, RequestVoteRequestProto> open = new ConcurrentHashMap<>();
 
-  /// Each group's term in its first election round since the last pre-vote or ordered election.
+  /// The term of each group's first round of vote requests. A higher term marks a repeated round.
   private final Map<RaftGroupIdProto, Long> firstTerms = new ConcurrentHashMap<>();
 
   private final long repeatedRoundMs;

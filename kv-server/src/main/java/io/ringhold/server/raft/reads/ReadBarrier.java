@@ -101,8 +101,8 @@ public final class ReadBarrier {
     };
   }
 
-  /// Reuses the last confirmed read index while it is young enough, so bounded reads cost a round
-  /// only now and then.
+  /// Serves a bounded-staleness read from the last confirmed read index if that is at most `age`
+  /// old, and otherwise gets a new one. Returns null when the read may go on, or else the refusal.
   private @Nullable Refusal awaitBounded(Duration age, Deadline deadline)
       throws InterruptedException {
     ReadPoint point = newestReadPoint;

@@ -25,7 +25,7 @@ public final class ReadBatch {
     @Nullable Refusal make() throws InterruptedException;
   }
 
-  /// A read makes its own check if it might wait this much beyond its deadline for a shared one.
+  /// A read makes its own ReadIndex check if a shared one could outlast its deadline by more.
   private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   /// The most reads that share a thread, where they wait for each other's disk accesses.
@@ -38,8 +38,8 @@ public final class ReadBatch {
   private final Map<Object, Shared> byReplica = new ConcurrentHashMap<>();
   private final AtomicInteger reads = new AtomicInteger();
 
-  /// Returns the executor for one more read. Reads share a thread if they wait for the same check,
-  /// and have about as much time left. Reads of the weak levels share no check.
+  /// Returns the executor for one more read. Reads share a thread if they have the same shard and
+  /// level and about as much time left. Session, bounded and stale reads get a thread each.
   public Executor executor(int shard, ReadLevel level, Deadline deadline) {
     if (!(level instanceof ReadLevel.Linearizable || level instanceof ReadLevel.Leader)) {
       return Thread::startVirtualThread;
@@ -49,8 +49,8 @@ public final class ReadBatch {
         new ThreadKey(shard, level, timeLeft, reads.getAndIncrement() / READS_PER_THREAD_MAX));
   }
 
-  /// The first read of a replica makes the check, and the others get its result. That includes a
-  /// refusal, or the reads of one thread would repeat a failing check one after another.
+  /// Runs a replica's ReadIndex check once for all reads of the batch. They share a refusal too, or
+  /// the reads of one thread would repeat a failing check one after another.
   @Nullable Refusal once(Object replica, Deadline deadline, Check check)
       throws InterruptedException {
     CompletableFuture<@Nullable Refusal> own = new CompletableFuture<>();

@@ -21,7 +21,7 @@ final class ReadIndexRequests {
     batcher = new PeerBatcher<>(1, Thread::startVirtualThread, reads -> send(rpc, reads));
   }
 
-  /// Returns the answer to an RPC that is sent after this method was called.
+  /// Returns the leader's read index, from an RPC that is sent after this method was called.
   CompletableFuture<Long> ask() {
     var index = new CompletableFuture<Long>();
     batcher.add(index);

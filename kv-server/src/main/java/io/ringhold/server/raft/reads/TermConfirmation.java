@@ -60,7 +60,7 @@ public final class TermConfirmation {
     this.peers = peers;
   }
 
-  /// Returns the result of a confirmation round that begins after this call.
+  /// Returns a read index once a majority, asked after this call, confirms the leader; or a denial.
   public CompletableFuture<ReadIndexResult> ask(LeadershipView leader) {
     Asked asked = new Asked(leader, new CompletableFuture<>());
     synchronized (waiting) {
@@ -74,7 +74,7 @@ public final class TermConfirmation {
     return asked.answer();
   }
 
-  /// Blocks until a round that began after this call has confirmed the leader or failed to.
+  /// Blocks until a majority, asked after this call, confirms the leader, or that has failed.
   public ReadIndexResult confirm(LeadershipView leader, Deadline deadline)
       throws InterruptedException {
     try {
@@ -110,7 +110,7 @@ public final class TermConfirmation {
     }
   }
 
-  /// Starts a round. If that throws, it denies the round's reads, so that later rounds still run.
+  /// Starts a ReadIndex round. If that throws, its reads are denied, so later rounds still run.
   private CompletableFuture<?> startOrDeny(List<Asked> round) {
     return CompletableFuture.completedFuture(round)
         .thenCompose(this::start)
@@ -125,7 +125,7 @@ public final class TermConfirmation {
         });
   }
 
-  /// Starts a round. The future completes when all its reads are answered, or the round is late.
+  /// Asks voters to confirm these reads. The future completes when all are answered or are late.
   private CompletableFuture<Void> start(List<Asked> round) {
     List<Ballot> ballots = ballots(round);
     rounds++;
@@ -144,7 +144,7 @@ public final class TermConfirmation {
         });
   }
 
-  /// Returns a ballot for each shard that this node leads, and denies the reads of other shards.
+  /// Returns a tally of confirmations for each shard that this node leads, and denies other reads.
   private List<Ballot> ballots(List<Asked> round) {
     List<Ballot> ballots = new ArrayList<>();
     round.stream()

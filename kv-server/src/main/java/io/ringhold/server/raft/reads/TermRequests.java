@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 
 /// Asks one peer for its Raft terms, which confirm linearizable reads.
 final class TermRequests {
-  /// Without this limit a slow peer gets calls faster than it answers them. Then every call times
-  /// out in its queue, and no read is confirmed.
+  /// The most concurrent calls to one peer. Without a limit a slow peer gets calls faster than it
+  /// answers them, every call times out in its queue, and no read is confirmed.
   static final int CALLS_MAX = 2;
 
   @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.

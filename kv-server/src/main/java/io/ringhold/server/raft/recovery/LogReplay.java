@@ -97,7 +97,7 @@ final class LogReplay implements AutoCloseable {
     }
   }
 
-  /// Flushes and closes the copies, and describes them.
+  /// Flushes, closes and describes the replayed store, and one more store for each replayed split.
   List<ShardCopy> finish() {
     LogPosition end = store.applied();
     store.flush(machine.attachment());

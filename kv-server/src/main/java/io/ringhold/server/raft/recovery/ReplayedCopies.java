@@ -62,7 +62,7 @@ public final class ReplayedCopies implements AutoCloseable {
         EngineListener.NONE);
   }
 
-  /// Copies a replica that is running.
+  /// Copies a running replica and applies its whole log. Each split in the log adds another copy.
   public List<ShardCopy> add(Replica replica) throws IOException {
     RaftServer.Division division = replica.view().division();
     RaftLog log = division.getRaftLog();
@@ -84,7 +84,7 @@ public final class ReplayedCopies implements AutoCloseable {
     }
   }
 
-  /// Copies a closed replica, after the repairs that opening it would make.
+  /// Copies a closed replica and applies its whole log, after the repairs that opening would make.
   ///
   /// @param stores the engine of the node's replicas
   public List<ShardCopy> add(Engine stores, ShardGroup group) throws IOException {

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs the attempts of this node to download checkpoints. It decides when an attempt begins and
 /// which node it asks, and cleans up after a copy that does not fit.
 final class CheckpointDownloads {
-  /// A copy that did not fit asks its source again only after this multiple of the attempt's time,
-  /// or when there is room. To learn the size of a copy, the source reads all of its tables.
+  /// A download that did not fit the disk waits this multiple of the attempt's time, or for room,
+  /// before it asks its source again. To describe a checkpoint, the source reads all its tables.
   private static final int PAUSE_FACTOR = 20;
 
   /// A checkpoint that lies complete in the staging directory, and that its source still keeps.
@@ -45,7 +45,6 @@ final class CheckpointDownloads {
   private final SourceChoice sources;
   private final Map<Integer, Shortage> shortages = new ConcurrentHashMap<>();
 
-  /// The thread that fetches the state of each shard.
   private final Map<Integer, Thread> fetching = new ConcurrentHashMap<>();
 
   CheckpointDownloads(ReplicaTransfers.Options options, Timing timing) {
@@ -151,7 +150,7 @@ final class CheckpointDownloads {
     }
   }
 
-  /// Commits a download ([CheckpointStaging#commit]), and lets its source free the checkpoint.
+  /// Durably marks a download as the shard's new state, and lets its source free the checkpoint.
   void commit(Download download, Log log, boolean votes) throws IOException {
     staging(download.shard()).commit(download.state().position(), log, votes);
     // The replica is closed meanwhile, and must not wait for another node.
@@ -172,8 +171,8 @@ final class CheckpointDownloads {
     staging.clear();
   }
 
-  /// Whether a copy fits only if the old replica is deleted. It is false while other copies run
-  /// here, because each of them may free the room of an old replica.
+  /// Whether a download fits the disk only if the old replica is deleted first. It is false while
+  /// other downloads run here, because each of them may free the room of an old replica.
   boolean fitsOnlyInPlaceOf(Replica replica) {
     CopySpace space = options.space();
     if (!(shortages.get(replica.shard()) instanceof Shortage(var need, var trusted))

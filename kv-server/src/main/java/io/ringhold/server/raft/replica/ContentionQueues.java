@@ -16,10 +16,10 @@ import java.util.function.LongSupplier;
 /// The queues are only in the leader's memory, and no promise depends on them. A transaction never
 /// waits for a younger one, so transactions with several keys cannot wait in a cycle.
 final class ContentionQueues {
-  /// A transaction loses its place this long after it last asked or was let in.
+  /// A transaction loses its place in a key's queue this long after it last asked or got its turn.
   static final Duration PLACE_KEPT = Duration.ofMillis(1_500);
 
-  /// The most places in all queues of a shard. Further transactions are let in without a place.
+  /// The most transactions queued for all keys of a shard. Further ones go on without waiting.
   static final int PLACES_MAX = 2_000;
 
   private record Place(boolean hasLost, long sinceNanos, CompletableFuture<Boolean> turn) {}
@@ -67,8 +67,8 @@ final class ContentionQueues {
     return result;
   }
 
-  /// Lets in all transactions that have lost no conflict. Otherwise the queue of a key that many
-  /// read and few write would never end.
+  /// Releases from a key's queue all transactions that have not yet failed on a conflict. Otherwise
+  /// the queue of a key that many read and few write would never end.
   private static void letNewcomersGo(NavigableMap<Long, Place> queue) {
     queue.values().stream()
         .filter(place -> !place.hasLost())

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the progress of the copies that this node fetches, and estimates when each ends.
 final class CopyTracker {
-  /// A failed copy stays listed for this long, which covers the pause before its next attempt.
+  /// A failed shard download stays in the status for this long, which covers the pause to a retry.
   static final Duration FAILURE_LISTED = Duration.ofSeconds(5);
 
   private final LongSupplier nanos;

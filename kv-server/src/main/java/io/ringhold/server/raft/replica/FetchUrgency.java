@@ -13,7 +13,7 @@ import java.util.Set;
 /// Decides whether a checkpoint download is urgent: its replica takes no entries meanwhile, and the
 /// shard may need it to commit. This only sets the speed, so a wrong result harms no data.
 record FetchUrgency(RaftPeerClient peers) {
-  /// Whether the shard takes no write until one of these nodes has its state. Blocks for a moment.
+  /// Whether the shard lacks a majority until `fetchingNodes` end their download. Blocks briefly.
   ///
   /// @param index that a voter's log must have reached, or else it is far behind as well
   boolean isUrgent(RaftMemberView view, Set<String> fetchingNodes, long index) throws IOException {

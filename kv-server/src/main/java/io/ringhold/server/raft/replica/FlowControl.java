@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class FlowControl {
   private static final Logger LOG = System.getLogger(FlowControl.class.getName());
 
-  /// A follower with more lag is behind. This is well below the lag at which it is not current.
+  /// A follower with more lag asks its leader to slow the writes, well before it counts as stale.
   private static final Duration BEHIND_FROM = Duration.ofSeconds(2);
 
   /// The time until the leader acts on a follower's report: two periodic tasks and one poll.
@@ -54,7 +54,7 @@ public final class FlowControl {
     return throttle.slowedBecause();
   }
 
-  /// Sets the limits anew, and returns what this replica asks of the others.
+  /// Updates a leader's rate limits. Returns the log retention and rates this replica asks for.
   ReplicaBacklog poll(LogSizes sizes, LogBudget budget) throws IOException {
     RaftLog log = replica.view().division().getRaftLog();
     List<LogHold> holds = replica.truncator().ownHolds();

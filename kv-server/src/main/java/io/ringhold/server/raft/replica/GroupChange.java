@@ -82,7 +82,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
         });
   }
 
-  /// Runs a change under a lock, so that no other order comes between its fence and its effect.
+  /// Runs a voter change or a split under a lock, so that no other comes after its epoch check.
   private @Nullable String alone(Deadline deadline, Change change) throws InterruptedException {
     ReentrantLock turn = replica.votersChange();
     if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {

@@ -80,7 +80,7 @@ public final class KeyspaceCounter {
     return sum;
   }
 
-  /// Returns the end of the gap that begins at this key.
+  /// Starts to watch for writes from this key to the next cached range, and returns that end key.
   private synchronized Bytes beginScan(Bytes from) {
     if (rangeOf(from) instanceof RangeCount outdated) {
       ranges.remove(outdated.from());

@@ -26,7 +26,7 @@ public final class KeyspaceUsageTracker {
   /// A counter is dropped after this time without a request, so that writes stop updating it.
   private static final Duration KEPT = Duration.ofMinutes(10);
 
-  /// Lookups may take this long in a row, and after that 1/SHARE of the time.
+  /// Writes may look up old values for this long in a row, and after that for 1/SHARE of the time.
   private static final Duration BURST = Duration.ofMillis(250);
 
   private static final int SHARE = 20;
@@ -38,7 +38,7 @@ public final class KeyspaceUsageTracker {
   private final LongSupplier nanos;
   private final Map<Integer, Asked> byKeyspace = new ConcurrentHashMap<>();
 
-  /// The time at which the past lookups will be back within their share. Only the writer uses it.
+  /// The time at which past lookups of old values will average out to 1/SHARE of the writer's time.
   private long paidAtNanos;
 
   /// @param snapshots must wait for a write that has begun, or a count could miss it

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// write right after the release (ADR 20). This only chooses when that write is proposed. The shard
 /// checks it like any other.
 final class LeaseHandover {
-  /// The most bytes that waiters' writes add to an entry. A waiter that does not fit writes alone.
+  /// The most bytes that waiting acquirers' writes add to the log entry that releases their leases.
   static final int ADDED_BYTES_MAX = 64 * 1024;
 
   /// What a waiter needs of its replica.
@@ -54,7 +54,7 @@ final class LeaseHandover {
     this.queues = new LeaseWaitQueues(time);
   }
 
-  /// See [ShardReplica#acquire].
+  /// Waits in the queue for a lease until it is free or `wait` is over, then writes to acquire it.
   Outcome acquire(
       Leader leader, Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException {
@@ -78,8 +78,8 @@ final class LeaseHandover {
     }
   }
 
-  /// Waits until the key is free, the waiter is claimed, or the time is up. Only the first waiter
-  /// of a queue watches the key, which can also disappear without a release.
+  /// Waits until the lease is free, a release has taken the waiter's write along, or the time is
+  /// up. Only the first waiter watches the lease's key, which can also go without a release.
   private void awaitTurn(Leader leader, Waiter waiter, Deadline wait) throws InterruptedException {
     BooleanSupplier isOver = () -> waiter.claimed().get() || time.until(wait) == 0;
     Bytes lease = waiter.name().lease();
@@ -95,7 +95,7 @@ final class LeaseHandover {
     }
   }
 
-  /// Waits for a claimed waiter's outcome. Returns null if its write was refused.
+  /// Waits for the outcome of a waiter's write that a release took along. Returns null if refused.
   private @Nullable Outcome handedOver(Waiter waiter, Deadline deadline)
       throws InterruptedException {
     while (waiter.claimed().get() && waiter.outcome().get() == null) {
@@ -152,7 +152,7 @@ final class LeaseHandover {
     return List.copyOf(successors.values());
   }
 
-  /// Gives each successor its outcome, and returns the outcomes of the other commands.
+  /// Gives each lease waiter its write's outcome, and returns the outcomes of the other commands.
   private static List<Outcome> answer(List<Successor> successors, List<Outcome> outcomes) {
     List<Outcome> others = new ArrayList<>(outcomes);
     for (Successor next : successors.reversed()) {

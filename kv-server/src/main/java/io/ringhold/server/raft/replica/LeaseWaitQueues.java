@@ -49,7 +49,7 @@ final class LeaseWaitQueues {
       return claimed.compareAndSet(false, true);
     }
 
-    /// Wakes the waiter with its write's outcome. After a refusal, the waiter can be claimed again.
+    /// Wakes the waiter with its write's outcome. A refused write may be proposed again.
     void tell(Outcome ofItsWrite) {
       if (ofItsWrite instanceof Outcome.Refused) {
         claimed.set(false);
@@ -108,7 +108,7 @@ final class LeaseWaitQueues {
     return queueOf(waiter).first().place() == waiter.place();
   }
 
-  /// Returns the first waiter for a lease that is neither claimed nor gone, or null.
+  /// Returns a lease's first waiter that is still connected and has no write in flight, or null.
   synchronized @Nullable Waiter next(Bytes lease) {
     for (Waiter waiter : queues.getOrDefault(lease, Collections.emptyNavigableSet())) {
       if (!waiter.claimed().get() && !waiter.hasGone().getAsBoolean()) {

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Makes reads and writes that hit a transaction's lock wait and retry on the shard's leader, which
 /// is the first to know when they can proceed.
 final class LockWaits {
-  /// The longest wait between tries, which renew a waiter's claims and notice a lost leadership.
+  /// The longest wait for a lock. Each retry renews the waiter's place and notices a lost leader.
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
-  /// The least time that another try needs. With less, its outcome could be unknown.
+  /// A blocked request is not retried this close to its deadline, as its outcome could be unknown.
   private static final Duration MARGIN = Duration.ofMillis(100);
 
   /// What a waiter needs of its replica.
@@ -93,7 +93,7 @@ final class LockWaits {
     };
   }
 
-  /// Returns the write's locked key, or null if it waited for another, such as one on a lease.
+  /// Returns the key or lease of this write that a transaction has locked, or null if none is.
   private @Nullable Bytes lockedKey(Command.Write write) {
     for (Operation operation : write.operations()) {
       if (isLocked(operation.key(), true)) {
@@ -125,7 +125,8 @@ final class LockWaits {
     return last;
   }
 
-  /// Retries a blocked command in turn. A step that has younger transactions to abort returns.
+  /// Retries a command that a lock blocks, until it passes or its time is up. It returns at once if
+  /// younger transactions block it, so that the caller can abort them.
   private Outcome inTurn(
       Leader leader, Command command, Attempt attempt, Outcome first, Deadline deadline)
       throws InterruptedException {
@@ -149,7 +150,7 @@ final class LockWaits {
             && refusal.reason() == Refusal.Reason.LOCKED);
   }
 
-  /// Reads, and waits for locks. A follower learns late of their release, so it refuses instead.
+  /// Answers a query, and waits for the locks that it meets. A follower refuses instead of waiting.
   QueryResult read(Leader leader, Query query, Deadline deadline) throws InterruptedException {
     QueryResult answer = machine.answerUnlessLocked(query, null);
     while (answer instanceof QueryResult.Locked(var awaited)) {

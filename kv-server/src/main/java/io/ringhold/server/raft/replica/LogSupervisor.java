@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogSupervisor {
   private static final Logger LOG = System.getLogger(LogSupervisor.class.getName());
 
-  /// How long a poll's result is reported. A hung poll must not slow other nodes' writers for ever.
+  /// How long the last poll's rate limits are sent to peers, so a hung poll cannot slow them long.
   private static final Duration RESULT_LASTS = Duration.ofSeconds(5);
 
   private record Log(Replica replica, RaftServer.Division group, LogSizes sizes, LogBudget used) {}
@@ -78,7 +78,7 @@ public final class LogSupervisor {
     }
   }
 
-  /// Returns what this node's replicas ask of their peers. Does not block.
+  /// Returns the log retention and rate limits that this node's replicas ask of their peers.
   public List<ReplicaBacklog> backlogs() {
     Result result = last;
     boolean isFresh = System.nanoTime() - result.atNanos() <= RESULT_LASTS.toNanos();

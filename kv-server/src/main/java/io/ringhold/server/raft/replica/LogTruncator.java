@@ -47,7 +47,7 @@ public final class LogTruncator {
     keepsLogForAbsent = keeps;
   }
 
-  /// Truncates the log within the budget that it was last given.
+  /// Deletes the log segments that no replica needs, or that exceed the last disk and heap budget.
   public void truncate() throws IOException {
     truncate(node.logs().sizes(replica.group().id()), budget);
   }
@@ -106,15 +106,15 @@ public final class LogTruncator {
     return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, tables));
   }
 
-  /// Returns the holds of this replica and of the other voters.
+  /// Returns the indexes from which any voter wants the log kept, for a copy or a lagging replica.
   public Stream<LogHold> holds() {
     var ofPeers = node.backlogs().of(replica.shard(), replica.view().voters()).values();
     return Stream.concat(
         checkpoints().stream(), ofPeers.stream().flatMap(backlog -> backlog.holds().stream()));
   }
 
-  /// Returns the log holds that this replica asks of the other voters. A leader adds those of the
-  /// replicas that catch up, because only it knows of a replica that joins.
+  /// Returns the indexes from which this replica asks the voters to keep the log: those of its
+  /// checkpoints and, on a leader, of replicas that catch up, as only it knows of one that joins.
   List<LogHold> ownHolds() {
     Stream<Long> led = replica.leads() ? catchingUp.stream() : Stream.empty();
     return Stream.concat(checkpoints().stream(), led.map(index -> new LogHold(index, null)))

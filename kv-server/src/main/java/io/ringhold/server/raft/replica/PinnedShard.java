@@ -29,10 +29,10 @@ public final class PinnedShard implements AutoCloseable {
   private final ShardView view;
   private final Hold hold;
 
-  /// See [ShardMachine#latestMs].
+  /// The latest that the true time can have been at the pinned state, if the nodes' clocks differ.
   private final long latestMs;
 
-  /// The transactions open at the pin. [#confirm] clears them, because intents hold staged values.
+  /// The transactions under way in the pinned state. [#confirm] clears them to free their values.
   private volatile Open open;
 
   /// The transactions that were under way in the pinned state.
@@ -54,13 +54,13 @@ public final class PinnedShard implements AutoCloseable {
     this.latestMs = replica.machine().latestMs();
   }
 
-  /// Prepares a pin with an empty write, which proves the leadership and lets old values expire.
+  /// Prepares for a snapshot with an empty write, which proves leadership and lets values expire.
   public static void ready(Replica replica, Deadline deadline) throws InterruptedException {
     var _ = Errors.written(replica.write(Command.Write.NOTHING, deadline));
     replica.commitQueue().awaitRest();
   }
 
-  /// Pins the shard's current state. If `holds` is true, its writes wait until [#confirm].
+  /// Takes a read view of the shard. If `holds` is true, its writes pause briefly until [#confirm].
   public static PinnedShard take(Replica replica, Arc arc, boolean holds)
       throws InterruptedException {
     ShardMachine machine = replica.machine();
@@ -100,8 +100,8 @@ public final class PinnedShard implements AutoCloseable {
     return replica.snapshotPause().get(leaseEndsInMs);
   }
 
-  /// Pins the keys with one hash, without pausing writes. It fails with `LOCKED` if one of them has
-  /// a staged write, because only another shard may know whether that has committed.
+  /// Takes a read view of the keys with one hash, without pausing writes. It fails with `LOCKED` if
+  /// one has a transaction's pending write, as only another shard may know whether that committed.
   public static PinnedShard takeHash(Replica replica, long hash) throws InterruptedException {
     PinnedShard pinned = take(replica, new Arc(hash, hash + 1), false);
     if (pinned.open.intents().stream()
@@ -113,8 +113,8 @@ public final class PinnedShard implements AutoCloseable {
     return pinned;
   }
 
-  /// Fails if the shard no longer owns the arc, or if a value has expired under an intent. Such a
-  /// value is gone only after its transaction, which the snapshot may lack.
+  /// Fails if the shard no longer owns the hash range, or if a value has expired while locked. Such
+  /// a value is gone only after the locking transaction, which the snapshot may lack.
   private void requireWhole() {
     replica.requireOwner(arc);
     long nowMs = view.snapshot().position().timestampMs();
@@ -125,7 +125,7 @@ public final class PinnedShard implements AutoCloseable {
     }
   }
 
-  /// Returns fingerprints of the attempts that had committed here and may have intents elsewhere.
+  /// Returns hashes of the transactions that had committed here and may have intents elsewhere.
   public List<Long> committed() {
     return open.unsettled().stream().map(PinnedShard::fingerprint).toList();
   }
@@ -134,8 +134,8 @@ public final class PinnedShard implements AutoCloseable {
     return attempt.call() + attempt.number(); // the first is random
   }
 
-  /// Fails unless the shard was unchanged at some moment during this call. Only that makes the
-  /// snapshot safe: the hold just makes it likely.
+  /// Resumes the shard's writes, and fails if it was written since this view was taken. Only that
+  /// check makes a snapshot across shards consistent: the pause just makes it likely to pass.
   ///
   /// @param committed the [#committed] attempts of all shards. Their writes are added to this view
   public void confirm(Set<Long> committed, Deadline deadline) throws InterruptedException {

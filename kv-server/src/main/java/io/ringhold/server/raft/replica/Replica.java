@@ -147,17 +147,16 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return group.shard();
   }
 
-  /// See [io.ringhold.server.shard.ShardMachine#arc].
+  /// Returns the range of the hash ring whose keys this shard owns.
   public Arc arc() {
     return machine.arc();
   }
 
-  /// See [io.ringhold.server.shard.ShardMachine#bytes].
+  /// Returns the size of the shard's tables, or empty while they hold keys that were split off.
   public OptionalLong bytes() {
     return machine.bytes();
   }
 
-  /// Proposes a command, and waits for its outcome.
   @Override
   public Outcome write(Command command, Deadline deadline) throws InterruptedException {
     return await(propose(command, deadline, () -> false));
@@ -169,7 +168,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return waits.propose(this, command, deadline, hasGone);
   }
 
-  /// Proposes a command once. It takes a thread only to ask for the time, or to prefetch many keys.
+  /// Proposes a command, and does not retry it if it meets a lock. The call does not block.
   @Override
   public CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline) {
     return switch (view.leadership()) {
@@ -199,7 +198,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return CompletableFuture.completedFuture(new Outcome.Refused(refusal));
   }
 
-  /// Reads a command's many keys in advance. If the deadline passes, a retry continues the work.
+  /// Reads a large command's keys before it is proposed. After the deadline, a retry continues.
   private void prefetch(Command command, Deadline deadline) {
     if (KeyLookups.areManyFor(command) && pressure() < 1.0) {
       MedianTime now = clock.now();
@@ -207,8 +206,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
   }
 
-  /// Tells whether there is time left. A virtual thread that never blocks would keep its processor
-  /// from all others, so this also lets them run now and then.
+  /// Returns a check of whether the deadline is still ahead. The check also yields now and then, as
+  /// a virtual thread that never blocks would keep its processor from all others.
   @SuppressWarnings("ThreadPriorityCheck") // Only fairness depends on the scheduler.
   private static BooleanSupplier yielding(Deadline deadline) {
     var turnEnd = new AtomicReference<>(Deadline.in(PREFETCH_TURN));
@@ -240,7 +239,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return outcome;
   }
 
-  /// Waits until this leader knows the cluster's time. Returns null then, or else the refusal.
+  /// Waits until this leader has read a majority's clocks. Returns null then, or else the refusal.
   @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
     return switch (view.leadership()) {
       case LeadershipStatus.NotLeading(var refusal) -> refusal;
@@ -253,7 +252,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     };
   }
 
-  /// Begins a read, and waits for its answer.
   public QueryResult read(Query query, ReadLevel level, Deadline deadline)
       throws InterruptedException {
     return await(read(query, level, new ReadBatch(), deadline, () -> false));
@@ -308,12 +306,12 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return view.leadership() instanceof LeadershipStatus.Claim;
   }
 
-  /// See [RaftMemberView#term].
+  /// Returns the newest Raft term that this replica knows, or -1 if it is not open.
   public long term() {
     return view.term();
   }
 
-  /// See [RaftMemberView#leader].
+  /// Returns the node that leads the shard as far as this replica knows, or null.
   public @Nullable String leader() {
     return view.leader();
   }
@@ -357,7 +355,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return stateMachine;
   }
 
-  /// Returns the store ids of the voters, as far as this replica knows them.
   public List<String> voterStoreIds() {
     return view.voterStoreIds();
   }
@@ -402,7 +399,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return stateMachine.appliedAtNanos();
   }
 
-  /// Returns the store's write pressure. At 1 or more, it is written faster than it flushes.
+  /// Returns how far flushes and compactions are behind, from 0 (not at all) to 1 (writes refused).
   public double pressure() {
     return store.pressure();
   }
@@ -434,14 +431,14 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
   }
 
-  /// Fails unless the shard owns the arc. Call it after taking a snapshot, to validate that too.
+  /// Fails unless the shard owns this hash range. Call it after taking a snapshot, to cover that.
   public void requireOwner(Arc asked) {
     if (!arc().covers(asked)) {
       throw Errors.refused(machine.split());
     }
   }
 
-  /// Writes an empty entry if a lease is due, because only a log entry can end a lease.
+  /// Writes an empty log entry if one is needed to expire a lease, or to record the elapsed time.
   public void endDueLeases() throws InterruptedException {
     long endMs = machine.nextLeaseEndMs();
     Deadline deadline = Deadline.in(Duration.ofMillis(250));
@@ -450,17 +447,17 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
   }
 
-  /// Whether no transaction is under way here.
+  /// Whether no transaction is under way on this shard.
   public boolean isAtRest() {
     return machine.isAtRest();
   }
 
-  /// See [Participant#overdue].
+  /// Returns the transactions that seem abandoned or block an older one, for the leader to resolve.
   public List<LockHolder> overdue() {
     return machine.ask(Participant::overdue, List.of());
   }
 
-  /// See [ShardMachine#writtenAtMs].
+  /// Returns a time such that no past write of this shard is dated later.
   public long writtenAtMs() {
     return machine.writtenAtMs();
   }

@@ -34,7 +34,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class ReplicaCatchUp implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ReplicaTransfers.class.getName());
 
-  /// Stands for the term of a snapshot notice when there was none. It is below any leader's term.
+  /// The term passed when no InstallSnapshot request started a download. It is below any real term.
   private static final long NO_NOTICE = 0;
 
   private final CheckpointDownloads downloads;
@@ -130,8 +130,8 @@ final class ReplicaCatchUp implements AutoCloseable {
     }
   }
 
-  /// Installs the restored tables at which a replica has halted, and reopens it. Does not block. If
-  /// this try fails, [ReplicaTransfers#poll] makes the next.
+  /// If a replica has stopped at a restore's log entry, installs the restored tables and reopens
+  /// it, in the background. If this try fails, [ReplicaTransfers#poll] makes the next.
   void resume(Replica replica) {
     if (replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
         && replica.incarnation().isOpen()
@@ -156,7 +156,7 @@ final class ReplicaCatchUp implements AutoCloseable {
     }
   }
 
-  /// Installs the upload, or without it copies a random replica, as the leader may lack it too.
+  /// Installs a restore's uploaded tables, or if they are missing, copies a random other replica.
   private void installUpload(Replica replica, ShardStateMachine.Halt halt)
       throws IOException, InterruptedException {
     RestoreUploads uploads = uploadsOfShard.apply(replica.shard());
@@ -270,7 +270,7 @@ final class ReplicaCatchUp implements AutoCloseable {
         });
   }
 
-  /// Commits the download. A failure is only logged, because the old state is then still intact.
+  /// Marks a download as the new state. A failure is only logged, as the old state is still intact.
   private void commit(CheckpointDownloads.Download download, Log log) {
     try {
       downloads.commit(download, log, true);

@@ -50,7 +50,7 @@ public final class ReplicaLifecycle {
   private volatile @Nullable Replica replica;
   private volatile boolean isStarting;
 
-  /// The work that is due and has not begun. This object's lock guards it and the fields below.
+  /// The next step to run, such as opening. This object's lock guards it and the fields below.
   private @Nullable Work due;
 
   private @Nullable Thread copying;
@@ -103,7 +103,7 @@ public final class ReplicaLifecycle {
     return taken;
   }
 
-  /// Performs the work that is due. Returns why it has failed, or null.
+  /// Runs the pending step, such as opening or closing. Returns why it has failed, or null.
   private @Nullable String doNext() {
     Work what = take();
     Event end = what == null ? null : perform(what);
@@ -133,7 +133,7 @@ public final class ReplicaLifecycle {
     return due != null;
   }
 
-  /// Performs the due work in the background, because a close may wait for the caller's thread.
+  /// Runs the pending steps in the background, because a close may wait for the caller's thread.
   private void doAllInBackground() {
     if (isDue()) {
       try {
@@ -144,7 +144,7 @@ public final class ReplicaLifecycle {
     }
   }
 
-  /// Performs one piece of work, and returns the event that reports its end, or null for none.
+  /// Runs one step, such as opening or closing. Returns the event that reports its end, or null.
   private @Nullable Event perform(Work what) {
     try {
       switch (what) {
@@ -245,12 +245,12 @@ public final class ReplicaLifecycle {
         threads);
   }
 
-  /// Whether [#start] has yet to open or quarantine the replica.
+  /// Whether the node's startup has yet to open this replica, or to find that it cannot.
   public boolean isStarting() {
     return isStarting;
   }
 
-  /// Like [#replica], but null while [#isStarting], so that requests go to other nodes meanwhile.
+  /// Returns the replica, or null while the node's startup opens it, so that requests go elsewhere.
   public @Nullable Replica startedReplica() {
     return isStarting ? null : replica;
   }
@@ -392,7 +392,7 @@ public final class ReplicaLifecycle {
       this.number = number;
     }
 
-    /// See [ReplicaState#problemOf].
+    /// Returns why this opening of the replica has stopped for good, or null if it has not.
     @Nullable String problem() {
       return state.problemOf(number);
     }

@@ -47,14 +47,14 @@ public record ReplicaLifecycleTasks(
     return dependencies.timing();
   }
 
-  /// Whether the disk has a state to open: a store, or a committed copy or upload.
+  /// Whether the disk has data to open the replica from: a store, or a finished copy or restore.
   public boolean isOnDisk(ShardGroup group) throws IOException {
     return engine.shardExists(ShardGroup.storeName(group.shard()))
         || transfers.uploads(group.shard()).isCommitted()
         || transfers.staging(group.shard()).isCommitted();
   }
 
-  /// Fetches the shard's state from another node, unless the disk has a state to open.
+  /// Downloads the shard from another node, unless this disk already has a complete copy of it.
   void fetch(ShardGroup group, String from, TransferProgress progress)
       throws IOException, InterruptedException {
     if (!isOnDisk(group)) {
@@ -227,7 +227,7 @@ public record ReplicaLifecycleTasks(
     return durable.term() == 0 ? 0 : durable.index() + 1;
   }
 
-  /// Closes a replica's group and its store, and parks its log.
+  /// Closes a replica's Raft group and its store, and moves its log out of Ratis' directory.
   void close(Replica replica) throws IOException {
     // The applying thread may wait in the store for disk space, and the group waits for it.
     Thread.startVirtualThread(replica.store()::close);

@@ -55,8 +55,8 @@ public final class ReplicaReader {
     this.sampler = sampler;
   }
 
-  /// Starts a read. The reads of a batch run one after another on a shared thread, so only the
-  /// first one waits for the confirmation.
+  /// Starts a read. The gets of a batch run one after another on a shared thread, so only the first
+  /// one waits for a majority to confirm the leader.
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone) {
     Executor thread =

@@ -23,7 +23,6 @@ public final class ReplicaRegistry {
   private final Function<ShardGroup, ReplicaLifecycle> absent;
   private final Map<Integer, ReplicaLifecycle> byShard = new ConcurrentSkipListMap<>();
 
-  /// The lifecycles by Raft group id, which is how Ratis names a shard.
   private final Map<ByteString, ReplicaLifecycle> byGroup = new ConcurrentHashMap<>();
 
   public ReplicaRegistry(Function<ShardGroup, ReplicaLifecycle> absent) {
@@ -44,7 +43,7 @@ public final class ReplicaRegistry {
     return byGroup.get(groupId);
   }
 
-  /// See [ReplicaLifecycle#splitOff].
+  /// Creates this node's replica of a newly split-off shard from its parent's store, if it is new.
   public void splitOff(Command.Split split, long term, Shard store, Bytes attachment)
       throws IOException {
     of(new ShardGroup(split.child(), split.group(), List.of()))
@@ -55,7 +54,7 @@ public final class ReplicaRegistry {
     return byShard.values().stream().flatMap(local -> Stream.ofNullable(local.replica())).toList();
   }
 
-  /// See [ReplicaLifecycle#startedReplica].
+  /// Returns this node's replicas, without those that its startup is still opening.
   public List<Replica> startedReplicas() {
     return byShard.values().stream()
         .flatMap(local -> Stream.ofNullable(local.startedReplica()))
@@ -86,7 +85,7 @@ public final class ReplicaRegistry {
     return quarantined;
   }
 
-  /// Interrupts the copies of all shards except these.
+  /// Interrupts the downloads of new replicas, except those of these shards.
   public void copyOnly(Set<Integer> shards) {
     byShard.forEach((shard, local) -> {
       if (!shards.contains(shard)) {

@@ -58,7 +58,7 @@ public sealed interface ReplicaState {
     };
   }
 
-  /// Returns why an incarnation has stopped for good, or null while it serves or is being opened.
+  /// Returns why the replica's opening number `which` has stopped for good, or null if it has not.
   default @Nullable String problemOf(int which) {
     if (which != incarnation()) {
       return "it was opened again";

@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /// Reports the Raft progress, load, locks and leases of one replica, for status pages and metrics.
 public final class ReplicaStats {
-  /// A follower that has heard nothing for longer has lost its leader.
+  /// A follower that has not heard its leader for this long counts as leaderless, not as lagging.
   private static final Duration LEADER_SILENCE = Duration.ofSeconds(2);
 
   private final Replica replica;

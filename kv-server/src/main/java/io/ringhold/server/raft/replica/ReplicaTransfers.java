@@ -85,12 +85,11 @@ public final class ReplicaTransfers implements AutoCloseable {
     return new RestoreUploads(root.resolve("uploads").resolve(ShardGroup.storeName(shard)));
   }
 
-  /// Returns the checkpoints that this node serves to other nodes.
   public CheckpointProvider checkpoints() {
     return checkpoints;
   }
 
-  /// Returns the copies that this node fetches now, or is about to try again.
+  /// Returns the progress of the shard downloads that this node runs, or is about to retry.
   public List<ReplicaCopy> copies() {
     return downloads.copies();
   }
@@ -133,12 +132,12 @@ public final class ReplicaTransfers implements AutoCloseable {
     return new IOException("no replica of shard %d is served here".formatted(shard));
   }
 
-  /// See [CheckpointProvider#openForBackup].
+  /// Flushes the replica, makes a checkpoint of it for a backup to read, and returns its id.
   public String openForBackup(Replica replica, String reader) {
     return checkpoints.openForBackup(replica.store(), () -> flush.accept(replica), reader);
   }
 
-  /// Whether a store's log begins after this index. False for a closed replica, which may reopen.
+  /// Whether a shard's Raft log is truncated past this index. False while its replica is closed.
   private boolean isCutPast(String store, long index) {
     return replicas.apply(ShardGroup.shardOf(store)) instanceof Replica replica
         && replica.problem() == null
@@ -146,7 +145,7 @@ public final class ReplicaTransfers implements AutoCloseable {
         && division.getRaftLog().getStartIndex() > index;
   }
 
-  /// Fetches a shard that this node does not have, and commits it as the one to open.
+  /// Downloads a shard that this node does not have, and durably marks the copy as ready to open.
   public void fetch(ShardGroup group, String leader, boolean votes, TransferProgress progress)
       throws IOException, InterruptedException {
     try {
@@ -176,7 +175,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     return catchUps;
   }
 
-  /// Lifts the speed limit of a checkpoint for as long as its shard needs a reader for a majority.
+  /// Lifts a checkpoint's speed limit while the shard needs a node that reads it for a majority.
   private void prioritize(Replica replica, CheckpointProvider.InUse checkpoint) {
     try {
       checkpoints.setUrgent(

@@ -140,8 +140,8 @@ final class ReplicaTransitions {
     };
   }
 
-  /// The transitions from `Open`. A failure of an earlier incarnation is ignored, because a read
-  /// that began before the replica was replaced may fail after that.
+  /// The transitions from `Open`. A failure from an earlier opening than `n` is ignored, because a
+  /// read that began before the replica was replaced may fail after that.
   private static @Nullable Next open(int n, Event event) {
     return switch (event) {
       case Event.Fails fails when fails.incarnation() == n ->

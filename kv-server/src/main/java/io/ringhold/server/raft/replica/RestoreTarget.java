@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /// Prepares a shard's leader to take the tables of a backup that is being restored.
 public record RestoreTarget(Replica replica) {
-  /// See [Command.Reserve]. Returns the version, or 0 if the shard cannot take tables.
+  /// Reserves an empty shard for a restore. Returns the version that identifies the upload, or 0 if
+  /// the shard has keys in this hash range, or has changed meanwhile.
   public long reserve(Arc asked, Deadline deadline) throws InterruptedException {
     if (replica.awaitTime(deadline) instanceof Refusal refusal) {
       throw Errors.refused(refusal);

@@ -41,7 +41,7 @@ public interface ShardReplica {
   Outcome acquire(Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException;
 
-  /// Completes with true when the transaction may go on; see [ContentionQueues#take].
+  /// Joins or leaves the queue for a contended key. Completes when the transaction may go on.
   CompletableFuture<Boolean> take(ContentionRequest turn);
 
   /// Whether a transaction keeps others from reading the key, or from writing it. The answer may be

@@ -30,7 +30,7 @@ final class SnapshotPauseLimit {
     return Duration.ofMillis(Math.clamp(leaseEndsInMs / 2, USUAL_MS, limitMs()));
   }
 
-  /// Notes how long a snapshot took from its pause to its confirmation, whether that failed or not.
+  /// Notes how long a snapshot needed writes paused, so the next may pause twice that, up to 3 s.
   synchronized void needed(Duration time) {
     raisedMs = Math.clamp(Math.max(2 * time.toMillis(), limitMs() / 2), USUAL_MS, LONGEST_MS);
     measuredAtNanos = nanoTime.getAsLong();
