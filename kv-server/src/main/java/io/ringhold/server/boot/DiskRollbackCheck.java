@@ -42,20 +42,20 @@ final class DiskRollbackCheck implements AutoCloseable {
     this.detector = new DiskRollbackDetector(data.storeId(), marks);
   }
 
-  /// See [DiskRollbackRecovery#await].
+  /// Blocks until this rolled-back disk is replaced and erased, or an administrator accepts it.
   void awaitRecovery(DiskRollbackMarker marker, ControlPlaneClient peerCalls)
       throws IOException, StartRefused, InterruptedException {
     holder.waiting(marker.explain(settings.node()));
     new DiskRollbackRecovery(settings, data, marks, peerCalls).await(marker, view.state());
   }
 
-  /// Lets other nodes compare marks with this one, which need not know its cluster yet.
+  /// Begins to answer other nodes' checks for a disk rollback, even before the cluster is known.
   void answerPeers() {
     holder.comparesMarksWith(detector);
   }
 
-  /// Compares marks with the other members, and goes on doing so until it is closed. Returns false,
-  /// and stores the finding, if their first answers show that the disk was rolled back.
+  /// Starts to compare this disk's progress marks with what the other members remember. Returns
+  /// false, and writes a marker file, if their first answers show that the disk was rolled back.
   ///
   /// @param stop is told why the node must stop if a later answer shows it
   boolean passes(PeerClients peers, Timing timing, Consumer<String> stop) throws IOException {

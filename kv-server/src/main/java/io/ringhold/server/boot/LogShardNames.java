@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class LogShardNames {
   private static final Pattern GROUP = Pattern.compile("@group-([0-9A-F]{12})");
 
-  /// It is static because Quarkus creates the log filter before any other part of the node.
+  /// Supplies the cluster document. It is static, as the log filter exists before the node.
   private static volatile @Nullable Supplier<ClusterState> cluster;
 
   private LogShardNames() {}

@@ -53,7 +53,7 @@ public final class OneLineLogs implements Filter {
     return true;
   }
 
-  /// Returns false if the line is to be left out.
+  /// Folds a Ratis or gRPC stack trace into the message. Returns false to drop the line.
   private boolean foldStackTrace(LogRecord line) {
     Throwable thrown = line.getThrown();
     if (thrown == null) {

@@ -35,8 +35,8 @@ final class ProcessExit {
     Quarkus.asyncExit(REFUSED);
   }
 
-  /// Call this before the node opens its data, and on the main thread: Quarkus runs the exit
-  /// handler there after it has closed everything.
+  /// Makes SIGTERM end the process with code 0, after Quarkus has closed everything. Call it before
+  /// the node opens its data, and on the main thread, where Quarkus runs the exit handler.
   static void install() {
     ApplicationLifecycleManager.setDefaultExitCodeHandler(ProcessExit::halt);
     // The JVM exits with its own code as soon as all hooks have ended. Quarkus' hook can end before

@@ -53,7 +53,7 @@ public interface ServerConfig {
   @WithDefault("3")
   int replication();
 
-  /// Interface to listen on.
+  /// The address of the network interface on which the node's ports listen.
   @WithDefault("0.0.0.0")
   String host();
 
@@ -77,7 +77,7 @@ public interface ServerConfig {
   /// [io.ringhold.server.tls.Certificates].
   Optional<String> tlsDir();
 
-  /// See [io.ringhold.server.tls.PlaintextPolicy].
+  /// Whether a node with certificates uses connections without TLS: `send`, `accept` or `refuse`.
   @WithDefault("refuse")
   String plaintext();
 
@@ -101,7 +101,7 @@ public interface ServerConfig {
   @WithDefault("256")
   int historyMib();
 
-  /// `text` or `json`. [TelemetrySettings] checks this setting and the next two.
+  /// The format of the log: `text` or `json`.
   @WithDefault("text")
   String logFormat();
 

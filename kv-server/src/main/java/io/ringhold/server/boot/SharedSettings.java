@@ -57,7 +57,7 @@ public class SharedSettings {
         });
   }
 
-  /// Only warns of an invalid value: earlier releases start with it, so an upgrade must too.
+  /// Warns of an invalid `ringhold.plaintext`. Earlier releases start with it, so this must too.
   private static void warnIfInvalid(String plaintext) {
     try {
       var _ = PlaintextPolicy.of(plaintext);

@@ -20,7 +20,7 @@ public final class AccessCommands {
   /// The pattern of user names. It also allows names of service accounts and e-mail addresses.
   private static final Pattern USER = Pattern.compile("[A-Za-z0-9][-_.:/@A-Za-z0-9]{0,252}");
 
-  /// The names that the log uses for the holders of admin and node certificates.
+  /// The reserved user names, which stand for callers with an admin or a node certificate.
   private static final Set<String> TRUSTED = Set.of("admin", "node");
 
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
@@ -28,8 +28,8 @@ public final class AccessCommands {
   private static final AccessPolicy.User NEW_USER =
       new AccessPolicy.User(List.of(), List.of(), Quota.NONE);
 
-  /// The share of users and roles in the document, which is one value of the meta group. The limit
-  /// does not depend on the rest of the document, so they also fit the cluster of a restore.
+  /// The most characters that users and roles may take in the cluster document, which must fit in
+  /// one value. The limit ignores the rest of the document, so that they also fit after a restore.
   private static final int ACCESS_CHARS_MAX = 768 * 1024;
 
   private final ClusterState state;

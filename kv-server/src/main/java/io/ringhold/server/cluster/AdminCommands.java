@@ -159,7 +159,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
                 : refused("NOT_IN_MAINTENANCE", "node %s is not in maintenance", node));
   }
 
-  /// Cancels the selected moves, as far as they can still be cancelled.
+  /// Returns `from` with the selected moves cancelled, except those that already change the voters.
   ClusterState cancelled(ClusterState from, Predicate<Move> which) {
     MoveQueue moves = from.moves();
     for (Move move : moves.open()) {
@@ -170,7 +170,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return from.withMoves(moves).asOneChangeOf(state);
   }
 
-  /// @param holds the shards that the node still reports to hold; null if it could not be asked
+  /// @param holds the shards of which the node still reports a replica; null if it did not answer
   /// @param named the shards whose Raft group still lists the disk, or could not be asked
   public ClusterDecision remove(String node, @Nullable List<Integer> holds, List<Integer> named) {
     return ofMember(
@@ -310,8 +310,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
         move -> move.touches(lost.storeId()));
   }
 
-  /// Plans moves to the new disk for the shards that the lost disk holds or is certain to get, and
-  /// for those that were planned to move to the lost disk.
+  /// Returns the document with moves to the disk `next`: of each shard that `lost` holds or is
+  /// certain to get, and in place of each move to `lost` that the replacement has cancelled.
   private ClusterState replaced(ClusterState freed, Member lost, Member next) {
     List<Move> more = new ArrayList<>();
     String reason = "replace " + lost.name();
@@ -330,7 +330,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return freed.withPlanned(more).asOneChangeOf(state);
   }
 
-  /// Plans a rebalance. If the cluster has too few shards, it splits shards first.
+  /// Plans the moves that even out the replicas, or first splits shards if there are too few.
   public ClusterDecision rebalance() {
     boolean splits =
         Split.missing(state) > 0 && state.split() == null && state.moves().open().isEmpty();

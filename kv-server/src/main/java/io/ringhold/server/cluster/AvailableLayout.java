@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /// @param shards the replica sets, indexed by shard; [#SHARDING] has their hash ranges
 public record AvailableLayout(
     ConflictPolicy policy, Quorums quorums, String secret, List<ReplicaSet> shards) {
-  /// These shards are never split. With N = 3 they spread over up to 24 nodes.
+  /// Every AVAILABLE keyspace has these 8 fixed shards. With N = 3 they spread over up to 24 nodes.
   public static final Sharding SHARDING = Sharding.equal(8);
 
   public AvailableLayout {
@@ -29,7 +29,7 @@ public record AvailableLayout(
     return shards.stream().anyMatch(set -> set.actorOn(storeId).isPresent());
   }
 
-  /// Whether the disk has a complete replica of a shard, and no other that answers has one.
+  /// Whether this disk has some shard's only complete replica, not counting disks that are down.
   boolean dependsOn(String storeId, Predicate<String> answers) {
     return shards.stream()
         .map(set -> set.from().stream().map(Actor::store).toList())
@@ -38,7 +38,7 @@ public record AvailableLayout(
             complete.stream().noneMatch(other -> !other.equals(storeId) && answers.test(other)));
   }
 
-  /// Leaves out the secret.
+  /// Describes the layout without the signing key, so that it does not end up in a log.
   @Override
   public String toString() {
     return policy + " " + quorums + " " + shards;

@@ -22,7 +22,8 @@ public final class AvailablePlacement {
   /// A replica's report that the change of its replica set, which began in `epoch`, can end.
   public record Settled(int keyspaceId, int shard, long epoch) {}
 
-  /// Adjusts the replica sets of each new document to its members, without raising the epoch.
+  /// Returns the document with its AVAILABLE replica sets replanned for its members, in the same
+  /// epoch. Removed disks leave their sets, and a set that is on the wrong disks begins to change.
   public static ClusterState follow(ClusterState state) {
     return state.withKeyspacesInPlace(changed(state, (_, available) -> follow(state, available)));
   }
@@ -56,7 +57,7 @@ public final class AvailablePlacement {
     return rest;
   }
 
-  /// Returns the replica sets of a new keyspace, which the document after `state` creates.
+  /// Places `n` replicas of each shard of a new keyspace, which the next document will create.
   static List<ReplicaSet> first(ClusterState state, int n) {
     List<List<String>> nowhere = Collections.nCopies(AvailableLayout.SHARDING.shards(), List.of());
     return place(nowhere, state.active(), n).stream()
@@ -97,7 +98,8 @@ public final class AvailablePlacement {
     return set.to().stream().map(Actor::store).toList();
   }
 
-  /// Ends the changes that are settled, and gives up the replicas that a disk has lost.
+  /// Applies a disk's report to the document. It ends the changes of replica sets in which all
+  /// replicas have the data (`settled`), and removes the replicas that the disk has lost.
   ///
   /// @param lostThrough the disk has lost the replicas that it got in this epoch or earlier
   public static ClusterDecision reported(

@@ -45,7 +45,7 @@ public final class BusyLeaderSplitPolicy {
     this.minuteNanos = minute.toNanos();
   }
 
-  /// Compares the loads with those of a minute ago. Calls in between are ignored.
+  /// Counts for how many minutes in a row each shard has kept its leader's CPU busy.
   ///
   /// @param loads the load of each node, by store id
   public void observe(ClusterState state, Map<String, NodeLoad> loads, long nowNanos) {
@@ -81,7 +81,7 @@ public final class BusyLeaderSplitPolicy {
     lastAtNanos = nowNanos;
   }
 
-  /// Whether the shard's requests explain a busy leader, as a backup or a compaction would not.
+  /// Whether the shard had enough requests to be why its leader is busy, rather than a compaction.
   private static boolean isLoaded(
       NodeLoad.@Nullable Shard before, NodeLoad.Shard now, long elapsedNanos) {
     if (before == null) {
@@ -93,9 +93,9 @@ public final class BusyLeaderSplitPolicy {
             && writes >= WRITES_PER_ENTRY * (now.entries() - before.entries()));
   }
 
-  /// Returns the document in which a shard is being split, or nothing if none should be now.
+  /// Returns a document that splits a shard whose leader was CPU-bound for ten minutes, if any.
   ///
-  /// @param isFit see [SizeSplitPolicy#split]
+  /// @param isFit whether a shard's replicas are all current, and their disks have room to split it
   public Optional<ClusterState> split(ClusterState state, IntPredicate isFit) {
     if (state.active().size() <= state.replication()
         || state.moves().paused()

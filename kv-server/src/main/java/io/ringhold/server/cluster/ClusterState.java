@@ -55,7 +55,7 @@ public record ClusterState(
     return placement.size();
   }
 
-  /// The disks that hold a shard or the meta group.
+  /// Returns the store ids of the disks that the placement gives a shard, or the meta group for -1.
   public List<String> storesOf(int shard) {
     return shard == META ? metaVoters : placement.get(shard);
   }
@@ -79,7 +79,7 @@ public record ClusterState(
     return store(storeId).filter(member -> member.state() == state).isPresent();
   }
 
-  /// Returns the current member with this node name.
+  /// Returns the member with this node name, ignoring removed disks and those not admitted yet.
   public Optional<Member> node(String name) {
     return belonging().filter(member -> member.name().equals(name)).findFirst();
   }
@@ -122,18 +122,17 @@ public record ClusterState(
     return active().stream().map(Member::asDisk).toList();
   }
 
-  /// How many replicas each shard should have now, with the nodes that there are.
+  /// Returns the replication factor, limited to the number of members that can take replicas.
   int replicasWanted() {
     return Math.min(replication, active().size());
   }
 
-  /// Limits a number of replicas to the nodes that the cluster has ever had. So a cluster that was
-  /// founded on one node can be whole, but not one that has lost nodes which it needs.
+  /// Caps the replica count that health checks expect at the number of nodes that the cluster has
+  /// ever had. So a one-node cluster can be healthy, but one that has lost needed nodes cannot.
   int askedFor(int replicas) {
     return (int) Math.min(replicas, members.stream().map(Member::name).distinct().count());
   }
 
-  /// Returns the next document, which differs only in its members and its epoch.
   ClusterState withMembers(List<Member> next) {
     return next(draft -> draft.members = next);
   }
@@ -209,8 +208,8 @@ public record ClusterState(
     return next(draft -> draft.access = next);
   }
 
-  /// A new cluster gets the automatic limit of moves here, because its first document is at the
-  /// lowest level and may not name that limit. An upgraded cluster keeps its number.
+  /// Returns the next document at this feature level. A new cluster also switches to the automatic
+  /// limit of concurrent moves, which its first document may not name. An upgraded one does not.
   public ClusterState withFeatureLevel(int next) {
     boolean becomesAutomatic =
         featureLevel == Feature.CLUSTER_DOCUMENT.level()

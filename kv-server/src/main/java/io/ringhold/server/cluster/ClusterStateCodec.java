@@ -175,7 +175,7 @@ public final class ClusterStateCodec {
     return text.chars().noneMatch(c -> c == '\t' || c == '\n' || c == '\r');
   }
 
-  /// Whether the fields that a member reports about itself can be encoded in the document.
+  /// Whether the member's name, addresses and other texts are free of tabs and line breaks.
   static boolean canBeWritten(Member member) {
     return Stream.of(
             member.name(),

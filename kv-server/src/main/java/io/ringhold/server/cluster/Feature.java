@@ -8,13 +8,13 @@ package io.ringhold.server.cluster;
 public enum Feature {
   /// Members, placement, moves and keyspaces. Every build understands these.
   CLUSTER_DOCUMENT(1),
-  /// A shard remembers a limited amount of answers. Older builds cannot read such log entries.
+  /// A limit on the write results kept for retries. Older builds cannot read its log entries.
   LIMITED_ANSWERS(2),
   /// Shard splits. Older builds do not know the log entry that splits a shard.
   SPLITS(3),
   /// Users and roles. Older builds would lose them when they write the document.
   USERS(4),
-  /// Older builds would lose the quotas of keyspaces, and do not know the permission to audit.
+  /// Keyspace quotas and the permission to audit. Older builds would lose or not know them.
   QUOTAS_AND_AUDIT(5),
   /// Watch, leases and backup. Older builds cannot read their log entries.
   HISTORY_AND_LEASES(6),
@@ -23,26 +23,26 @@ public enum Feature {
   /// Log entries say how certain their time is, and how much time has really passed. Older builds
   /// cannot read them.
   CLOCKS_IN_ENTRIES(8),
-  /// Older builds cannot read the log entry of an increment or another edit, and do not tell which
-  /// keys of a batch existed.
+  /// Increments and other edits of a value. Older builds cannot read their log entries, and do not
+  /// tell which keys of a batch existed.
   EDITS(9),
-  /// Older builds cannot read the log entries with which a restore installs tables, or check the
-  /// digest of an incremental backup. And they would not delete the keys of a dropped keyspace that
-  /// the document has forgotten.
+  /// Restores that install tables, digests of incremental backups, and dropped keyspaces that leave
+  /// the document. Older builds cannot read the log entries of the first two, and would not delete
+  /// the keys of such a keyspace.
   LARGE_DATA(10),
 
-  /// Older builds cannot read the log entries of transactions, would read past their intents, and
-  /// hold no snapshot.
+  /// Transactions and snapshots. Older builds cannot read their log entries, would read past their
+  /// intents, and hold no snapshot.
   TRANSACTIONS(11),
 
-  /// Older builds would refuse a cursor that names its cluster as damaged.
+  /// Cursors name the cluster that they come from. Older builds would refuse them as damaged.
   CURSOR_TAGS(12),
 
-  /// Older builds would go back to two moves at once when they write the document.
+  /// The limit of concurrent moves grows with the cluster. Older builds would reset it to two.
   AUTOMATIC_MOVE_LIMIT(12),
 
-  /// Older builds neither keep the marks that reveal a disk rollback, nor obey the marker file that
-  /// forbids such a disk to vote.
+  /// Detection of disks that were rolled back to an older copy. Older builds write no progress
+  /// marks, and ignore the file that forbids such a disk to vote.
   DISK_MARKS(12),
 
   /// The values that transactions check count towards what one log entry may read. Older builds
@@ -55,8 +55,8 @@ public enum Feature {
   /// the log entry that asks for it.
   KEYSPACE_HISTORY(12),
 
-  /// The anchor's shard commits in one entry, transactions have ranges and any number of edits, and
-  /// clients queue for contested keys. Older builds know neither these log entries nor the queues.
+  /// The shard that decides a transaction commits in one entry, transactions have ranges and any
+  /// number of edits, and clients queue for contested keys. Older builds know none of this.
   ANCHOR_COMMITS_LAST(12);
 
   private final int level;

@@ -49,7 +49,7 @@ public final class HotShardSplitPolicy {
     this.obstacle = loads.obstacle().orElse(null);
   }
 
-  /// Returns a verdict for each shard that was hot in the last minute, the hottest first.
+  /// Says for each shard with 5,000 requests a second or more whether to split it, busiest first.
   public static List<Verdict> of(ShardLoads loads, long nowMs) {
     List<Integer> hot =
         IntStream.range(0, loads.shards().size())
@@ -80,7 +80,7 @@ public final class HotShardSplitPolicy {
     return new Split(shard, loads.shards().get(shard).demand().border().orElseThrow(), false);
   }
 
-  /// The moves wait for the split, and so take only the half that keeps the shard's number.
+  /// Returns the document with the split begun, and behind it the moves that take one half away.
   private ClusterState splitting(Split split, List<Move> moves) {
     return state.splitting(split).withPlanned(moves).asOneChangeOf(state);
   }
@@ -165,7 +165,7 @@ public final class HotShardSplitPolicy {
     return moves;
   }
 
-  /// Returns the idle nodes, those with the fewest replicas first, so that the counts stay even.
+  /// Returns the nodes without this shard that have at most a third of its load, emptiest first.
   private List<Node> idle(int shard) {
     return disks.stream()
         .filter(disk -> !state.isPlaced(shard, disk.node().name()))

@@ -26,7 +26,6 @@ public record Keyspace(
     @Nullable AvailableLayout available) {
   public static final String DEFAULT = "default";
 
-  /// Creates a STRONG keyspace without a quota.
   public Keyspace(String name, int id, int keyBytesMax, int valueBytesMax, boolean dropped) {
     this(name, id, keyBytesMax, valueBytesMax, dropped, KeyspaceSize.NONE, false, null);
   }
@@ -79,7 +78,6 @@ public record Keyspace(
     return StorageKeys.userKey(storageKey);
   }
 
-  /// Returns the range of all storage keys of this keyspace.
   public KeyRange range() {
     return KeyRange.prefix(prefix());
   }

@@ -25,8 +25,8 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
   private static final Pattern RESTORE_MARKER =
       Pattern.compile("restoring-\\d{8}-.*-\\p{XDigit}{8}");
 
-  /// This many such keyspaces do not count towards the limit, so that a full cluster can be
-  /// restored.
+  /// How many keyspaces that hold the progress of a restore are exempt from the limit on keyspaces,
+  /// so that a full cluster can be restored.
   private static final int RESTORE_MARKERS_MAX = 8;
 
   /// The limit on AVAILABLE keyspaces. Each has eight shards with a Merkle tree and room for hints.
@@ -77,7 +77,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     return within(created, next, state.nextId() + 1);
   }
 
-  /// Returns how long the list of keyspaces may be once it includes a new one of this name.
+  /// Returns the limit on the number of keyspaces, plus those that track a restore's progress.
   private int placesWith(String name) {
     Stream<String> existing =
         state.keyspaces().stream().filter(one -> !one.dropped()).map(Keyspace::name);
@@ -86,8 +86,8 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     return KEYSPACES_MAX + (int) Math.min(markers, RESTORE_MARKERS_MAX);
   }
 
-  /// Returns the ranges in which keys of dropped keyspaces may lie. With an old `state` they
-  /// include no key of a newer keyspace, because ids only rise.
+  /// Returns the storage key ranges of dropped keyspaces, whose keys may be deleted. Even with a
+  /// stale `state` they include no key of a newer keyspace, because ids only rise.
   public static List<KeyRange> droppedKeys(ClusterState state) {
     if (state.keyspaces().size() < KEYSPACES_MAX) {
       return state.keyspaces().stream().filter(Keyspace::dropped).map(Keyspace::range).toList();
@@ -102,7 +102,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
         .toList();
   }
 
-  /// Whether a node that has missed a drop could still serve this name, without a majority.
+  /// Whether the name was a dropped AVAILABLE keyspace's, which a stale node could still serve.
   public static boolean wasAvailable(ClusterState state, String name) {
     return state.keyspace(name).isEmpty()
         && state.keyspaces().stream()

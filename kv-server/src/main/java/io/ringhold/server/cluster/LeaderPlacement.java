@@ -34,8 +34,8 @@ final class LeaderPlacement {
     return next;
   }
 
-  /// Lets a replica that leads nothing lead the new shard of a split; empty if there is none, or if
-  /// moves are open. [#spread] may fail to, because it plans as if replicas moved, too.
+  /// Makes a node that leads no shard the preferred leader of a split's new shard. Returns empty if
+  /// no replica is on one, or if moves are open. [#spread] can miss it, as it assumes moves too.
   static Optional<ClusterState> withOwnLeader(ClusterState state, int shard) {
     if (!state.moves().open().isEmpty()) {
       return Optional.empty();

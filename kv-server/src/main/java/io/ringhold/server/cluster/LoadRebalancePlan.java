@@ -36,7 +36,7 @@ public record LoadRebalancePlan(ClusterState next, String note) {
             "some nodes have far more bytes or load than others");
   }
 
-  /// How many shards get another preferred leader without a move.
+  /// Returns how many shards have another preferred leader in this plan than in `before`.
   public int leaders(ClusterState before) {
     return (int)
         IntStream.range(0, before.shards())

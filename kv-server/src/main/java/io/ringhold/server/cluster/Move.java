@@ -41,8 +41,8 @@ public record Move(
     return isOpen() && phase != Phase.PLANNED;
   }
 
-  /// Whether the target disk should have or copy the replica in this phase. A disk that only gets
-  /// it back later must first delete its old replica, because the removing move waits for that.
+  /// Whether the target disk should now copy or hold the replica: in COPYING and SWAPPING. Not in
+  /// PLANNED, because an earlier move may still wait for that disk to delete its old replica.
   public boolean brings() {
     return phase == Phase.COPYING || phase == Phase.SWAPPING;
   }

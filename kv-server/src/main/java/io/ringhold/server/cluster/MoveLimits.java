@@ -20,7 +20,7 @@ public final class MoveLimits {
         : state.moves().atOnce();
   }
 
-  /// Returns why a move may not begin beside these others, or null if it may.
+  /// Returns which limit on concurrent moves keeps this one from beginning, or null if none does.
   static @Nullable String obstacle(ClusterState state, Move move, List<Move> running) {
     if (running.size() >= atOnce(state)) {
       return "%d moves run at once".formatted(running.size());

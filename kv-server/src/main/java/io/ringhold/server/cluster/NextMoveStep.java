@@ -66,7 +66,7 @@ public sealed interface NextMoveStep {
         return store.equals(leader) || inReach.contains(store);
       }
 
-      /// Whether the disk is a voter that is silent or far behind.
+      /// Whether the disk is a voter that does not answer its leader, or is far behind it.
       public boolean lags(@Nullable String store) {
         return store != null && voters.contains(store) && !isCurrent(store);
       }
@@ -77,7 +77,7 @@ public sealed interface NextMoveStep {
   /// @param to the replica on the target disk; `Absent` if there is none
   record Observed(Group group, Replica from, Replica to) {}
 
-  /// @param silent disks whose nodes do not answer
+  /// Computes what to do next for a move. `silent` has the store ids of disks that do not answer.
   static NextMoveStep of(
       ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
     return switch (move.phase()) {
@@ -135,7 +135,7 @@ public sealed interface NextMoveStep {
     return move.to() != null && stores.contains(move.to());
   }
 
-  /// Whether a move has priority. A rebuild has, unless it waits for another move of its shard.
+  /// Whether the move rebuilds a damaged replica and waits for no other move, so it has priority.
   private static boolean goesFirst(ClusterState state, Move move) {
     return RebuildPlanner.isRebuild(move)
         && !comesBack(state, move)
@@ -160,8 +160,8 @@ public sealed interface NextMoveStep {
         && state.store(move.to()).filter(Member::takesReplicas).isPresent();
   }
 
-  /// Whether a move that only removes a replica waits for a move that adds one. It does not wait
-  /// for a move that itself waits for a removal, or two rebuilds would wait for each other.
+  /// Whether this move only removes a replica, and must wait for a move that adds one to its shard.
+  /// An add that itself waits for a removal does not count, or two rebuilds would deadlock.
   private static boolean yields(ClusterState state, Move move) {
     return move.to() == null
         && state
@@ -208,9 +208,9 @@ public sealed interface NextMoveStep {
     };
   }
 
-  /// Steps towards the voters of the document, with the move's source replaced by its target, and
-  /// corrects any other difference too. A current replica keeps its vote until the new one is
-  /// current.
+  /// Returns the next step that changes the Raft group's voters to those of the placement, with the
+  /// move's target in place of its source. An up-to-date replica keeps its vote until the new one
+  /// has caught up.
   private static NextMoveStep swap(
       ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
     return switch (observed.group()) {
@@ -248,7 +248,7 @@ public sealed interface NextMoveStep {
         : pass(move.shard(), led, goal);
   }
 
-  /// Returns the disks that should vote. A removed disk that has no vote never gets one.
+  /// Returns `stores` as the wanted voters, less the disks that have left both cluster and group.
   private static List<String> goal(ClusterState state, List<String> stores, Group.Led led) {
     return stores.stream()
         .filter(store -> led.voters().contains(store) || !isGone(state, store))
@@ -275,8 +275,8 @@ public sealed interface NextMoveStep {
         : removeLaggingFirst(state, move, led).orElse(order);
   }
 
-  /// The removal of a current replica that the majority needs gives its turn to the removal of a
-  /// silent or damaged one. Otherwise each would wait for the other.
+  /// Puts back a removal that would leave no up-to-date majority, and begins the planned removal of
+  /// a lagging voter instead, or each would wait for the other. Returns empty if there is none.
   private static Optional<NextMoveStep> removeLaggingFirst(
       ClusterState state, Move move, Group.Led led) {
     if (move.to() != null || led.lags(move.from()) || state.moves().paused()) {
@@ -291,7 +291,7 @@ public sealed interface NextMoveStep {
         .map(moves -> new Write(state.withMoves(moves)));
   }
 
-  /// Returns the change to the voters `after`, or waits if no majority of them is current.
+  /// Returns a step that sets the voters to `after`, or a wait if half or more of those lag.
   private static NextMoveStep order(int shard, long fence, Group.Led led, List<String> after) {
     long answering = after.stream().filter(store -> !led.lags(store)).count();
     return answering * 2 <= after.size()

@@ -64,8 +64,8 @@ public final class NodeRegistration {
         members.removeAll(displacedBy(state, self)) ? next.withMembers(members) : next);
   }
 
-  /// Returns the disks that wait at the address of a member that runs there again. They are gone,
-  /// and `kv node replace` must not give them its place.
+  /// Returns the new disks that await admission at the address where the member `self` runs again.
+  /// They cannot be running any more, so `kv node replace` must not give them its place.
   public static List<Member> displacedBy(ClusterState state, Member self) {
     return state.members().stream()
         .filter(other ->
@@ -85,7 +85,7 @@ public final class NodeRegistration {
         state.featureLevel());
   }
 
-  /// Returns the highest level that all members support, including removed ones that still vote.
+  /// Returns the lowest feature level of the members, including removed ones that hold replicas.
   public static int commonFeatureLevel(ClusterState state) {
     return state.members().stream()
         .filter(member -> member.belongs() || !state.shardsOf(member.storeId()).isEmpty())

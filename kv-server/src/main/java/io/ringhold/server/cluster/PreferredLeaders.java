@@ -7,10 +7,9 @@ import java.util.stream.Stream;
 public final class PreferredLeaders {
   private PreferredLeaders() {}
 
-  /// Returns the first replica of the placement that stays and is in service. While replicas move
-  /// to that node it is busy, and cold if it is new, so the shard then stays with its current
-  /// leader. Preferring the next replica would put all leaders on the few nodes that get no
-  /// replicas.
+  /// Returns the store id of the shard's preferred leader: its first replica that is in service and
+  /// not being removed. The list is empty while replicas move to that node, which is busy then, so
+  /// the current leader stays. Preferring the next replica would crowd all leaders on a few nodes.
   ///
   /// A node in maintenance must lead nothing, even if that first replica is down. So while one of
   /// the shard's nodes is in maintenance, the list names all that are in service, the best first.

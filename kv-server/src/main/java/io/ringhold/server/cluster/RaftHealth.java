@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// A shard is whole if it has as many voters as were asked for, and each of them could carry it
 /// within seconds ([ReplicaLag#isCurrent]). Every tool that takes a node away relies on this rule.
 public record RaftHealth(Level level, List<Shard> shards, List<String> advice) {
-  /// The problem of a replica that serves nothing yet, and needs no help.
+  /// The problem text of a replica that is still opening. It does not serve, but needs no repair.
   public static final String OPENING = "is opening its replica";
 
   /// The levels of health, from best to worst.
@@ -173,8 +173,8 @@ public record RaftHealth(Level level, List<Shard> shards, List<String> advice) {
         store, voter, answers, -1, answers ? "holds no replica" : "", "", false);
   }
 
-  /// A follower that is cut off does not know what it misses, and a leader does not know what a
-  /// follower has applied. So the worse of their measurements counts.
+  /// Rates one replica by the worse of the lag that it reports and the lag that its leader sees. A
+  /// cut-off follower does not know what it misses, nor a leader what a follower has applied.
   private static ReplicaHealth health(
       ClusterState state,
       Replica replica,

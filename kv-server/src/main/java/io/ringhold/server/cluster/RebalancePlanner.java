@@ -92,7 +92,7 @@ final class RebalancePlanner {
     return state.withPlanned(even(state, reason, nowMs));
   }
 
-  /// With five replicas the shards survive two failures, so the meta group has to survive them too.
+  /// Returns the meta group's size: 5 with 7 nodes or 5 replicas per shard, else 3 or all nodes.
   static int metaVotersWanted(ClusterState state) {
     int nodes = state.active().size();
     boolean many = nodes >= MANY_NODES || state.replicasWanted() >= META_VOTERS_OF_MANY;
@@ -130,7 +130,7 @@ final class RebalancePlanner {
     return chosen.stream().filter(member -> member.zone().equals(candidate.zone())).count();
   }
 
-  /// Returns the placement after all open moves, indexed as by [#withMeta].
+  /// Returns each shard's disks as they will be after all open moves, the meta group's first.
   static List<List<String>> projected(ClusterState state) {
     List<List<String>> will = new ArrayList<>(withMeta(state.metaVoters(), state.placement()));
     for (Move move : state.moves().open()) {

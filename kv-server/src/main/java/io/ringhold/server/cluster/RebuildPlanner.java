@@ -89,8 +89,8 @@ public final class RebuildPlanner {
     return isRebuild(move) && move.from() != null && move.to() != null;
   }
 
-  /// Whether the target of a rebuild on another disk is silent, while its source could take the
-  /// replica back.
+  /// Whether the move rebuilds a damaged replica on another disk that does not answer, while the
+  /// original disk answers and could take the new copy instead.
   static boolean isHeldUp(ClusterState state, Move move, Set<String> silent) {
     return goesElsewhere(move)
         && silent.contains(move.to())

@@ -8,14 +8,14 @@ import java.util.Set;
 /// The rules for the document of a cluster that was recovered from a lost majority (ADR 48).
 
 public final class RecoveredCluster {
-  /// How far a recovery skips epochs and ids. Lost documents cannot have used this many.
+  /// What a recovery adds to the epoch and the next id, to pass any that lost documents have used.
   private static final long GAP = 1_000_000;
 
   private static final String REASON = "restore replicas";
 
   private RecoveredCluster() {}
 
-  /// Returns the first document, with the moves that copy each shard to the other survivors.
+  /// Returns the recovered cluster's first document, with moves that replicate each shard again.
   ///
   /// @param holders the disk with the only replica of each shard, beginning with the meta group
   public static ClusterState first(
@@ -66,7 +66,7 @@ public final class RecoveredCluster {
     return isDue ? Optional.of(RebalancePlanner.planned(state, REASON, nowMs)) : Optional.empty();
   }
 
-  /// Whether the cluster was ever recovered, which shows in a gap in its ids that no moves explain.
+  /// Whether the cluster was ever recovered from a lost majority, which adds a million to its ids.
   private static boolean wasRecovered(ClusterState state) {
     return state.nextId() > GAP;
   }

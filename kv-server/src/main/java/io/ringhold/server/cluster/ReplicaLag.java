@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaLag(long entries, long bytes, @Nullable Duration time) {
   public static final ReplicaLag NONE = new ReplicaLag(0, 0, Duration.ZERO);
 
-  /// The limits of a current replica, each a few seconds of work. None is enough alone: an entry
-  /// can have megabytes, a burst can be over in a moment, and a small copy can take for ever.
+  /// The most entries, bytes and time by which a replica may lag and still count as up to date. All
+  /// apply: an entry can have megabytes, a burst can be over at once, and a small copy can stall.
   private static final long ENTRIES_MAX = 4_096;
 
   private static final long BYTES_MAX = 128L << 20;
   private static final Duration TIME_MAX = Duration.ofSeconds(5);
 
-  /// Whether the replica could carry its shard within seconds, if another one stopped now.
+  /// Whether the lag is so small that the replica could stand in for a failed one within seconds.
   public boolean isCurrent() {
     return time != null
         && time.compareTo(TIME_MAX) <= 0
@@ -39,7 +39,7 @@ public record ReplicaLag(long entries, long bytes, @Nullable Duration time) {
         time == null || other.time == null ? null : Collections.max(List.of(time, other.time)));
   }
 
-  /// Completes the sentence "node X ..." for a replica that is not current.
+  /// Describes the lag for a message, such as "is 5000 entries and 9 s behind".
   String describe() {
     List<String> over = new ArrayList<>();
     if (entries > ENTRIES_MAX) {

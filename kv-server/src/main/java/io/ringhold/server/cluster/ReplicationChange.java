@@ -17,7 +17,7 @@ record ReplicationChange(
   private static final Set<Integer> ALLOWED = Set.of(1, 3, 5, 7);
   private static final String REASON = "replication";
 
-  /// The fewest zones with which shards survive the loss of a zone: no zone then needs a majority.
+  /// The fewest zones with which no zone must hold a majority, so that shards survive its loss.
   private static final int ZONES_TO_SURVIVE_ONE = 3;
 
   ClusterDecision decide(long nowMs) {

@@ -15,8 +15,8 @@ public record ShardLoads(
     ClusterState state, List<Shard> shards, Map<String, Long> room, boolean whole) {
   /// @param bytes the shard's size; empty while it has keys that a split gave away
   public record Shard(OptionalLong bytes, RequestRates demand, ShardWeight weight) {
-    /// The replica with the most reads counts as the leader. A follower stores each write but talks
-    /// to no client for it, which counts as half.
+    /// Estimates a shard's load on its leader and on each follower from the replicas' rates. The
+    /// one with the most reads counts as the leader, and a write costs a follower half as much.
     public static Shard of(OptionalLong bytes, List<RequestRates> replicas) {
       RequestRates all = RequestRates.of(replicas);
       var reads =
@@ -35,8 +35,8 @@ public record ShardLoads(
     }
   }
 
-  /// Whether a rebalance needs the loads. It evens out the numbers of shards and replicas first,
-  /// and with a single shard there is no load to spread.
+  /// Whether a rebalance should go by size and request load: only if there are several shards, no
+  /// split or move is open or needed, and so the replica counts are even already.
   public static boolean matter(ClusterState state) {
     return state.shards() > 1
         && !isChanging(state)

@@ -31,8 +31,8 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
   /// Returns the document in which the largest shard is being split; empty if none is too large, or
   /// if other work has to end first.
   ///
-  /// @param isFit whether no replica of a shard is away, which would have to copy the new shard
-  ///   later, and each disk has [#roomToSplit]
+  /// @param isFit whether all replicas of a shard are up to date, so that none has to copy the new
+  ///   shard later, and each of their disks has [#roomToSplit]
   public Optional<ClusterState> split(ClusterState state, IntPredicate isFit) {
     return state.moves().paused() || !areKnown()
         ? Optional.empty()

@@ -42,8 +42,8 @@ public record Split(int shard, long border, boolean spreads) {
         Math.ceilDiv(largestZone, Zones.replicasMax(nodes, replication)));
   }
 
-  /// How many shards a rebalance adds. The widest shard limits the capacity, so it splits until no
-  /// shard is wider than those of a new cluster of this size, or there is one for each node.
+  /// Returns how many shards a rebalance must add by splits, until none has a wider hash range than
+  /// in a new cluster of this size, or there is one for each node. The widest limits the capacity.
   public static int missing(ClusterState state) {
     if (!state.allows(Feature.SPLITS)) {
       return 0;
@@ -69,7 +69,7 @@ public record Split(int shard, long border, boolean spreads) {
     return shardsFor(state.activeDisks(), state.replication());
   }
 
-  /// Into how many parts an arc must be cut, so that none is wider than one of `shards` equal arcs.
+  /// Returns into how many parts to cut a hash range, so that none exceeds 1/`shards` of the ring.
   private static int parts(Arc arc, int shards) {
     return Math.max(1, (int) Math.ceil(arc.share() * shards - ROUNDING_ERROR));
   }

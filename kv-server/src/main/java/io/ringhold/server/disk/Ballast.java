@@ -21,7 +21,7 @@ final class Ballast {
   private final long bytes;
   private volatile boolean there;
 
-  /// The ballast that a running node gives up.
+  /// Stands for the 32 MiB file that a running node deletes when its disk is nearly full.
   Ballast(Path root) {
     this(root, "ballast", BYTES);
   }
@@ -33,8 +33,8 @@ final class Ballast {
     poll();
   }
 
-  /// The ballast that only a starting node gives up. Whatever fills the disk of a running node also
-  /// takes the room of the other ballast, and a replica must write before it can serve a read.
+  /// Returns a second space-reserving file, which only a starting node deletes. What fills the disk
+  /// also takes the room of the first, and a replica must write before it can serve a read.
   static Ballast forStart(Path root) {
     return new Ballast(root, "ballast-start", START_BYTES);
   }

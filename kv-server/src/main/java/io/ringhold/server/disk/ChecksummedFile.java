@@ -32,7 +32,7 @@ public final class ChecksummedFile {
     DISK.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
   }
 
-  /// @throws StartRefused if the file's checksum is missing or does not match
+  /// Returns the file's lines without the checksum line. Throws if that is missing or wrong.
   public static List<String> read(Path file) throws IOException, StartRefused {
     // Malformed UTF-8 needs no check of its own: it decodes to text with another checksum.
     String all = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);

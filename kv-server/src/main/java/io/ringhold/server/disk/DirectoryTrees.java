@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 public final class DirectoryTrees {
   private DirectoryTrees() {}
 
-  /// Deletes a directory and all below it; nothing happens when there is none.
   public static void delete(Path root) throws IOException {
     if (!Files.exists(root)) {
       return;

@@ -57,7 +57,7 @@ public final class DiskGuard {
     this.freeBytes = disk.getUsableSpace();
   }
 
-  /// Gives up as much ballast as a start on this disk needs. Call it before the node writes.
+  /// Deletes the space-reserving files if the disk is too full for a start. Call it before writing.
   public void makeRoomToStart() throws IOException {
     if (level() == Level.CRITICAL) {
       ballast.release();
@@ -94,7 +94,7 @@ public final class DiskGuard {
     };
   }
 
-  /// Whether the last poll found room. [DiskSpaceMonitor] takes the next, as a disk may hang.
+  /// Whether the last poll found room for new data. It does not ask the disk, which may hang.
   public boolean hadRoom() {
     return hadRoom(DiskUse.GROWS);
   }
@@ -122,8 +122,8 @@ public final class DiskGuard {
         : Math.max(freeBytesMin, freeBytesMin + Ballast.BYTES);
   }
 
-  /// Writes the missing ballast files, if they leave the disk well above its reserve. Without a
-  /// reserve it writes none, because nothing would give the ballast up.
+  /// Writes the missing files that hold space for emergencies, if that leaves the disk well above
+  /// its minimum of free space. With a minimum of 0 it writes none, as nothing would delete them.
   void fillBallast() throws IOException {
     if (freeBytesMin > 0 && freeBytes() - freeBytesMin >= 2 * Ballast.BYTES + Ballast.START_BYTES) {
       ballast.fill();

@@ -21,7 +21,7 @@ public final class DiskMarks {
   private static final String HEADER = "ringhold marks 1";
   private static final String FILE = "marks";
 
-  /// A random part of run numbers. It tells two runs from one copy apart, even at the same time.
+  /// The bound of the random part of a node start's number, which tells two copies of a disk apart.
   private static final long RUN_JITTER = 1_000_000;
 
   private final Path file;
@@ -36,7 +36,7 @@ public final class DiskMarks {
     this.run = run;
   }
 
-  /// Reads the file, if there is one, and chooses the number of this run.
+  /// Reads the file of progress marks, if any, and picks a higher number for this node start.
   public static DiskMarks under(Path root, InstantSource clock, RandomGenerator random)
       throws IOException, StartRefused {
     Path file = root.resolve(FILE);
@@ -62,7 +62,7 @@ public final class DiskMarks {
     return new DiskMarks(file, history, peers, run);
   }
 
-  /// Returns this disk's history, with only the marks that are synced.
+  /// Returns the progress marks that this disk has synced, which peers use to detect a rollback.
   public DiskHistory history() {
     return history;
   }
@@ -71,8 +71,8 @@ public final class DiskMarks {
     return Optional.ofNullable(peers.get(storeId));
   }
 
-  /// Notes how far another disk has come; the next [#advance] stores it. A history that lacks the
-  /// remembered mark is late or from an older copy, and must not replace the evidence against it.
+  /// Remembers a peer disk's latest progress mark; the next [#advance] stores it. A history without
+  /// the mark remembered so far is late or from a rolled-back disk, and is ignored.
   public void remember(String storeId, DiskHistory reported) {
     if (!reported.runs().isEmpty()) {
       peers.merge(
@@ -80,12 +80,12 @@ public final class DiskMarks {
     }
   }
 
-  /// Adds a mark, and blocks until it is synced.
+  /// Raises this disk's progress counter, which reveals a rollback, and blocks until it is synced.
   public synchronized void advance() throws IOException {
     write(history.advancedIn(run));
   }
 
-  /// Makes this disk count as having reached all earlier runs, including one that it has lost.
+  /// Accepts a rollback: all progress marks up to the lost start of the node count as reached.
   public synchronized void forgetUpTo(long lostRun) throws IOException {
     long horizon = Math.max(run, lostRun);
     run = horizon + 1;

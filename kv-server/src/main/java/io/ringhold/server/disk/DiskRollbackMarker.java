@@ -54,7 +54,7 @@ public record DiskRollbackMarker(String witness, long lostRun, String nextStoreI
     DirectoryTrees.force(root);
   }
 
-  /// Says what happened, what it means for the data, and what to do.
+  /// Returns the message that tells an administrator of the disk's rollback, and how to repair it.
   public String explain(String node) {
     return "the disk of node %s was set back to an older copy: node %s has seen a later state of it. It may lack writes that it confirmed, so it does not vote; its files are unchanged. To erase it and copy its replicas from the other nodes, run: kv node replace %s. If most volumes were restored, see docs/operate/failures.md#a-volume-was-set-back"
         .formatted(node, witness, node);

@@ -13,7 +13,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskSpaceMonitor.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /// How many polls pass between two transfers, so that a leadership that returns stays a while.
+  /// How many polls of a critically full disk pass between two transfers of leaderships.
   private static final int CRITICAL_POLLS_PER_TRANSFER = 30;
 
   private final DiskGuard guard;

@@ -27,8 +27,8 @@ final class LeftoverFiles {
 
   private LeftoverFiles() {}
 
-  /// Whether a file is a leftover. It checks the first bytes too, as another program's file may
-  /// have the same name. The ballast consists of zeros, and a write cut short may leave no bytes.
+  /// Whether a node wrote this file after its directory was emptied. The first bytes must fit too,
+  /// as another program's file may have the same name. A ballast or unfinished file may be blank.
   static boolean includes(Path file) throws IOException {
     String name = file.getFileName().toString();
     if (DIRECTORY.matcher(name).matches()) {

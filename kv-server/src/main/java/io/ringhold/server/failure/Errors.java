@@ -99,7 +99,7 @@ public final class Errors {
     return error(Kind.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message);
   }
 
-  /// The mode or the policy of the keyspace does not allow the request.
+  /// Returns the error for a request that the keyspace's mode or conflict policy does not allow.
   public static Failure wrongMode(String message) {
     return error(Kind.FAILED_PRECONDITION, "WRONG_MODE", message);
   }
@@ -395,7 +395,7 @@ public final class Errors {
     return error(kind, reason, message);
   }
 
-  /// Converts any exception to the failure that the caller is told.
+  /// Converts an exception to a [Failure]. Any other type is reported as an unknown outcome.
   public static Failure of(Throwable thrown) {
     return switch (thrown) {
       case Failure failure -> failure;

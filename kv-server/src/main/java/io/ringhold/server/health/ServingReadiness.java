@@ -110,7 +110,7 @@ public class ServingReadiness implements HealthCheck {
     return hasLeaders(voting, leaderless, settled);
   }
 
-  /// @param settled whether all shards have had a leader once, or have had the time to find one
+  /// Whether all shards here have a leader. After the startup wait (`settled`), one is enough.
   static boolean hasLeaders(long voting, long leaderless, boolean settled) {
     return leaderless == 0 || (settled && leaderless < voting);
   }

@@ -11,11 +11,11 @@ import java.util.Set;
 /// Finds the shards that count on this node, and that it could not carry yet. The node is not ready
 /// while there are any, so a disruption budget lets no other pod go.
 final class TrailingReplicas {
-  /// The shards whose replica has not been seen current yet. A replica is closed while it installs
-  /// a copy and has no leader right afterwards, and the node must not be ready in between.
+  /// The shards whose replica fell behind and has not been seen up to date since. They are kept
+  /// because a replica is closed while it installs a copy, and the node must stay unready then.
   private final Set<Integer> trailing = new HashSet<>();
 
-  /// @param open the reports of the replicas that serve
+  /// Returns the shards in which this node lags, given the reports of its open replicas.
   synchronized Set<Integer> update(
       ClusterState state, String storeId, List<ReplicaReport> open, Set<Integer> quarantined) {
     for (ReplicaReport replica : open) {

@@ -71,8 +71,8 @@ public record ClusterBootstrap(
     }
   }
 
-  /// Blocks until the cluster is founded. Returns empty if it was founded without this disk, which
-  /// must then join like any other.
+  /// Blocks until the cluster is founded, and returns its founding nodes. Returns empty if this
+  /// disk is not among them, and so must join like any other.
   public Optional<InitialCluster> awaitRoster()
       throws IOException, StartRefused, InterruptedException {
     Optional<InitialCluster> known = InitialCluster.read(data.root());

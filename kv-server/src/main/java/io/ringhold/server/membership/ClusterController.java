@@ -36,7 +36,6 @@ public final class ClusterController implements AutoCloseable {
 
     default void after(NextMoveStep step) {}
 
-    /// Returns the size above which a shard is split.
     default long shardBytesMax() {
       return SizeSplitPolicy.MAX;
     }

@@ -54,7 +54,7 @@ public record ClusterInfo(@Nullable Path directory) {
         .findFirst();
   }
 
-  /// Waits until the file lists the machine, and returns its zone. Returns nothing on a timeout.
+  /// Waits until the `zones` file lists the machine, and returns its zone, or nothing on a timeout.
   public Optional<String> awaitZone(String machine, Duration timeout)
       throws IOException, InterruptedException {
     Deadline end = Deadline.in(timeout);

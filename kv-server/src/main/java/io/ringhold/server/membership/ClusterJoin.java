@@ -23,7 +23,6 @@ public record ClusterJoin(Member self, List<String> seeds, ControlPlaneClient pe
     seeds = List.copyOf(seeds);
   }
 
-  /// Blocks until the cluster has admitted this disk.
   public ClusterState await() throws StartRefused, InterruptedException {
     return awaitUnless("", () -> false).orElseThrow();
   }

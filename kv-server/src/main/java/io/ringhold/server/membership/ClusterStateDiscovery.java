@@ -35,7 +35,7 @@ public final class ClusterStateDiscovery {
     this.calls = calls;
   }
 
-  /// Asks those voters of this node's shards that its document lacks. Usually there are none.
+  /// Fetches a newer cluster document from each voter that this node's document does not list.
   public void askUnknown(List<ShardGroup.Member> voters) {
     for (ShardGroup.Member voter : voters) {
       if (view.state().store(voter.storeId()).isEmpty()) {
@@ -44,7 +44,7 @@ public final class ClusterStateDiscovery {
     }
   }
 
-  /// Asks the next seed address in turn, even a known one, because it may have a new disk by now.
+  /// Asks the next seed address for a newer document, even a known one: it may have a new disk.
   public void askNextSeed() {
     if (!seeds.isEmpty()) {
       take(() -> calls.fromSeed(seeds.get(nextSeed), view.state()));

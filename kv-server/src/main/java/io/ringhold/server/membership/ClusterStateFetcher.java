@@ -8,7 +8,7 @@ import java.util.List;
 
 /// Fetches the newest cluster document from the leader of the meta group into the [ClusterView].
 public record ClusterStateFetcher(MetaGroup meta, ClusterView view, ControlPlaneClient peerCalls) {
-  /// @return whether the leader could be reached
+  /// Updates this node's cluster document from the meta leader. Returns false if none answered.
   public boolean fetch(Deadline deadline) throws InterruptedException {
     if (meta.isLedHere()) {
       return meta.confirmed(deadline) instanceof MetaGroup.Result.Done;

@@ -47,7 +47,7 @@ public final class ClusterView {
     return state != null;
   }
 
-  /// @throws IllegalStateException before the node belongs to a cluster
+  /// Returns the newest known cluster document. It throws if the node has not joined a cluster yet.
   public ClusterState state() {
     ClusterState known = state;
     if (known == null) {

@@ -22,7 +22,7 @@ public record ConfiguredMember(String name, String grpcAddress, String raftAddre
         .collect(Collectors.joining(","));
   }
 
-  /// @throws StartRefused if the list is malformed, or has a name or an address twice
+  /// Parses the items of `ringhold.members`. Refuses bad syntax and repeated names or addresses.
   public static List<ConfiguredMember> parse(List<String> list) throws StartRefused {
     List<ConfiguredMember> members = new ArrayList<>();
     Set<String> addresses = new HashSet<>();

@@ -35,7 +35,7 @@ public final class DiskMarkExchange implements AutoCloseable {
   private final PeriodicRunner advancing =
       new PeriodicRunner(Thread.ofPlatform().daemon().name("disk-marks"));
 
-  /// Elections wait for the first comparison with a node, so it must not wait for a slow sync.
+  /// Retries the rollback check with peers on its own thread: elections must not wait for a sync.
   private final PeriodicRunner retrying =
       new PeriodicRunner(Thread.ofVirtual().name("compare-marks"));
 
@@ -55,8 +55,8 @@ public final class DiskMarkExchange implements AutoCloseable {
     this.rpc = rpc;
   }
 
-  /// Blocks until all members have answered or failed, for one election timeout at most. Without
-  /// this wait, a node that remembers too little could get a vote before a witness is heard.
+  /// Starts the periodic check for a disk rollback, after waiting up to one election timeout for
+  /// all members to answer. Otherwise this disk could vote before a peer has shown it to be stale.
   public void start(Timing timing) {
     exchangeWith(_ -> true)
         .completeOnTimeout(null, timing.electionMax().toMillis(), TimeUnit.MILLISECONDS)
@@ -76,7 +76,7 @@ public final class DiskMarkExchange implements AutoCloseable {
     var _ = exchangeWith(peer -> shards.stream().anyMatch(shard -> state.isPlaced(shard, peer)));
   }
 
-  /// Adds a mark, unless this disk is an older copy: its marks would make the original look stale.
+  /// Writes a new progress mark, unless this disk was rolled back: its original would seem stale.
   private synchronized void advance() {
     if (isClosed || detector.finding().isDone() || !cluster.get().allows(Feature.DISK_MARKS)) {
       return;
@@ -95,7 +95,7 @@ public final class DiskMarkExchange implements AutoCloseable {
     }
   }
 
-  /// Exchanges reports with the selected disks. A removed disk takes part for as long as it votes.
+  /// Compares disk progress marks with the selected members, also removed ones that hold replicas.
   private CompletableFuture<Void> exchangeWith(Predicate<String> storeIds) {
     ClusterState state = cluster.get();
     return CompletableFuture.allOf(
@@ -109,7 +109,7 @@ public final class DiskMarkExchange implements AutoCloseable {
             .toArray(CompletableFuture[]::new));
   }
 
-  /// Stores what the other nodes reported last. Nothing is written after it has returned.
+  /// Writes the peers' latest progress marks to disk, and stops. Nothing is written afterwards.
   @Override
   public synchronized void close() {
     advance();

@@ -49,14 +49,15 @@ public final class DiskRollbackDetector {
     compared.add(report.from());
   }
 
-  /// Whether this disk may vote for another disk, ask for its vote, and confirm its entries.
+  /// Whether this disk may take part in Raft with the peer: they have compared their progress marks
+  /// since this node started, and no peer has shown that this disk was rolled back.
   public boolean isClearedBy(String peerStoreId) {
     return compared.contains(peerStoreId) && !finding.isDone();
   }
 
-  /// Whether this disk may confirm the term of a group's leader. Such a request does not name its
-  /// sender, so the disk must have compared with enough of the voters to make a majority. A replica
-  /// that joins may not know the voters yet; any node will do for it.
+  /// Whether this disk may confirm the term of a group's leader. The request names no sender, so
+  /// this disk and the voters that have checked it for a rollback must be a majority. For a replica
+  /// that is not among the voters yet, a check by any node will do.
   public boolean isClearedAmong(List<String> voters) {
     int cleared = 1;
     for (String voter : voters) {

@@ -26,7 +26,7 @@ record DroppedKeyspaceSweeper(RaftNode raft) {
   private static final int BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// Limits one sweep. A full disk may wait for the space, but the same thread also ends leases.
+  /// The time after which a sweep deletes only one page per range, as its thread also ends leases.
   private static final Duration SWEEP_MAX = Duration.ofMillis(100);
 
   /// Deletes at least one page of each range of dropped keys in each shard that is led here.
@@ -44,7 +44,7 @@ record DroppedKeyspaceSweeper(RaftNode raft) {
     }
   }
 
-  /// Returns the rest of the range, or null if this sweep is done with it.
+  /// Deletes one page of keys. Returns the rest of the range, or null at its end or on a failure.
   private static @Nullable KeyRange deletePage(Replica replica, KeyRange dropped)
       throws InterruptedException {
     Query.Scan query =

@@ -35,8 +35,8 @@ record GroupSurvey(
     return new GroupSurvey(groups, loads, reports.containsValue(new LeaderReport.Unsupported()));
   }
 
-  /// Returns the group, or nothing if it may need a repair. Its leader must then be asked again,
-  /// because a silent node can have delayed the survey by seconds.
+  /// Returns a shard's surveyed Raft group, or nothing if its voters may differ from the placement.
+  /// Its leader must then be asked again before a repair, because the survey may be seconds old.
   Optional<Group> withoutRepair(ClusterState state, int shard) {
     Group.Led led = groups.get(shard);
     if (led == null) {

@@ -34,10 +34,10 @@ public final class KeyspaceQuotas {
   private static final Logger LOG = System.getLogger(KeyspaceQuotas.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// The longest gap between two counts. Nodes count only on request, so older counts are outdated.
+  /// After a longer pause between two measurements, the sizes counted before it are ignored.
   private static final Duration GAP_MAX = Duration.ofMinutes(1);
 
-  /// Old nodes read all keys for each count. They then rest this many times as long as that took.
+  /// Older nodes scan all keys to count them, so a pause this many times as long follows a count.
   private static final int PAUSE_FACTOR = 20;
 
   private final MetaGroup meta;
@@ -106,7 +106,7 @@ public final class KeyspaceQuotas {
 
   /// @param whole whether every shard has been counted to its end
   record Sum(KeyspaceSize size, boolean whole) {
-    /// Sums the counts, without those from before a split, and only one for each shard.
+    /// Adds up a keyspace's size from one count per shard, ignoring counts from before a split.
     ///
     /// @param ageMax older counts are ignored, as they may date from long before the quota was set
     static Sum of(ClusterState state, List<ControlPlaneClient.Count> parts, Duration ageMax) {

@@ -21,7 +21,7 @@ public sealed interface LeaderReport {
   /// The node runs an older build, which has to be asked for each shard.
   record Unsupported() implements LeaderReport {}
 
-  /// Makes the report of this node.
+  /// Reports this node's CPU time, and the voters and request counts of the shards that it leads.
   ///
   /// @param deadline a group whose majority has not answered by then is reported as unconfirmed
   static Answered of(RaftNode raft, Deadline deadline) throws InterruptedException {

@@ -124,7 +124,7 @@ public final class MetaGroup {
     }
   }
 
-  /// Applies `decide` to the confirmed document, and writes the result.
+  /// Reads the document linearizably, and writes what `decide` makes of it by compare-and-set.
   ///
   /// @param decidedOn the epoch that the caller has seen; at any other epoch nothing is done. Empty
   ///   if the decision is valid at every epoch
@@ -164,7 +164,7 @@ public final class MetaGroup {
     return new Result.Unknown("others change the cluster all the time; try again");
   }
 
-  /// @return null if another write came first, so that the caller must decide again
+  /// Writes `next` if the stored document still has this version. Returns null if it has not.
   private @Nullable Result swapped(
       Replica replica, long version, ClusterState next, Deadline deadline)
       throws InterruptedException {

@@ -85,7 +85,7 @@ record MoveExecutor(
     return silent;
   }
 
-  /// Returns how long to wait for a silent disk. The more it has copied, the longer that is.
+  /// Returns the extra time that an unresponsive target disk gets. It grows with the bytes copied.
   private Duration patience(ClusterState state, String store, int shard) {
     return SourceChoice.patience(
         prober.bytesCopied(store, shard), state.moves().bytesPerSecond(), false);

@@ -131,7 +131,7 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Updates the view from the local meta replica, or from a voter if no leader is known here.
+  /// Updates the cached cluster document from the local meta replica, and at times from a peer.
   private void refresh() throws InterruptedException {
     // A replica that has lost its vote is not told, and the voters known here may have been
     // replaced. So every few rounds any member is asked, even if a leader seems to be known.
@@ -222,8 +222,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Whether to request a rebuild of a missing replica in this round: at once, then periodically.
-  /// If a local split may still create the replica, the request waits for a while.
+  /// Whether it is time to request the rebuild of a replica that this node should have but lacks:
+  /// at once, then periodically. If a local split may still create it, the request waits a while.
   private boolean isToBeAskedFor(ClusterState state, int shard) {
     long now = System.nanoTime();
     long since = missingSince.computeIfAbsent(shard, _ -> now);
@@ -363,8 +363,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Gives up a replica, unless a move has sent the shard back here since the proof. It could
-  /// regain its vote only after this node has reported it as open, which it does not from here on.
+  /// Marks a replica for deletion and returns true, unless a move has since sent the shard back
+  /// here. A marked replica is never reported as open, so it cannot regain its vote.
   private synchronized boolean isGivenUp(ShardGroup group) {
     if (!isToGo(view.state(), group.shard())) {
       return false;
@@ -443,7 +443,7 @@ public final class NodeReconciler implements AutoCloseable {
         : new NextMoveStep.Replica.Open();
   }
 
-  /// The shards that this node holds, open or not.
+  /// Returns the shards of which this disk has a replica, open or not.
   public List<Integer> held() {
     return List.copyOf(manifest.held().keySet());
   }

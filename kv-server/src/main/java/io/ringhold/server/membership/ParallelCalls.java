@@ -16,7 +16,7 @@ public final class ParallelCalls {
     A ask(K key) throws InterruptedException;
   }
 
-  /// Returns the answers in the order of the keys.
+  /// Makes the call for all keys concurrently, and returns the answers in the order of the keys.
   public static <K, A> Map<K, A> ask(List<K> keys, Call<K, A> call) throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var asked =

@@ -28,7 +28,6 @@ public final class RaftIds {
     return new ShardGroup(shard, idOf(clusterId, shard), List.of());
   }
 
-  /// Returns the command that tells the leader of a shard to split it.
   static Command.Split split(ClusterState state, Split split) {
     int child = split.child(state);
     return new Command.Split(

@@ -69,7 +69,7 @@ public final class ReplicaManifest {
     change(next -> next.remove(shard));
   }
 
-  /// Writes a change to disk first: a replica that the next start would not open is not held.
+  /// Changes the list of held shards, on disk before in memory, so that a restart opens them all.
   private void change(Consumer<Map<Integer, Origin>> how) throws IOException {
     Map<Integer, Origin> next = new TreeMap<>(held);
     how.accept(next);

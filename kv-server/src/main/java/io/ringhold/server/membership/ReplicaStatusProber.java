@@ -76,7 +76,7 @@ final class ReplicaStatusProber {
         && nanos.getAsLong() - since >= time.toNanos();
   }
 
-  /// Forgets all silent disks. Call it when probing stops, or one that returns would stay silent.
+  /// Forgets which disks did not answer. Call it when probing stops, or they would count as down.
   void forget() {
     silent.clear();
     bytesCopied.clear();

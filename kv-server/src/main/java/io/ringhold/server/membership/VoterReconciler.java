@@ -31,7 +31,7 @@ final class VoterReconciler {
     this.prober = prober;
   }
 
-  /// Repairs the voters of all groups, and returns the groups, beginning with the meta group.
+  /// Steers each Raft group's voters towards the placement. Returns the groups' states, meta first.
   List<Group> repair(ClusterState state, GroupSurvey survey) {
     List<Group> groups = new ArrayList<>();
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {

@@ -60,8 +60,8 @@ public final class NodeHolder {
     stepBeganAtNanos = null;
   }
 
-  /// Replicas confirm their leaders' reads as soon as they are open, even while other shards of
-  /// this node still read their logs.
+  /// Publishes the Raft node before the node serves, so that open replicas can confirm their
+  /// leaders' reads while other shards still replay their logs.
   public void opensShardsOf(RaftNode started) {
     raft = started;
   }

@@ -27,16 +27,16 @@ record Confirmation(
     static final Replaced NONE = new Replaced(List.of(), List.of());
   }
 
-  /// How long a confirmation is valid. A survivor that is down or cut off cannot see that the lost
-  /// nodes serve again, so this should be short. It allows for Kubernetes' longest delay of a
-  /// restart, and for the longest replay that a node waits for.
+  /// How long an administrator's consent to a recovery plan is valid. It is short, because a
+  /// cut-off survivor cannot see that the lost nodes serve again. It allows for Kubernetes' longest
+  /// delay of a restart, and for the longest log replay that a node waits for.
   static final Duration LIFETIME = Duration.ofMinutes(15);
 
   Instant expiresAt() {
     return storedAt.plus(LIFETIME);
   }
 
-  /// Whether the confirmation has expired. It also has if the clock was set far back.
+  /// Whether the administrator's consent is 15 minutes old, or the clock was set back that far.
   boolean isExpiredAt(Instant now) {
     return Duration.between(storedAt, now).abs().compareTo(LIFETIME) >= 0;
   }
@@ -45,8 +45,8 @@ record Confirmation(
     return !survivors.isEmpty() && !survivors.contains(storeId);
   }
 
-  /// Returns the store ids of the other disks that may have decided with this disk's report. The
-  /// first survivor decides. If the survivors are unknown, that can be any member before this one.
+  /// Returns the store ids of the other disks that may have committed a recovery with this disk's
+  /// report as its vote. That is the plan's first survivor or, if unknown, any earlier member.
   ///
   /// @param members the store ids of all members, in their order
   List<String> possibleDeciders(String self, List<String> members) {
@@ -56,7 +56,7 @@ record Confirmation(
     return Stream.concat(replaced.deciders().stream(), ofThisPlan).distinct().toList();
   }
 
-  /// Returns what the next confirmation must remember of this one.
+  /// Returns which nodes may still commit which plans, so that the next confirmation keeps that.
   Replaced asReplaced(String self, List<String> members) {
     List<String> deciders = possibleDeciders(self, members);
     return deciders.isEmpty()

@@ -29,7 +29,7 @@ final class ConfirmationStore {
     this.clock = clock;
   }
 
-  /// Returns the confirmation for which the node has stopped, even if it has ended.
+  /// Returns the stored consent to the recovery plan that stopped this node, even if expired.
   synchronized Optional<Confirmation> stored() throws IOException {
     // A slow call can outlast the release, and must not speak for a disk whose replicas run again.
     if (isReleased) {
@@ -38,7 +38,7 @@ final class ConfirmationStore {
     return files.confirmation();
   }
 
-  /// Returns why each plan's confirmation has ended. It first ends one that has expired.
+  /// Returns, by plan id, why consent to a recovery plan was ended. It first ends an expired one.
   synchronized Map<String, String> endedPlans() throws IOException {
     if (stored().orElse(null) instanceof Confirmation held && held.isExpiredAt(clock.instant())) {
       end(
@@ -51,7 +51,7 @@ final class ConfirmationStore {
     return files.endedPlans();
   }
 
-  /// @throws Failure if the plan's confirmation has ended
+  /// Returns the stored consent to this recovery plan, if any. Throws if cancelled or expired.
   synchronized Optional<Confirmation> valid(String planId) throws IOException {
     if (endedPlans().get(planId) instanceof String why) {
       throw planEnded(planId, why);
@@ -66,7 +66,7 @@ final class ConfirmationStore {
             .formatted(planId, why));
   }
 
-  /// Stores the confirmation of a plan. Confirming it again does not extend its lifetime.
+  /// Stores an administrator's consent to a recovery plan. Repeating it does not extend its life.
   synchronized Confirmation confirm(
       String planId,
       List<String> survivors,
@@ -95,9 +95,9 @@ final class ConfirmationStore {
     }
   }
 
-  /// Adds the confirmation and the ended plans to a report.
+  /// Returns a disk's report with the ids of the confirmed plan and of cancelled or expired plans.
   ///
-  /// @param isForPeer whether another node gets the result
+  /// @param isForPeer whether another node gets it as this disk's vote, which is stored first
   synchronized DiskReport complete(DiskReport finalReport, boolean isForPeer) throws IOException {
     Map<String, String> ended = endedPlans();
     Confirmation held = stored().orElseThrow();
@@ -107,7 +107,7 @@ final class ConfirmationStore {
     return finalReport.with(held.planId(), ended);
   }
 
-  /// Returns false if the confirmation has ended or was replaced meanwhile.
+  /// Commits a recovery to disk. Returns false instead if consent to its plan has ended meanwhile.
   synchronized boolean decide(RecoveryDecision decision) throws IOException {
     String planId = decision.plan().id();
     boolean isValid = !endedPlans().containsKey(planId) && holds(planId);
@@ -117,7 +117,7 @@ final class ConfirmationStore {
     return isValid;
   }
 
-  /// Does nothing unless the node has stopped for this plan, and has no decision.
+  /// Cancels the consent to a recovery plan for good, if this node holds it and has no decision.
   synchronized void end(String planId, String why) throws IOException {
     Map<String, String> ended = new TreeMap<>(files.endedPlans());
     if (holds(planId) && !files.hasDecision() && ended.putIfAbsent(planId, why) == null) {
@@ -126,8 +126,8 @@ final class ConfirmationStore {
     }
   }
 
-  /// Lets the node open its replicas again, after an end that no decision has preceded. Returns
-  /// false if another plan has been confirmed meanwhile.
+  /// Deletes the marker that keeps the replicas closed, after the recovery plan was called off
+  /// without a decision. Returns false if another plan has been confirmed meanwhile.
   synchronized boolean release(String planId) throws IOException {
     if (holds(planId)) {
       files.deleteStop();

@@ -44,7 +44,7 @@ public final class DiskRewrite {
     this.plan = plan;
   }
 
-  /// Deletes temporary copies, and applies the decision for the disk's cluster if there is one.
+  /// At startup, deletes temporary copies, and rewrites the disk if a recovery has been decided.
   ///
   /// @throws StartRefused if the cluster was recovered without this disk
   public static void finish(DataDirectory data) throws IOException, StartRefused {
@@ -110,7 +110,7 @@ public final class DiskRewrite {
     view.keep();
   }
 
-  /// The meta group begins empty. Its leader writes the document that the node starts with.
+  /// Builds a shard's first replica after a recovery from its copy. The meta group begins empty.
   private void buildReplica(Path target, RecoveryPlan.Source source) throws IOException {
     int shard = source.shard();
     String name = ShardGroup.storeName(shard);

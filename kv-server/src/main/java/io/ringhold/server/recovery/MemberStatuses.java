@@ -46,8 +46,8 @@ record MemberStatuses(ClusterState state, Map<String, RecoveryStatus> byStore) {
     return byStore.getOrDefault(storeId, RecoveryStatus.UNKNOWN).endedPlans().containsKey(planId);
   }
 
-  /// Returns the names of the nodes that may have decided with the report of this disk. The
-  /// statuses must be the responses to an end, or an undecided node could still decide later.
+  /// Returns the names of the nodes that may have committed the recovery with this disk's vote. The
+  /// statuses must be responses to a cancellation, or an undecided node could still commit later.
   List<String> inDoubt(RecoveryStatus ended) {
     return ended.possibleDeciders().stream()
         .filter(storeId -> !isUndecided(storeId))
@@ -55,8 +55,8 @@ record MemberStatuses(ClusterState state, Map<String, RecoveryStatus> byStore) {
         .toList();
   }
 
-  /// Like [#inDoubt(RecoveryStatus)], for the whole plan. A decision needs the report of every
-  /// survivor, so one survivor without doubt is enough.
+  /// Returns the names of the nodes that may have committed a cancelled recovery plan. That needs
+  /// the vote of every survivor, so the survivor with the fewest such nodes gives the answer.
   List<String> inDoubt(String planId) {
     return byStore.values().stream()
         .filter(status -> status.endedPlans().containsKey(planId))

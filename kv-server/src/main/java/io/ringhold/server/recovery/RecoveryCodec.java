@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 
 /// Encodes reports and decisions as lines of tab-separated fields, and decodes them.
 public final class RecoveryCodec {
-  /// A change of what [RecoveryPlanner] makes of the same reports needs a new number here.
+  /// A report's first line. Raise its number when [RecoveryPlanner] plans otherwise from reports.
   private static final String HEADER = "ringhold recovery report 1\n";
 
-  /// Ended plans change the id of the next plan. A version that does not know them must refuse the
-  /// report, or it would found a cluster with another id than the other survivors.
+  /// The first line of a report that lists cancelled or expired plans. They change the next plan's
+  /// id, so older versions must refuse the report, or they would found a cluster with another id.
   private static final String HEADER_WITH_ENDED_PLANS = "ringhold recovery report 2\n";
 
   private RecoveryCodec() {}

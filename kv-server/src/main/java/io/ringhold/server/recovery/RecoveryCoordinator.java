@@ -75,31 +75,31 @@ public final class RecoveryCoordinator {
         "a majority of every shard answers, so there is nothing to recover; nothing was changed. See kv health, and use kv node replace for a lost disk");
   }
 
-  /// Whether this node belongs to the cluster that the plan has made.
+  /// Whether this recovery plan has been applied here, so that the node has the new cluster's id.
   public boolean isRecoveredBy(String planId) {
     return self.state().clusterId().equals(RecoveryPlan.clusterIdAfter(planId));
   }
 
-  /// Returns the plan with this id if it was decided and this disk is one of its survivors.
+  /// Returns the recovery plan with this id, if this disk stores the decision to carry it out.
   public Optional<RecoveryPlan> decidedPlan(String planId) throws IOException {
     return self.decidedPlan(planId);
   }
 
-  /// Returns when this node's confirmation of the plan expires, or empty if it has none.
+  /// Returns when the administrator's consent to the plan expires here, or empty if there is none.
   ///
-  /// @throws Failure if the confirmation has ended
+  /// @throws Failure if the consent was cancelled or has expired
   public Optional<Instant> confirmedUntil(String planId) throws IOException {
     return confirmations.valid(planId).map(Confirmation::expiresAt);
   }
 
-  /// Refuses the confirmation of a plan that has ended on any member, without replaying any log.
+  /// Throws if any member reports that consent to this recovery plan was cancelled or has expired.
   public void requireNotEnded(String planId) throws IOException, InterruptedException {
     if (statuses().whyEnded(planId).orElse(null) instanceof String why) {
       throw ConfirmationStore.planEnded(planId, why);
     }
   }
 
-  /// Stops the survivors if a dry run still gives this plan.
+  /// Stops all surviving nodes for a recovery, if a dry run still gives the plan with this id.
   public void confirm(String planId) throws IOException, InterruptedException {
     RecoveryPlan plan = plan();
     if (!plan.id().equals(planId)) {
@@ -112,9 +112,9 @@ public final class RecoveryCoordinator {
     stopOthers(plan);
   }
 
-  /// Ends the confirmation on all members that answer. It can be repeated.
+  /// Cancels a confirmed recovery plan on all members that answer. It can be repeated.
   ///
-  /// @return the names of the nodes that may have decided before; empty if none can have
+  /// @return the names of the nodes that may have committed the plan already
   public List<String> cancel(String planId) throws IOException, InterruptedException {
     MemberStatuses statuses = endEverywhere(planId, "it was cancelled");
     if (isRecoveredBy(planId) || statuses.anyIs(Stage.DECIDED)) {
@@ -137,8 +137,8 @@ public final class RecoveryCoordinator {
     return state.belonging().filter(member -> !member.storeId().equals(self.storeId())).toList();
   }
 
-  /// Blocks a node that has stopped until its disk has the decision, or may open its replicas
-  /// again.
+  /// Blocks a node that has stopped for a recovery until its disk stores the decision, or the
+  /// recovery is called off and the node may open its replicas again.
   public void awaitOutcome() throws IOException, InterruptedException {
     while (advance() instanceof String obstacle) {
       if (!obstacle.equals(waitingFor)) {
@@ -216,7 +216,8 @@ public final class RecoveryCoordinator {
     return "node %s decides next".formatted(plan.after().nameOf(first));
   }
 
-  /// Lets the node serve in the old cluster again, unless a decision came before the end.
+  /// Lets the node serve in the old cluster again after a plan was called off, or adopts the plan
+  /// if another node had committed it first. Returns what it still waits for, or null when done.
   private @Nullable String resume(Confirmation ended, String why)
       throws IOException, InterruptedException {
     MemberStatuses statuses = endEverywhere(ended.planId(), why);
@@ -245,8 +246,8 @@ public final class RecoveryCoordinator {
         .formatted(ended.planId(), why, String.join(", ", inDoubt));
   }
 
-  /// An older version stores only the plan's id. If the disks that had stopped for it give that id,
-  /// they are all of its survivors.
+  /// Reconstructs and stores the list of a plan's survivors, which older versions do not store. If
+  /// the disks that had stopped for the plan yield its id again, they are all of its survivors.
   private void learnSurvivors(String planId, List<DiskReport> reports) throws IOException {
     List<DiskReport> asConfirmed =
         reports.stream()
@@ -279,7 +280,7 @@ public final class RecoveryCoordinator {
     return new MemberStatuses(state, statuses);
   }
 
-  /// Asks all members, and then those that only the documents of others name.
+  /// Collects disk reports from all members, also from those that only others' documents name.
   ///
   /// @param spared the store ids of members that are not asked
   private Collection<Answer> survey(Set<String> spared) throws IOException, InterruptedException {
@@ -307,7 +308,7 @@ public final class RecoveryCoordinator {
         .toList();
   }
 
-  /// Returns the reports, unless a node that is not lost has given none.
+  /// Returns the disk reports. Throws if a node answered with a failure or with a decided recovery.
   private static List<DiskReport> complete(Collection<Answer> answers) {
     for (Answer answer : answers) {
       switch (answer) {

@@ -48,7 +48,7 @@ record RecoveryFiles(Path directory) {
                 lines.stream().skip(2).map(Integer::valueOf).collect(Collectors.toSet())));
   }
 
-  /// Reads the confirmation. It counts only with the file `stop`, which older versions write too.
+  /// Reads the administrator's consent to a recovery plan. It is empty without the file `stop`.
   Optional<Confirmation> confirmation() throws IOException {
     if (!(stop().orElse(null) instanceof Stop stop)) {
       return Optional.empty();
@@ -138,7 +138,7 @@ record RecoveryFiles(Path directory) {
     write("superseded", List.of(clusterId));
   }
 
-  /// Returns the directory that keeps the old cluster's replicas until the new one has all its own.
+  /// Returns where the replicas from before a recovery stay until all shards are replicated again.
   Path oldReplicas() {
     return directory.resolve("old");
   }

@@ -21,13 +21,13 @@ public interface RecoveryPeers {
 
   Answer ask(String clusterId, Member member);
 
-  /// Returns whether the member has stored the plan's id, or a decision.
+  /// Tells a member to stop for a recovery plan. Returns whether it has stored that, or a decision.
   boolean stop(String clusterId, Member member, String planId, List<String> survivors);
 
   /// Returns the member's recovery status, or empty if the member's disk does not answer.
   Optional<RecoveryStatus> status(String clusterId, Member member);
 
-  /// Ends the member's confirmation of the plan, if it has one and no decision. Returns its
-  /// [#status] after that.
+  /// Cancels a recovery plan on a member, unless it has a decision already. Returns the member's
+  /// status after that, or empty if it does not answer.
   Optional<RecoveryStatus> end(String clusterId, Member member, String planId, String why);
 }

@@ -38,12 +38,12 @@ public record RecoveryPlan(
     }
   }
 
-  /// The id follows from the plan, so any node can tell that a plan has been carried out.
+  /// Derives the recovered cluster's id from the plan's, so any node can tell that it was applied.
   public static String clusterIdAfter(String planId) {
     return UUID.nameUUIDFromBytes(planId.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /// Returns the store ids of the surviving disks. The first one decides.
+  /// Returns the store ids of the surviving disks. The first one coordinates the two-phase commit.
   List<String> survivors() {
     return after.active().stream().map(Member::storeId).toList();
   }

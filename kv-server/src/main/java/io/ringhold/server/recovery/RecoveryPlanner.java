@@ -34,11 +34,11 @@ import java.util.stream.Stream;
 /// It chooses a copy for each range of hashes rather than for each shard, because the document and
 /// the copies may know of different splits.
 final class RecoveryPlanner {
-  /// The margin of the version floor. No shard is this many writes ahead of all surviving copies.
+  /// New versions begin this far above the highest surviving one, so that no lost one is reused.
   private static final long VERSION_GAP = 1L << 40;
 
-  /// A shard has a higher number than the one that it was split from, and newer data. Within a
-  /// shard the order is that of a Raft election.
+  /// Orders copies by age: by shard number, because a split's new shard has newer data than its
+  /// parent, and then by last log term and index, as in a Raft election.
   private static final Comparator<Candidate> OLDEST_FIRST =
       Comparator.comparingInt((Candidate one) -> one.copy.shard())
           .thenComparingLong(one -> one.copy.logEnd().term())
@@ -68,7 +68,7 @@ final class RecoveryPlanner {
     return new RecoveryPlanner(reports).planAt(nowMs);
   }
 
-  /// Within one epoch a view wins, because it is known to be committed.
+  /// Returns the reports' newest cluster document. At equal epochs, one known as committed wins.
   static ClusterState newestDocument(List<DiskReport> reports) {
     ClusterState view =
         reports.stream()
@@ -119,7 +119,7 @@ final class RecoveryPlanner {
         warnings(sources));
   }
 
-  /// Adds the borders of the splits that only copies know of.
+  /// Returns the shards' hash ranges, with the splits that surviving copies know but no document.
   private Sharding sharding() {
     Set<Long> starts = new LinkedHashSet<>(before.sharding().starts());
     candidates.stream()
@@ -140,8 +140,8 @@ final class RecoveryPlanner {
         .orElseGet(() -> new Source(shard, survivors.first(), null, false));
   }
 
-  /// Whether a copy holds a hash. A replica does not know the cluster's first borders, so where its
-  /// arc has no end, it reaches beyond its present shard only as far as its keys prove.
+  /// Whether a surviving copy has the keys of a hash. A replica does not know the first borders of
+  /// shards, so an open-ended range counts beyond its shard only up to its highest stored hash.
   private boolean covers(ShardCopy copy, long hash) {
     if (copy.shard() == ClusterState.META) {
       return false;
@@ -155,7 +155,7 @@ final class RecoveryPlanner {
             || Long.compareUnsigned(hash, copy.highestHash()) <= 0);
   }
 
-  /// The voters are those in the newest log, because the document is behind them during a move.
+  /// Whether a majority of a shard's voters survive, by its newest log: the document may be behind.
   private boolean hasMajority(ShardCopy newest) {
     Set<String> holders =
         candidates.stream()
@@ -165,8 +165,8 @@ final class RecoveryPlanner {
     return !newest.voters().isEmpty() && RaftVoters.majorityIn(newest.voters(), holders);
   }
 
-  /// Log positions are left out, because shards with a majority take writes until their nodes stop.
-  /// Ended plans are included, so that the same loss in a later outage needs a new confirmation.
+  /// Hashes what the plan keeps and loses into its id, without log positions, which may still grow.
+  /// Cancelled and expired plans count, so that the same loss in a later outage needs new consent.
   private String id(List<Source> sources) {
     List<Object> facts =
         List.of(

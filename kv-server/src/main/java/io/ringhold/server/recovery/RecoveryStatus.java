@@ -17,7 +17,7 @@ public record RecoveryStatus(
       new RecoveryStatus(Stage.DECIDED, Map.of(), List.of());
 
   public enum Stage {
-    /// The node runs an older version, which cannot end a confirmation.
+    /// The node runs an older version, which cannot cancel a confirmed recovery plan.
     UNKNOWN,
     UNDECIDED,
     DECIDED

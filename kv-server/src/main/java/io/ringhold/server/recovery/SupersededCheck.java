@@ -34,7 +34,7 @@ public final class SupersededCheck {
     this.calls = calls;
   }
 
-  /// Asks all known addresses at once, and completes with the reason if the node must not start.
+  /// Asks all known addresses if the cluster was recovered without this disk; empty means no.
   public CompletableFuture<Optional<String>> askAll() {
     return addresses().stream()
         .map(address ->
@@ -44,7 +44,7 @@ public final class SupersededCheck {
             (all, next) -> all.thenCombine(next, (one, other) -> one.or(() -> other)));
   }
 
-  /// Asks one address after the other, for a node that was only cut off.
+  /// Asks the next address if the cluster was recovered without this disk; empty means no.
   public Optional<String> askNext() {
     List<String> addresses = addresses();
     return ask(addresses.get(Math.floorMod(turn++, addresses.size())));

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /// This node's part in a recovery: it reports its copies, stops voting, and stores the decision.
 public final class Survivor {
-  /// Delays the exit of the process, so that the responses to the confirmation are sent first.
+  /// Delays the process's exit for a recovery by a second, so that responses are sent first.
   private static final Executor AFTER_RESPONSES =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
@@ -77,13 +77,13 @@ public final class Survivor {
     this.stopAtStart = files.stop().orElse(null);
   }
 
-  /// Whether a node that starts on this disk must open no replica.
+  /// Whether this disk has stopped for a confirmed recovery, so that its node must open no replica.
   public static boolean isStopped(Path root, ClusterState state) throws IOException {
     return RecoveryFiles.of(root, state.clusterId()).stop().isPresent();
   }
 
-  /// Whether this process has started without replicas. Only then is it certain that it
-  /// acknowledges nothing.
+  /// Whether this process started with its replicas closed, because a recovery was confirmed. Only
+  /// then is it certain that it acknowledges no write.
   public boolean isStopped() {
     return stopAtStart != null;
   }
@@ -100,7 +100,8 @@ public final class Survivor {
     return confirmations;
   }
 
-  /// @param survivors is empty if the node that asks runs an older version
+  /// Stores the consent to a recovery plan, and ends the process if its replicas are running.
+  /// `survivors` is empty if the node that asks runs an older version.
   public void stopFor(String planId, List<String> survivors) throws IOException {
     Confirmation confirmation =
         confirmations.confirm(
@@ -145,8 +146,8 @@ public final class Survivor {
     return report(false);
   }
 
-  /// Returns this disk's report for another node. That node can decide with a final report, so from
-  /// then on this disk must not change until the node is known to have no decision.
+  /// Reports this disk's shard copies to another node. If this node has stopped, that is its vote
+  /// for the recovery, and the disk must not change until that node is known to have no decision.
   public DiskReport reportToPeer() throws IOException {
     return report(true);
   }

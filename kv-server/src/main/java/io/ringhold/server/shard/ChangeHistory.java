@@ -99,7 +99,7 @@ public final class ChangeHistory {
   private long bytes;
   private long oldBytesInEntry;
 
-  /// Returns the history's limits, and until when readers of all keyspaces want it recorded.
+  /// Returns the history's age and size limits, and until when it must record all keyspaces.
   public Command.KeepHistory asked() {
     return asked;
   }
@@ -199,7 +199,7 @@ public final class ChangeHistory {
     var _ = store.write(new WriteBatch().delete(StorageKeys.TRANSACTIONS), notes);
   }
 
-  /// Encodes a change. The row ends with `completeAtMs` if a later change can have an earlier time.
+  /// Encodes a change. If later changes may be dated earlier, it appends their earliest time.
   private static Bytes row(ChangeEvent change, Stamp stamp) {
     return stamp.completeAtMs() == change.writtenAtMs()
         ? change.encode()
@@ -239,7 +239,7 @@ public final class ChangeHistory {
 
   /// Returns the next changes of a source, or empty if one may have been dropped or never recorded.
   ///
-  /// @param completeAtMs the shard's value of that name, read before the snapshot was taken
+  /// @param completeAtMs no change after the snapshot is dated earlier; read it before the snapshot
   public Optional<Page> read(
       Snapshot snapshot, Source source, long afterVersion, long completeAtMs) {
     if (afterVersion < Math.min(droppedVersion, snapshot.sequence())) {
@@ -277,7 +277,7 @@ public final class ChangeHistory {
         : Optional.of(new Page(afterVersion, changes, snapshot.sequence(), completeAtMs, false));
   }
 
-  /// Returns the version after which a missing row cannot be a change that the reader wants.
+  /// Returns the version at which a recording of just this keyspace began, or `Long.MAX_VALUE`.
   private long recordedAfter(OptionalInt keyspace) {
     return keyspace.isPresent() && keyspaces.of(keyspace.getAsInt()) instanceof Recording recording
         ? recording.afterVersion()

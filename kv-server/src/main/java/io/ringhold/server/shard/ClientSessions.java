@@ -33,8 +33,8 @@ final class ClientSessions {
   static final int CLIENTS_MAX = 10_000;
   static final int ANSWERS_PER_CLIENT_MAX = 4_096;
 
-  /// Roughly the most heap that the answers of all clients take together. All replicas must count
-  /// alike, so another limit needs another format of log entries.
+  /// Roughly the most heap for the write results that are kept for all clients' retries. All
+  /// replicas must count alike, so another limit needs another format of log entries.
   static final long ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
   /// The heap that a stored answer takes besides its own bytes.
@@ -46,8 +46,8 @@ final class ClientSessions {
   /// How far a correct clock can be ahead of the shard's time.
   static final long CLOCK_AHEAD_MS_USUAL = 1_000;
 
-  /// The most clients whose clocks may be further ahead than usual. The other clients keep the
-  /// watermark in the past.
+  /// The most clients whose clocks may be over a second ahead. So there is always another client to
+  /// evict, whose request times do not make the shard refuse new clients as too old.
   static final int CLIENTS_AHEAD_MAX = CLIENTS_MAX / 4;
 
   private static final Comparator<Session> IDLEST_FIRST =
@@ -72,7 +72,7 @@ final class ClientSessions {
     /// The answers by request id. They are encoded, because a batch has up to a thousand results.
     final TreeMap<Long, byte[]> answers = new TreeMap<>();
 
-    /// The watermark when the session began. An older request may have been applied before then.
+    /// Requests issued up to this time are refused: an evicted session may have applied them.
     final long beganAboveIssuedAtMs;
 
     long floor;
@@ -197,8 +197,8 @@ final class ClientSessions {
     }
   }
 
-  /// Enforces [#ANSWER_BYTES_MAX]. It halves what one client may hold until a quarter of the room
-  /// is free, so that it runs seldom and affects the clients that hold the most.
+  /// If the stored write results exceed 4 MiB, drops the oldest of the clients that hold the most.
+  /// It halves the allowance per client until a quarter of the room is free, so it runs seldom.
   void limitAnswers() {
     if (answerBytes <= ANSWER_BYTES_MAX) {
       return;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Command {
   /// Applies all operations or none. Every condition is checked against the state before the write.
   record Write(@Nullable RequestIdentity identity, List<Operation> operations) implements Command {
-    /// Moves the shard's time on and nothing else.
+    /// An empty write. Its log entry only advances the shard's clock.
     public static final Write NOTHING = new Write(null, List.of());
 
     public Write {

@@ -44,7 +44,7 @@ public final class KeyLookups {
         || !(operation.condition() instanceof Condition.None);
   }
 
-  /// Whether the command should have a [#prefetch].
+  /// Whether the command checks a range or over 32 keys, which the leader should then prefetch.
   public static boolean areManyFor(Command command) {
     return (command instanceof Command.Transact step
             && step.work() instanceof Txn work
@@ -88,7 +88,7 @@ public final class KeyLookups {
   /// Reads what applying the command will look up. Any thread may call this, and it may take long.
   ///
   /// @param earliestMs the time that the command's log entry will have, or a little less
-  /// @param latestMs see [EntryTime]
+  /// @param latestMs the latest that the true time can be then, if clocks differ
   /// @param goesOn is polled every few milliseconds, and stops the prefetch when false
   public void prefetch(Command command, long earliestMs, long latestMs, BooleanSupplier goesOn) {
     long nowMs = Math.max(earliestMs, store.applied().timestampMs());
@@ -115,7 +115,7 @@ public final class KeyLookups {
     return cacheAtLatest.first(range, limit, time.latestMs());
   }
 
-  /// Returns what an edit is applied to. The old bytes are read only if it uses them.
+  /// Returns the current value as an edit's input, or null. Its bytes are read only if used.
   @Nullable Versioned inputOf(ReadModifyWrite rewrite, @Nullable LiveKey current) {
     if (current == null) {
       return null;

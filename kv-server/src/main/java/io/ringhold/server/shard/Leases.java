@@ -148,7 +148,7 @@ public final class Leases {
     }
   }
 
-  /// Detaches a key that a transaction writes, or ends its lease, which has no attached keys then.
+  /// Detaches a key that a transaction writes from its lease, or ends the lease that the key is.
   void free(Bytes key) {
     detach(key);
     var _ = end(key);

@@ -7,7 +7,7 @@ import io.ringhold.storage.WriteBatch;
 
 /// Turns the copy of a shard into the first state of a shard of a recovered cluster.
 public final class RecoveredShard {
-  /// What is added to the term, so that new receipts differ from those of leaders the copy missed.
+  /// What a recovery adds to the Raft term, so that no term of a lost leader is used again.
   private static final long TERM_GAP = 1_000_000;
 
   private RecoveredShard() {}

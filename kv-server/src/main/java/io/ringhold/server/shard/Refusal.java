@@ -58,7 +58,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
             .formatted(name(key), shard));
   }
 
-  /// Returns the refusal for a transaction that has timed out waiting for a locked key, if known.
+  /// Returns the refusal for a transaction that timed out waiting for a lock. `key` may be unknown.
   public static Refusal lockedOut(@Nullable Bytes key) {
     return of(
         Reason.LOCKED,
@@ -71,7 +71,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     return key == null ? "a key" : "the key '%.100s'".formatted(StorageKeys.userKey(key));
   }
 
-  /// Takes the key's name out of a refusal for a lock. Between nodes only the message carries it.
+  /// Returns this refusal with the locked key's name in its message replaced by "a key".
   public Refusal withoutKey() {
     return new Refusal(reason, message.replaceFirst("the key '.*'", name(null)), leader);
   }

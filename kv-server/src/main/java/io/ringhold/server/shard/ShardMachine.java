@@ -30,7 +30,7 @@ public final class ShardMachine {
   /// The most bytes that one entry's edits may write. A small entry could otherwise copy gigabytes.
   private static final int EDITED_BYTES_PER_ENTRY = 8 << 20;
 
-  /// Results up to this size are never refused, so that large edits do not hold up counters.
+  /// Edits that store at most this many bytes are exempt from the limit per entry, as counters are.
   private static final int SMALL_EDIT_BYTES = 256;
 
   private final int shard;
@@ -202,14 +202,14 @@ public final class ShardMachine {
     store.advance(new LogPosition(term, index, store.applied().timestampMs()));
   }
 
-  /// Whether a split takes anything away here. It does not when a newer order has fenced the shard,
-  /// or when it was applied before.
+  /// Whether the split gives part of this shard's hash range away. It does not if the shard has
+  /// seen a command of a newer cluster epoch, or if the split was applied before.
   public boolean isDividedBy(Command.Split split) {
     return split.fence() >= fence && split.border() != arc.start() && arc.contains(split.border());
   }
 
-  /// Whether this command replaces the shard's tables. If so, its entry must not go to [#apply]:
-  /// the state after it is the upload, with the current time and attachment.
+  /// Whether this restore command takes effect, and replaces the shard's tables by the uploaded
+  /// ones. If so, its entry must not go to [#apply]: the upload becomes the state after it.
   public boolean isReplacedBy(Command.Install install) {
     return isUntouched(install.arc(), install.version(), store.applied().timestampMs());
   }
@@ -427,8 +427,8 @@ public final class ShardMachine {
     return answer(query, view);
   }
 
-  /// Answers a weaker read, which never waits for a transaction. A value that a transaction may
-  /// prolong is shown as not yet expired; [ShardCompactionFilter] keeps such values in the store.
+  /// Answers a non-linearizable read, which never waits for a transaction. An expired value whose
+  /// TTL an open transaction may extend is still shown; [ShardCompactionFilter] keeps it stored.
   public QueryResult answerWeakly(Query query) {
     long freeSince = transactions.freeSince();
     boolean wasFree = freeSince != ShardTransactions.LOCKED;
@@ -471,7 +471,7 @@ public final class ShardMachine {
     return view(query instanceof Query.Scan ? query.range() : null);
   }
 
-  /// Opens a view between two entries, or a lease that has just ended would look like a plain key.
+  /// Opens a read snapshot between two log entries, so that its keys and leases are consistent.
   ///
   /// @param scanned the range that will be scanned; null for a get
   public synchronized ShardView view(@Nullable KeyRange scanned) {
@@ -479,7 +479,7 @@ public final class ShardMachine {
         shard, store.snapshot(), scanned == null ? Set.of() : leases.keysIn(scanned));
   }
 
-  /// Asks about the shard's transactions, between two entries. The question must change nothing.
+  /// Applies a read-only function to the shard's transaction state, between two log entries.
   ///
   /// @param none the answer of a shard that has never seen a transaction
   public synchronized <T> T ask(Function<Participant, T> question, T none) {
@@ -501,9 +501,8 @@ public final class ShardMachine {
     return transactions.stamp().writtenAtMs();
   }
 
-  /// Returns the latest that the true time can have been at the last entry. It is after the shard's
-  /// time only if the leader's clocks differed, and only once an entry was applied since the
-  /// opening.
+  /// Returns the upper bound of the true time at the last log entry. It exceeds the shard's time
+  /// only if the nodes' clocks disagreed then, and an entry was applied since the shard opened.
   public synchronized long latestMs() {
     return transactions.time().latestMs();
   }

@@ -22,7 +22,7 @@ record ShardMetadata(
     Leases leases,
     @Nullable TxnWatermarks marks,
     ClientSessions sessions) {
-  /// The tag of the optional arc. The sessions come last, and begin with a byte that is no tag.
+  /// The byte that precedes an encoded hash range. The sessions come last, and have no such tag.
   private static final byte WITH_ARC = 16;
 
   private static final byte WITH_HISTORY = 17;
@@ -69,7 +69,7 @@ record ShardMetadata(
     return Bytes.wrap(Arrays.copyOf(out.array(), out.position()));
   }
 
-  /// Decodes the metadata for `shard`. A shard that was split off finds its arc in its parent's.
+  /// Decodes a shard's metadata. A split's new shard decodes its parent's, and takes its own range.
   static ShardMetadata decode(int shard, @Nullable Bytes encoded) {
     if (encoded == null || encoded.length() == 0) {
       return new ShardMetadata(
@@ -105,8 +105,8 @@ record ShardMetadata(
     return kept(arc, history.wasAskedFor() ? history.firstKey() : StorageKeys.HISTORY);
   }
 
-  /// Returns the filter that keeps the entries of an arc. Both halves of a split keep the whole
-  /// history, so that its versions have no gaps.
+  /// Returns the compaction filter that keeps the keys in a hash range, and the change history from
+  /// `historyFrom` on. Both halves of a split keep all of it, so that its versions have no gaps.
   static Predicate<Entry> kept(Arc arc, Bytes historyFrom) {
     if (arc.equals(Arc.ALL) && historyFrom.equals(StorageKeys.HISTORY)) {
       return _ -> true;

@@ -158,12 +158,11 @@ public final class ShardTransactions implements TxnStorage {
     return isAtRest;
   }
 
-  /// Returns the time of the last applied entry.
   EntryTime time() {
     return time;
   }
 
-  /// Returns the history stamp for a write that is not part of a transaction.
+  /// Returns the times with which the change history records a write outside of any transaction.
   ChangeHistory.Stamp stamp() {
     long nowMs = time.nowMs();
     return participant == null
@@ -176,7 +175,7 @@ public final class ShardTransactions implements TxnStorage {
         && participant.intents(new KeyRange(key, key.next())).findAny().isPresent();
   }
 
-  /// Whether no lock is in the way of a plain write. For `place`, see [Command.Queued].
+  /// Whether no lock blocks a plain write. If one does, `place` queues the write for its keys.
   boolean admit(Command.Write write, @Nullable Attempt place) {
     if (participant == null || !participant.hasLocks()) {
       return true;

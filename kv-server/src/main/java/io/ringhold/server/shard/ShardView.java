@@ -51,7 +51,7 @@ public final class ShardView implements AutoCloseable {
     return (long) leased.size() * BYTES_PER_LEASED_KEY + amendedBytes.get();
   }
 
-  /// Adds a write that had committed at the view's moment, and was applied later.
+  /// Makes the snapshot show a transaction's write that committed before it, but was applied later.
   public void amend(TxnWrite write, TxnWriteResult written) {
     Optional<Bytes> shown =
         Optional.ofNullable(write.value()).filter(_ -> written.expiresAtMs() > nowMs());

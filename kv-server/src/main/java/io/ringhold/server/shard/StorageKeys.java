@@ -16,7 +16,7 @@ public final class StorageKeys {
   /// The prefix of the keys of a shard's [TransactionRowStore].
   static final Bytes TRANSACTIONS = prefix(-2);
 
-  /// The keys of all keyspaces.
+  /// The range of all keyspaces' keys, without the internal rows of transactions and history.
   public static final KeyRange DATA = new KeyRange(Bytes.EMPTY, TRANSACTIONS);
 
   private StorageKeys() {}

@@ -29,7 +29,7 @@ final class TransactionRowStore {
     this.store = store;
   }
 
-  /// Returns the key that decides which shard keeps a stored entry: its own, or a row's data key.
+  /// Returns the key whose hash assigns an entry to a shard: for a transaction's row, its data key.
   static Bytes home(Bytes stored) {
     return stored.length() > Integer.BYTES && stored.startsWith(StorageKeys.TRANSACTIONS)
         ? TxnCodec.keyIn(name(stored))

@@ -26,7 +26,7 @@ public record TransactionTrace(
     OPEN,
     /// The transaction has committed here. The row no longer says which other shards took part.
     COMMITTED,
-    /// The transaction has written here, because its anchor's shard had committed it.
+    /// The transaction has written here, because the shard that decides it had committed it.
     WRITTEN
   }
 

@@ -77,7 +77,7 @@ public final class PeerBatcher<R> {
     return drain();
   }
 
-  /// Returns whether requests wait for the next call.
+  /// Counts one call as finished, and returns whether requests wait for the next call.
   private synchronized boolean endCall() {
     calls--;
     return !waiting.isEmpty();

@@ -39,7 +39,7 @@ public record Timing(double scale) {
     return millis(1_500);
   }
 
-  /// How long a replica that could not serve leaves the elections to others.
+  /// How long a replica that could not serve as leader lets better candidates win the elections.
   public Duration yielding() {
     return millis(4_000);
   }
@@ -64,18 +64,18 @@ public record Timing(double scale) {
     return millis(10_000);
   }
 
-  /// How often a node asks its neighbours for the time.
+  /// How often a node asks the other voters of its Raft groups for their clock readings.
   public Duration peerPeriod() {
     return millis(1_000);
   }
 
-  /// The silence after which a peer that answers again gets a new connection. It takes two lost
-  /// answers to reach it.
+  /// If a peer answers again after this long without an answer, its connection is renewed. That
+  /// takes two lost answers.
   public Duration peerSilence() {
     return millis(2_500);
   }
 
-  /// How often a node adds a mark to its disk, and reports it to its neighbours.
+  /// How often a node writes a progress mark that reveals a disk rollback, and reports it to peers.
   public Duration markPeriod() {
     return millis(2_000);
   }
@@ -116,7 +116,7 @@ public record Timing(double scale) {
     return millis(60_000);
   }
 
-  /// How often a node with a full disk frees what holds no live data.
+  /// How often a node with a full disk tries to free the space of deleted and obsolete data.
   public Duration reclaimPeriod() {
     return millis(5_000);
   }

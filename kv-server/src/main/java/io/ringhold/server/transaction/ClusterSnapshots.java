@@ -34,8 +34,8 @@ public record ClusterSnapshots(PinDispatcher calls) {
   private static final Duration DROP_WITHIN = Duration.ofSeconds(2);
   private static final int PAUSE_MS_MAX = 100;
 
-  /// Takes a snapshot, with retries for a few seconds. If `hash` is present, all keys that will be
-  /// read have that hash. For `nextKeyspace`, see [SnapshotToken].
+  /// Takes a snapshot, with retries for a few seconds. If `hash` is present, only keys with that
+  /// hash will be read. `nextKeyspace` is the lowest id of the keyspaces that are created later.
   public SnapshotToken take(long nextKeyspace, OptionalLong hash, DispatchContext context)
       throws InterruptedException {
     Time time = calls.shards().time();

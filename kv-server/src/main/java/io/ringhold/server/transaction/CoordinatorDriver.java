@@ -36,10 +36,10 @@ final class CoordinatorDriver {
   /// others. A retry keeps its place in the queues.
   private static final Duration TRYING_MAX = Duration.ofSeconds(5);
 
-  /// After a refusal, the other prepares get only this long, because some may have locked keys.
+  /// How long the other prepares may take to answer after one was refused, before locks are freed.
   private static final Duration WITHDRAWAL_WITHIN = Duration.ofMillis(100);
 
-  /// A commit is not retried within this time before the call gives up, so that none is in flight.
+  /// A failed commit is not resent this close to the call's deadline, so none is left in flight.
   private static final Duration LAST_TRY_WITHIN = Duration.ofMillis(200);
 
   private final Coordinator coordinator;
@@ -146,7 +146,7 @@ final class CoordinatorDriver {
     }
   }
 
-  /// Whether only unanswered commits leave the outcome unknown, so that refusals could settle it.
+  /// Whether the outcome is unknown only because of commits in flight, which may yet be refused.
   private boolean mayStillProveNotApplied() {
     return outcome instanceof TxnOutcome.Unknown && inDoubt > 0 && inDoubt == unansweredCommits;
   }
@@ -222,7 +222,8 @@ final class CoordinatorDriver {
     }
   }
 
-  /// Withdraws once the other prepares are answered, so that a refusing shard logs no clean-up.
+  /// Aborts after a refused prepare, once the others have answered or 100 ms have passed. Shards
+  /// that have refused too then need no clean-up entry.
   private void withdrawAfter(TxnLogCommand refused) {
     withdrawal = new Withdrawal(refused, time.after(WITHDRAWAL_WITHIN), new ArrayList<>());
     wakeAt(withdrawal.end());

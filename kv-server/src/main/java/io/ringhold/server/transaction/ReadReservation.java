@@ -21,7 +21,7 @@ final class ReadReservation {
   /// A node without a replica of the shard expects values of this size.
   private static final int GUESSED_VALUE_BYTES = 1 << 10;
 
-  /// How much an answer may exceed its reservation, so that a growing counter never loses it.
+  /// By how many bytes an answer may exceed its reserved memory, as values can grow meanwhile.
   private static final int GROWTH_BYTES = 8 << 10;
 
   private final ShardDispatcher shards;
@@ -78,7 +78,7 @@ final class ReadReservation {
     return fits;
   }
 
-  /// Whether there is room for the whole answer. It lacks room only if it is larger than expected.
+  /// Whether the node has memory for the answer. It reserves more if that is larger than estimated.
   boolean holdsAnswer(Txn txn, long bytes) {
     if (bytes <= expectedBytes + votedBytes + GROWTH_BYTES) {
       return true;

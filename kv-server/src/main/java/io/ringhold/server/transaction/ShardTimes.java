@@ -21,8 +21,8 @@ record ShardTimes(Map<Integer, Long> msByShard, long latestMs) {
         replicas.stream().mapToLong(Replica::appliedAtMs).max().orElse(0));
   }
 
-  /// The time for a new transaction in these shards. Other shards do not count, because a
-  /// transaction from the future yields to all others. An unknown shard may be as far ahead as any.
+  /// Returns a new transaction's timestamp: the latest of `nowMs` and its shards' times. Others do
+  /// not count, as a later one yields to all. An unknown shard counts with the latest time here.
   long dateOf(Supplier<IntStream> shards, long nowMs) {
     if (latestMs <= nowMs) {
       return nowMs; // as usual, and no key is hashed

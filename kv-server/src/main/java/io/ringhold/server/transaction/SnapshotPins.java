@@ -53,8 +53,8 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   /// The pins, ordered so that the one that has gone unread the longest comes first.
   private final SequencedMap<Name, Kept> kept = new LinkedHashMap<>();
 
-  /// The replicas that have done a [PinStep.Ready]. A replica that was opened later may still
-  /// replay its log, and a snapshot of one shard has no confirmation step that would notice.
+  /// The replicas that have passed the first step of a snapshot, and so may be pinned. One that was
+  /// opened later may still replay its log, which a snapshot of one shard would not notice.
   private final Set<Replica> readied =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 

@@ -48,7 +48,7 @@ public record SnapshotToken(
     this(pin, sharding, nodes, nextKeyspace, null);
   }
 
-  /// Returns the shard of the cluster that a part of [#sharding] stands for.
+  /// Returns the shard of the snapshot's n-th part: n itself, unless it covers only one shard.
   int shardOf(int part) {
     return only == null ? part : only.shard();
   }

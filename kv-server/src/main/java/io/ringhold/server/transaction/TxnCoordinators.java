@@ -51,7 +51,7 @@ public final class TxnCoordinators {
   private static final Duration ENTRY_WITHIN = Duration.ofMillis(250);
   private static final Duration IDLE_AFTER = Duration.ofMillis(100);
 
-  /// The most conditions that [#seemsOutdated] checks. Each copies a value, outside of any budget.
+  /// The most conditions checked on the local replica before a commit. Each copies a value.
   private static final int CONDITIONS_PEEKED_MAX = 8;
 
   /// @param written the result of each write; empty unless the transaction has committed
@@ -72,7 +72,7 @@ public final class TxnCoordinators {
     this.resolvers = new ResolverRunner(transport(false, DiskUse.FREES, null), time);
   }
 
-  /// @param endsHere whether a single-shard transaction is refused unless this node leads its shard
+  /// Returns a sender to shard leaders. With `endsHere`, a one-shard commit is never forwarded.
   private TxnCommandSender.Transport transport(
       boolean endsHere, DiskUse use, @Nullable RequestSpan span) {
     return (command, deadline) ->
@@ -92,8 +92,8 @@ public final class TxnCoordinators {
     return new TxnId(atMs, Bytes.wrap(client), 0);
   }
 
-  /// Returns the latest time of a transaction's shards. It asks their leaders, because this node
-  /// may hold no replica of them, and throws a [Failure] when a shard has no leader.
+  /// Returns the latest clock reading among a transaction's shards. It asks their leaders, because
+  /// this node may hold no replica of them, and throws a [Failure] when a shard has no leader.
   public long shardTimeMs(Txn txn, DispatchContext context) throws InterruptedException {
     long latestMs = 0;
     for (int shard : txn.keys().stream().mapToInt(shards::shardOfStored).distinct().toArray()) {
@@ -120,7 +120,7 @@ public final class TxnCoordinators {
   /// Runs a transaction without blocking. The result fails with a [Failure] if it has no answer.
   ///
   /// @param txn the transaction, with storage keys
-  /// @param anchorMayCommitLast whether all nodes support plans in which the anchor commits last
+  /// @param anchorMayCommitLast whether all nodes let the deciding shard prepare and commit at once
   public CompletableFuture<Answered> commit(
       TxnId id, Txn txn, boolean anchorMayCommitLast, DispatchContext context, ReadMemory memory) {
     TxnCommandSender.Transport transport =
@@ -205,8 +205,8 @@ public final class TxnCoordinators {
     });
   }
 
-  /// Whether the transaction spans shards, and this node leads the anchor's shard and can see that
-  /// one of its conditions fails there.
+  /// Whether the transaction spans shards, and this node leads the shard that decides it and can
+  /// see that one of its conditions fails there.
   private boolean seemsOutdated(Txn txn) {
     int shard = shards.shardOfStored(txn.anchor());
     return txn.keys().stream().anyMatch(key -> shards.shardOfStored(key) != shard)
