@@ -59,7 +59,7 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
     return has(caller, grant -> grant.permission() == Permission.AUDIT);
   }
 
-  /// Whether a role of the caller audits at least one of the keys.
+  /// Whether the caller's accesses to at least one key of the range must go to the audit log.
   public boolean audits(Identity caller, String keyspace, KeyRange keys) {
     return has(caller, grant -> grant.overlaps(Permission.AUDIT, keyspace, keys));
   }

@@ -9,9 +9,8 @@ import java.util.function.Supplier;
 
 /// Enforces each user's [Quota] of operations and bytes per second on this node.
 ///
-/// A request is admitted first and charged afterwards, because nobody knows the size of an answer
-/// in advance. So a request of any size can pass, and the next one is refused until that is paid
-/// off.
+/// A request is admitted first and charged afterwards, as an answer's size is unknown in advance.
+/// So a request of any size can pass, and the next one is refused until that is paid off.
 public final class UserRateLimiter {
   /// The burst allowance: a user that was idle may use the quota of this much time at once.
   private static final long BURST_NANOS = Duration.ofSeconds(1).toNanos();

@@ -126,7 +126,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /// Queues a task when the current [BatchingScope] ends, so that its tasks share syncs and calls.
+  /// Queues a task once the caller's batch of requests ends, so that they share syncs and RPCs.
   void submit(Runnable task) {
     submitted.add(task);
     BatchingScope.atEndOrNow(this::beginSubmitted);
@@ -296,7 +296,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return peerRequests.computeIfAbsent(storeId, _ -> new PeerRequests(storeId, transport, this));
   }
 
-  /// Requests a page of anti-entropy after a delay, so that all pages keep to the rate of moves.
+  /// Asks a peer for a page of anti-entropy, delayed to keep to the bandwidth limit of shard moves.
   private void askForPage(PeerRequests peer, AvailableShardRequest call, Consumer<Reply> then) {
     Consumer<Reply> counted =
         reply -> {

@@ -45,7 +45,7 @@ public final class AvailableNode implements AutoCloseable {
   private final CoordinatorMemoryBudget budget = new CoordinatorMemoryBudget();
   private final AvailableEventLoop loop;
 
-  /// Completes an iteration's results on one other thread, as the loop has no time to sign them.
+  /// Completes the operations' futures on another thread, so that their callbacks spare the loop.
   private final Executor answering = BatchingScope.executor(AvailableNode.class);
 
   /// @param root the node's data directory
@@ -160,7 +160,7 @@ public final class AvailableNode implements AutoCloseable {
     return set.isQuorum(up, needed);
   }
 
-  /// Answers a prefix of another node's requests. The result is empty if it cannot in time.
+  /// Replies to the first of a peer's requests, up to 2 MiB. Empty while starting or on a timeout.
   public CompletableFuture<Optional<List<Reply>>> serve(
       List<AvailableShardRequest> requests, List<Gossip.Message> gossip, Deadline deadline) {
     if (!loop.hasStarted()) {

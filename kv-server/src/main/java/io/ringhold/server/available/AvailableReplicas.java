@@ -157,7 +157,7 @@ final class AvailableReplicas {
         : new Reply.Unknown();
   }
 
-  /// Whether a replica accepts a fetched key. One that is leaving must, even on a full disk.
+  /// Whether a key from anti-entropy may be stored. A leaving replica takes it even on a full disk.
   boolean takes(ShardId shard, Bytes key, Siblings fetched) {
     return open.get(shard) instanceof Open here
         && (here.set.to().stream().noneMatch(actor -> actor.store().equals(self))
@@ -182,7 +182,8 @@ final class AvailableReplicas {
     }
   }
 
-  /// Returns the shards whose replica has settled in a move. Report them only after the next sync.
+  /// Returns the shards whose change of replica set can end, as far as the local replica can tell.
+  /// Report them only after the next sync.
   List<AvailablePlacement.Settled> settled() {
     List<AvailablePlacement.Settled> settled = new ArrayList<>();
     open.forEach((id, one) -> {
@@ -193,7 +194,7 @@ final class AvailableReplicas {
     return settled;
   }
 
-  /// Whether the document still counts on a replica that the disk has lost.
+  /// Whether the cluster state still places a replica here whose data this disk has lost.
   boolean hasLost() {
     return hasLost;
   }

@@ -78,7 +78,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// Returns the path of the marker file. It is outside the store's directory, to detect its loss.
+  /// Returns the file that records that a store exists. It lies outside it, to reveal its loss.
   private Path marker() {
     return root.resolve("has-available");
   }
@@ -87,7 +87,7 @@ final class AvailableStorage implements AutoCloseable {
     return root.resolve("available-" + lostThrough);
   }
 
-  /// Returns the epoch up to which the replicas that were placed on this disk are lost.
+  /// Returns the epoch of the last damage: replicas placed on this disk then or earlier are lost.
   long lostThrough() {
     return lostThrough;
   }
@@ -191,7 +191,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// See [LocalStore#reclaim].
+  /// Makes the store free disk space by flushes if the disk is full, and otherwise stops that.
   void reclaimIf(boolean isFull) {
     if (isFull) {
       store().reclaim();

@@ -38,7 +38,7 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
     return !replica.lacksValueOf(key, siblings) && admitsDelete(replica, key);
   }
 
-  /// Whether a delete fits. That of an absent key frees nothing, so it must leave room for others.
+  /// Whether the disk has room for a delete. An absent key frees nothing, so it gets less reserve.
   private boolean admitsDelete(Replica replica, Bytes key) {
     return hasRoom.test(replica.hasValue(key) ? DiskUse.FREES : DiskUse.TEMPORARY);
   }

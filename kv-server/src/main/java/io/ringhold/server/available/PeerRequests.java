@@ -21,7 +21,7 @@ final class PeerRequests {
   private static final int REQUESTS_PER_CALL = 1_000;
   private static final long BYTES_PER_CALL = 1 << 20;
 
-  /// Requests beyond this size fail at once, so that a silent peer does not fill the heap.
+  /// The most memory that all unanswered requests to the peer may hold. Further ones fail at once.
   private static final long BYTES_HELD_MAX = 48 << 20;
 
   private sealed interface Message {}
@@ -97,7 +97,7 @@ final class PeerRequests {
     }
   }
 
-  /// Each callback is a task of its own, so that the others still get their replies if it throws.
+  /// Passes a reply to its callback in a task of its own, so that an exception affects no other.
   private void deliver(Ask ask, Reply reply) {
     bytesHeld -= ask.heldBytes();
     loop.execute(() -> ask.then().accept(reply));

@@ -31,7 +31,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   private static final byte INDEX = 3;
   private static final Bytes PRESENT = Bytes.wrap(new byte[1]);
 
-  /// Returns a replica's key prefix. It has the incarnation, so a shard that returns begins empty.
+  /// Returns a replica's key prefix. Each placement has its own, so a shard that returns is empty.
   static Bytes prefix(ShardId id, Actor actor) {
     return Bytes.wrap(
         ByteBuffer.allocate(PREFIX_BYTES)

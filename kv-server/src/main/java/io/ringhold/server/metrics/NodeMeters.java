@@ -42,7 +42,7 @@ public final class NodeMeters implements AutoCloseable {
     disk(disk);
   }
 
-  /// Registers the gauges of new replicas and removes those of old ones, by counting the replicas.
+  /// Reads the replica count's gauge, which adds the gauges of new replicas and removes old ones.
   public static void followReplicas(MeterRegistry registry) {
     registry.find(REPLICAS).gauges().forEach(Gauge::value);
   }

@@ -47,7 +47,7 @@ public record AvailableBackend(
     AvailableNode node, String storeId, Function<DiskUse, @Nullable Refusal> noRoom) {
   private static final Receipt NO_RECEIPT = new Receipt(0, 0, 0);
 
-  /// The context signers by secret. They are cached, as preparing one costs as much as signing.
+  /// The signers of causal contexts, by keyspace secret. Creating one costs as much as signing.
   private static final LoadingCache<String, CausalContexts> CONTEXTS =
       CacheBuilder.newBuilder()
           .maximumSize(64)

@@ -11,8 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Checks and executes one caller's reads and writes of single keys of an AVAILABLE keyspace. It
-/// does not block. A request gets a thread only to wait for the meta group, the audit log or
-/// memory.
+/// does not block: only a wait for the meta group, the audit log or memory takes a thread.
 record AvailablePath(Requests requests, Caller caller) {
   CompletableFuture<SiblingValues> get(String name, Bytes key, int r) {
     var verb = r == 0 ? OperationContract.CONTEXT : OperationContract.CHOSEN_QUORUM;

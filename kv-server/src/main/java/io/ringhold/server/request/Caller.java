@@ -36,13 +36,13 @@ public record Caller(
         call.span());
   }
 
-  /// Allows forwarding, because the sender of a request for several shards has no one leader to ask
-  /// instead.
+  /// Returns a copy of this caller whose requests may be forwarded to other nodes. A request for
+  /// several shards needs that, because its sender has no one leader to ask instead.
   public Caller anywhere() {
     return new Caller(who, false, call, readBatch);
   }
 
-  /// Returns a copy of this caller whose reads all share one new [ReadBatch].
+  /// Returns a copy of this caller whose reads share one ReadIndex check per replica.
   Caller together() {
     return new Caller(who, endsHere, call, new ReadBatch());
   }

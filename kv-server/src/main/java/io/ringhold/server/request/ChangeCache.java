@@ -31,7 +31,7 @@ final class ChangeCache {
   private static final Duration UNUSED_MAX = Duration.ofSeconds(10);
 
   private static final class Subscription {
-    /// The version of the cache when the range was first wanted.
+    /// The newest shard version in the cache when a watcher first subscribed to the range.
     final long wantedAt;
 
     /// The pages have all changes of the range after this version.
@@ -73,14 +73,14 @@ final class ChangeCache {
         unused;
   }
 
-  /// Returns the ranges that the next page must cover. Empty if nobody uses the cache any more.
+  /// Returns the key ranges to poll the leader for: those that watchers have used in the last 10 s.
   synchronized List<KeyRange> rangesOfNextPage() {
     subscriptions.values().removeIf(one -> time.until(one.unused) == 0);
     subscriptions.values().forEach(one -> one.wasAskedFor = true);
     return List.copyOf(subscriptions.keySet());
   }
 
-  /// Adds the page for the last [#rangesOfNextPage], and returns which ranges should be read now.
+  /// Caches a polled page of changes, and returns a test for the ranges whose watchers to wake.
   synchronized Predicate<KeyRange> add(ChangeHistory.Page page) {
     boolean wasBroken = firstVersion == Long.MAX_VALUE;
     firstVersion = Math.min(firstVersion, page.afterVersion());
@@ -102,7 +102,8 @@ final class ChangeCache {
                 && first.compareTo(requireNonNull(range.to())) < 0);
   }
 
-  /// Returns whether all watchers should advance now, before their positions leave the cache.
+  /// Adds a page and evicts old ones. Returns whether to wake all watchers, so that they advance
+  /// before the pages at their positions are evicted.
   private boolean store(ChangeHistory.Page page) {
     long added = append(page);
     account(added);
@@ -118,8 +119,8 @@ final class ChangeCache {
     return wakesAll;
   }
 
-  /// Returns by how many bytes the cache has grown. Consecutive empty pages become one, so writes
-  /// to keys that nobody watches do not fill the cache.
+  /// Adds a page of changes, and returns by how many bytes the cache has grown. Consecutive empty
+  /// pages become one, so writes to keys that nobody watches do not fill the cache.
   private long append(ChangeHistory.Page page) {
     if (page.version() == page.afterVersion()) {
       return 0;
@@ -162,8 +163,8 @@ final class ChangeCache {
         : null;
   }
 
-  /// Whether a watcher at this version is behind the cache. If not, it lacks at most the page that
-  /// was under way when its range was first wanted.
+  /// Whether a watcher at this version lags behind what the cache holds for its range. If not, it
+  /// lacks at most the page that was being fetched when it subscribed.
   synchronized boolean isBehind(KeyRange range, long version) {
     return !(subscriptions.get(range) instanceof Subscription one)
         || version < Math.max(firstVersion, one.wantedAt);

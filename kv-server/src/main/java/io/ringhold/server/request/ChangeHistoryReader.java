@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 public final class ChangeHistoryReader implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /// The pause between two polls of a feed. It makes a busy shard send fewer, larger pages.
+  /// The pause between two polls for a shard's changes, so that it sends fewer, larger pages.
   private static final Duration BETWEEN_PAGES = Duration.ofMillis(5);
 
   final Time time;
@@ -95,7 +95,7 @@ public final class ChangeHistoryReader implements AutoCloseable {
     return archivedAtMs.get();
   }
 
-  /// Returns the cache of a source's feed, which from now on follows this range too.
+  /// Returns the cache of a shard's changes with `range` subscribed, and starts polling if needed.
   ///
   /// @param newest the shard's version, if the caller has just read it. A new feed begins there
   ChangeCache feed(ChangeHistory.Source source, KeyRange range, OptionalLong newest) {
@@ -114,7 +114,7 @@ public final class ChangeHistoryReader implements AutoCloseable {
         source -> read(source.after(OptionalLong.empty(), false), false).version());
   }
 
-  /// Reads a page after a short pause, in one call with the other feeds from the same node.
+  /// Reads a page of changes after a short pause, in one RPC with other polls of the same node.
   ChangeHistory.Page readInNextRound(ChangeHistory.Query query) throws InterruptedException {
     return rounds.inNextRound(
         leaders.otherLeader(query.source().shard()), () -> read(query, false));

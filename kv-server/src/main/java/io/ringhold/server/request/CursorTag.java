@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 ///
 /// @param isUnderstood whether all nodes can read a cursor with a tag
 public record CursorTag(String clusterId, boolean isUnderstood) {
-  /// No cursor contains this character, and a URL can have it unescaped.
+  /// Separates a cursor from its tag. No cursor contains it, and a URL can have it unescaped.
   private static final char SEPARATOR = '~';
 
   /// Appends the tag to a cursor. An empty cursor stays empty, as it means that nothing is left.

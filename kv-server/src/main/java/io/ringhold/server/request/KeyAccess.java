@@ -66,7 +66,7 @@ record KeyAccess(
         operation.condition() instanceof Condition.IfHeld fence ? fence.lease() : null);
   }
 
-  /// Returns a lazy view, because the accesses of a trusted caller are never read.
+  /// Returns each operation's access, lazily, because those of a trusted caller are never checked.
   static List<KeyAccess> of(List<Operation> operations) {
     return Lists.transform(operations, KeyAccess::of);
   }

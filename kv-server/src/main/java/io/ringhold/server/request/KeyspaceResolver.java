@@ -23,7 +23,8 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
     boolean until(Deadline deadline) throws InterruptedException;
   }
 
-  /// Begins a request in a keyspace without blocking. Only an unknown keyspace takes a thread.
+  /// Finds a keyspace, checks that its mode supports `verb`, and runs `request` with it. It does
+  /// not block: for a name that this node does not know, another thread asks the meta group.
   <T> CompletableFuture<T> within(
       Caller caller,
       String name,

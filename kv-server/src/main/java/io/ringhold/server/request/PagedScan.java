@@ -75,8 +75,8 @@ public final class PagedScan {
   private long rowsLeft;
   private long lastPageBytes;
 
-  /// The next page is the first of a new snapshot: its quota is charged already, and the caller
-  /// cannot end the snapshot yet.
+  /// Whether the next page is the first of a new snapshot. Its quota is charged already, and the
+  /// client has no token yet with which to release the snapshot.
   private boolean opensSnapshot;
 
   /// @param extent see [Requests#scan(Caller, Options, KeyRange)]
@@ -126,7 +126,7 @@ public final class PagedScan {
     return found;
   }
 
-  /// A snapshot can pause all writes, so the scan's first page is permitted and charged in advance.
+  /// Takes a snapshot. As that can pause all writes, it checks permission and charges quota first.
   private SnapshotToken takeSnapshot(KeyRange pinned) throws InterruptedException {
     RequestAuthorizer authorizer = requests.authorizer();
     authorizer.permit(caller.who(), List.of(access));
@@ -211,7 +211,7 @@ public final class PagedScan {
     return memory.answer(RequestLimits.PAGE_BYTES_MAX, this::merge);
   }
 
-  /// Reads the next merged page. After a split, it retries until this node knows the new shard.
+  /// Reads the next page, merged from all shards. After a split, it retries with the new shards.
   private ScatterScan.Page merge() throws InterruptedException {
     // A page has at most the quota of one second.
     long bytes = requests.bytesAtOnce(caller, RequestLimits.PAGE_BYTES_MAX);

@@ -32,7 +32,7 @@ record PerShardWriter(
 
   private record Lost(List<Integer> positions, Failure why) {}
 
-  /// Whether a write that needs no [TransactionalWrite] goes through this class.
+  /// Whether a write that is not a transaction may be split by shard, instead of being sent whole.
   ///
   /// @throws Failure if the write names no scope, and its keys belong to different shards
   static boolean mayBeDivided(

@@ -54,7 +54,7 @@ public final class RequestAuthorizer {
         });
   }
 
-  /// Runs and audits a request that has passed the checks of [#pass], and charges its answer.
+  /// Runs and audits a request that is authorized already, and charges its answer to the quota.
   <T> CompletableFuture<T> finish(
       Identity who,
       KeyAccess access,
@@ -107,7 +107,7 @@ public final class RequestAuthorizer {
     }
   }
 
-  /// Calls [#permit] without blocking: a denial is written to the audit log by another thread.
+  /// Fails the future unless the caller may make all accesses. Another thread audits a denial.
   CompletableFuture<Boolean> permitted(Identity who, List<KeyAccess> accesses) {
     if (denial(who, accesses) == null) {
       return completedFuture(true);

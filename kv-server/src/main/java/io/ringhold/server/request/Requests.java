@@ -79,8 +79,8 @@ public record Requests(
     return new TransactionHandler(this, caller).start(transaction);
   }
 
-  /// Returns a ticket for a [ContentionRequest]. Tickets follow the cluster's time, so that the
-  /// oldest transaction goes first.
+  /// Returns a transaction's rank in the wait queues of contended keys. It is made from the
+  /// cluster's time, so that the oldest transaction goes first.
   public long newTicket() {
     return (nowMs.getAsLong() << TICKET_RANDOM_BITS)
         + ThreadLocalRandom.current().nextInt(1 << TICKET_RANDOM_BITS);
@@ -202,7 +202,7 @@ public record Requests(
         () -> new MultiKeyHandler(this, caller, name).delete(keys, condition, identity));
   }
 
-  /// Counts the next part of a range. The last step ends the snapshot; see [PagedScan.Options].
+  /// Counts keys from `start` for a bounded time. At the range's end it releases the snapshot.
   public Result<RangeProgress> count(
       Caller caller,
       String name,

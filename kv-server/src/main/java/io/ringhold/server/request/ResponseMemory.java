@@ -19,10 +19,10 @@ public interface ResponseMemory extends ReadMemory {
   /// Reduces the reservation for the response to `bytes`, and frees the rest.
   void shrinksTo(long bytes);
 
-  /// Counts an answer that must be sent in any case, because the call may have written.
+  /// Reserves memory for a response even beyond the budget, because the call may have written.
   void sends(long bytes);
 
-  /// Fails if the budget is exhausted, so that a pipeline gets no more than separate calls would.
+  /// Fails if the budget is exhausted. Each request of a pipeline checks it, as a call would.
   void requireRoom();
 
   /// Counts this call as a watch until it ends. It fails when the node or the user has too many.

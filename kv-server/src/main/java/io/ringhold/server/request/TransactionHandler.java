@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Validates and authorizes a client's [Transaction], charges its quota, and commits it.
 final class TransactionHandler {
-  /// Checking more keys than this would hold up the other calls of an event loop.
+  /// The most keys that a transaction may have to be validated on the event loop, not on a thread.
   private static final int KEYS_WITHOUT_THREAD_MAX = 32;
 
   private final Requests requests;

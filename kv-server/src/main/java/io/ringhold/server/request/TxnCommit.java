@@ -42,7 +42,8 @@ record TxnCommit(
     @Nullable RequestIdentity identity,
     IntUnaryOperator ofCheck,
     IntUnaryOperator ofWrite) {
-  /// The limit on a request time in the future. Such a request waits last, and is remembered long.
+  /// How far in the future a request's timestamp may be. A later one would be last in every queue,
+  /// and be remembered for long.
   private static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
   CompletableFuture<Transaction.Done> start() {
@@ -102,7 +103,7 @@ record TxnCommit(
     };
   }
 
-  /// See [StrongWrite.Done#number].
+  /// Returns a single write's numeric result, or the total size of the values whose TTL was set.
   private long number(List<TxnWriteResult> written) {
     return IntStream.range(0, written.size())
         .filter(at -> written.size() == 1 || txn.writes().get(at) instanceof SetTtl)
@@ -143,7 +144,7 @@ record TxnCommit(
     return requests.strong().shards().shardOfStored(key);
   }
 
-  /// Returns the receipt of the key's shard, or else any: a retry may have only the anchor's.
+  /// Returns the receipt of the key's shard, or else the first, as a retry may have only one.
   private Receipt receipt(TxnCoordinators.Answered answered, Bytes key) {
     int shard = shardOf(key);
     return answered.receipts().stream()

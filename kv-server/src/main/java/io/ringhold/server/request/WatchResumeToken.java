@@ -20,8 +20,8 @@ import java.util.zip.CRC32C;
 final class WatchResumeToken {
   private static final int ARC_BYTES = 2 * Long.BYTES;
 
-  /// The version of arcs that the watch does not follow. It is the highest, because a mirror waits
-  /// until all versions have reached those of another position.
+  /// The version that marks a hash range that the watch does not follow. It is the highest, because
+  /// a client's mirror waits until all versions have reached those of another token.
   private static final long NOT_FOLLOWED = Long.MAX_VALUE;
 
   private final String scope;
@@ -32,7 +32,7 @@ final class WatchResumeToken {
     this.scope = scope;
   }
 
-  /// Begins a position whose arcs get their versions from [#advance].
+  /// Initializes a new token with version 0 for the whole hash ring; [#advance] sets the real ones.
   void beginEmpty() {
     versionByStart.put(0L, 0L);
   }
@@ -72,7 +72,7 @@ final class WatchResumeToken {
     }
   }
 
-  /// Drops the versions of all arcs but `arc`, which may have been split from a known arc.
+  /// Keeps only the version of the hash range `arc`, and marks the rest of the ring as unwatched.
   void narrowTo(Arc arc) {
     if (versionByStart.higherKey(arc.start()) instanceof Long next && arc.contains(next)) {
       throw unknownSplit();

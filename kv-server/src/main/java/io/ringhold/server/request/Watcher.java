@@ -34,7 +34,7 @@ public final class Watcher {
   private static final Duration PROGRESS = Duration.ofMillis(750);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
 
-  /// After this time the client opens a new stream, which a load balancer may give to another node.
+  /// How long a watch stream lasts. The client then opens another, perhaps to another node.
   private static final Duration LIFETIME = Duration.ofMinutes(5);
 
   /// @param end empty for the end of the keyspace
@@ -151,10 +151,10 @@ public final class Watcher {
     return sharding;
   }
 
-  /// Gives the position one arc for each shard that this watch follows, and returns these shards.
+  /// Returns the shards that this watch follows, and gives the resume token one version for each.
   ///
   /// While the cluster has older nodes, that is every shard, because the client may go on at one of
-  /// them. A narrow position proves that they are gone, even if this node has not heard so yet.
+  /// them. A token for one shard proves that they are gone, even if this node has not heard so yet.
   private List<Integer> alignPosition(Sharding sharding) {
     if (hash.isPresent()
         && (position.isNarrow() || requests.keyspaces().allows(Feature.SINGLE_SHARD_READS))) {
@@ -179,12 +179,12 @@ public final class Watcher {
     return time.until(end) > 0;
   }
 
-  /// Counts a watch that the node ends because its client has stopped reading.
+  /// Adds to the metric of watches that the node has ended because their client stopped reading.
   public void stalled() {
     histories.stalled.increment();
   }
 
-  /// Waits for changes. If none come soon, the page has only the position.
+  /// Waits up to 750 ms for changes. If none come, the page has only the resume token.
   public Result<Page> next() {
     return Result.of(() -> {
       histories.waiting.add(this);

@@ -92,7 +92,7 @@ record WritePath(Requests requests, Caller caller) {
     return execute(command, () -> requests.strong().write(caller, keyspace, command));
   }
 
-  /// Charges an admitted command, does its work, and audits the result.
+  /// Charges an authorized command to the user's quota, runs `work`, and audits the result.
   CompletableFuture<StrongWrite.Done> execute(
       Command.Write command, Supplier<CompletableFuture<StrongWrite.Done>> work) {
     RequestAuthorizer authorizer = requests.authorizer();

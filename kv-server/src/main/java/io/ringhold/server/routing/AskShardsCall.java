@@ -60,7 +60,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
     Lists.partition(parts, REQUESTS_MAX).forEach(some -> new AskShardsCall(some).start());
   }
 
-  /// Sends the requests of different callers. Each call has the earliest deadline of its requests.
+  /// Sends requests to one node in shared RPCs, each with the earliest deadline of its requests.
   static void sendByEarliestDeadline(List<Part> parts) {
     Comparator<Part> byDeadline =
         Comparator.comparing(part -> requireNonNull(part.peer().getCallOptions().getDeadline()));

@@ -25,7 +25,7 @@ public record DispatchContext(
     /// Whether the client has cancelled the call or closed its connection.
     boolean hasGone();
 
-    /// Runs work on this thread, so that the requests that it forwards end when the client goes.
+    /// Runs work in the call's context, so that cancelling the call cancels the work's RPCs.
     default <T> T within(BlockingTask<T> work) throws InterruptedException {
       return work.make();
     }
@@ -39,7 +39,7 @@ public record DispatchContext(
     this(deadline, endsHere, () -> false, new ReadBatch(), span);
   }
 
-  /// Returns the context for a retry. It has a new read batch, as the old one caches the refusal.
+  /// Returns a copy for a retry, which makes a new ReadIndex check, as the old refusal is cached.
   DispatchContext forRetry() {
     return new DispatchContext(deadline, endsHere, call, new ReadBatch(), span);
   }

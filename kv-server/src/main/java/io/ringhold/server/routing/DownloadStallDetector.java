@@ -15,7 +15,8 @@ final class DownloadStallDetector {
     hasReceived = true;
   }
 
-  /// Makes a check, and returns whether the download should give up. Only one thread may call it.
+  /// Returns whether to give up: at two calls in a row, no data had arrived and the probe failed.
+  /// Only one thread may call it.
   boolean hasLastedTooLong(BooleanSupplier probeFails) {
     // A piece may arrive while the probe waits.
     boolean isSilent = !hasReceived && probeFails.getAsBoolean() && !hasReceived;

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// A method that returns a future does not block, and reports a [NoAnswer] through that future.
 public interface Forwarding {
-  /// Returns a view for one request, whose trace continues on the other nodes.
+  /// Returns a forwarder for one request, whose calls continue the trace of `span` on other nodes.
   default Forwarding tracedBy(RequestSpan span) {
     return this;
   }

@@ -47,7 +47,7 @@ import java.util.function.UnaryOperator;
 /// Forwards requests to other nodes over gRPC, and converts their responses and errors back into
 /// write outcomes and read answers.
 public final class GrpcForwarding implements Forwarding {
-  /// The least time that a step must have left to share a call, which takes the earliest deadline.
+  /// The least time that a transaction step must have left to share an RPC, and so its deadline.
   private static final Duration SHARED_STEP_TIME_MIN = Duration.ofMillis(500);
 
   private final PeerClients peers;
@@ -58,7 +58,7 @@ public final class GrpcForwarding implements Forwarding {
     this.peers = peers;
   }
 
-  /// The view has its own queues, because the header of a shared call can name only one trace.
+  /// Returns a traced forwarder. It batches separately, as an RPC's header can name only one trace.
   @Override
   public Forwarding tracedBy(RequestSpan span) {
     return new GrpcForwarding(new PeerClients(peers, span));
@@ -166,7 +166,7 @@ public final class GrpcForwarding implements Forwarding {
         TxnCodec.reply(RequestReader.bytes(response.getReply())));
   }
 
-  /// Batches a step with those of other transactions. The result is empty if it must go alone.
+  /// Sends a transaction step in one RPC with others. Empty if the caller must send it separately.
   private CompletableFuture<Optional<AskShardsResponse>> withOtherSteps(
       String node, TransactRequest step, Deadline deadline) {
     var part = part(node, one -> one.setTransact(step), deadline);
@@ -229,7 +229,7 @@ public final class GrpcForwarding implements Forwarding {
             .orElseGet(() -> peers.peer(node, deadline).scanShard(request)));
   }
 
-  /// Sends a request with the thread's [NodeBatch]. Empty if it has to go in a call of its own.
+  /// Sends a request in one RPC with those of parallel tasks. Empty if the caller must send it.
   private Optional<AskShardsResponse> inBatch(
       String node, UnaryOperator<AskShardsRequest.One.Builder> setter, Deadline deadline) {
     var part = part(node, setter, deadline);

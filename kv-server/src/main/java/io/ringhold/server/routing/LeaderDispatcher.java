@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class LeaderDispatcher {
   private static final long WAIT_MS_MAX = 5_000;
 
-  /// The longest wait in a key's queue per call. The client asks again before it loses its place.
+  /// How long one call waits in a contended key's queue. The client asks again to keep its place.
   private static final Duration TURN_WAIT_MAX = Duration.ofMillis(500);
 
   private final ShardDispatcher shards;
@@ -66,7 +66,8 @@ public final class LeaderDispatcher {
         (others, node) -> others.renew(node, keyspace, renew, context.deadline()));
   }
 
-  /// Sends a transaction step without blocking. A full disk never refuses one that ends an attempt.
+  /// Sends a transaction step to a shard's leader without blocking. A full disk never refuses a
+  /// step that ends an attempt.
   ///
   /// @param use the disk use of the whole transaction, so that no shard prepares a part that the
   ///   other shards will refuse
@@ -98,7 +99,7 @@ public final class LeaderDispatcher {
         (others, node) -> others.take(node, keyspace, turn, context.deadline()));
   }
 
-  /// Returns a shard's time, which stays ahead of the clocks after they were set back.
+  /// Returns the timestamp of a shard's last applied entry, which is ahead if clocks were set back.
   public long timeMs(int shard, DispatchContext context) throws InterruptedException {
     return shards.onLeader(
         shard,

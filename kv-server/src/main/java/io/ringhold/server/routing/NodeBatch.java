@@ -20,7 +20,7 @@ final class NodeBatch {
     this.node = node;
   }
 
-  /// Adds a task, which must then be run.
+  /// Registers a task. It must then be run, because the batch's RPC waits for all of its tasks.
   synchronized Member join() {
     awaited++;
     return new Member();
@@ -38,7 +38,7 @@ final class NodeBatch {
       }
     }
 
-    /// Returns whether the batch has taken the request.
+    /// Stops the batch from waiting for this task, and returns whether it will send `part`.
     private boolean arrive(AskShardsCall.@Nullable Part part) {
       if (hasArrived) {
         return false;
@@ -50,7 +50,7 @@ final class NodeBatch {
     }
   }
 
-  /// Returns all requests to the last task that arrives, and none to the others.
+  /// Adds a task's request, if any. Returns the requests to send: all for the last task, else none.
   private synchronized List<AskShardsCall.Part> add(AskShardsCall.@Nullable Part part) {
     if (part != null) {
       parts.add(part);

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Holds the gRPC channels and stubs for calls to other nodes. Retries are left to the caller.
 public final class PeerClients implements RaftPeerClient, AutoCloseable {
-  /// Marks a request that another node has passed on, or that its sender wants no one to pass on.
+  /// The header that forbids forwarding a request, as when it has been forwarded once already.
   public static final Metadata.Key<String> NO_FORWARD =
       Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -71,7 +71,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
 
-  /// How long one call of a [SharedRpcStream] accepts new requests.
+  /// How long a stream of term checks takes new requests, before the next one opens a new stream.
   private static final long SHARING_MS = 100;
 
   /// The headers that name the cluster and the disk that a call is meant for. Any other node or
@@ -201,7 +201,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
         .thenApply(PeerStatusMessages::read);
   }
 
-  /// Calls the gRPC port, because a node answers there before it has started Raft.
+  /// Sends `Peer/Hello` to the gRPC port, because a node answers there before it has started Raft.
   public CompletableFuture<HelloResponse> hello(String peerId, HelloRequest request) {
     return askAt(AddressBook.Entry::address, peerId, HELLO_TIMEOUT_MS, peer -> peer.hello(request));
   }

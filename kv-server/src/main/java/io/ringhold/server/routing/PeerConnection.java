@@ -31,7 +31,7 @@ final class PeerConnection implements AutoCloseable {
   private static final long SILENT_NANOS_MIN = Duration.ofSeconds(1).toNanos();
   private static final long SILENT_NANOS_MAX = Duration.ofSeconds(4).toNanos();
 
-  /// A call that had less time than this says nothing about the connection.
+  /// How long a call must have waited before its timeout counts as a sign of a dead connection.
   static final Duration SILENCE_MIN = Duration.ofMillis(500);
 
   private final Supplier<ManagedChannel> connecting;
@@ -66,7 +66,8 @@ final class PeerConnection implements AutoCloseable {
     return ClientInterceptors.intercept(channel, monitor);
   }
 
-  /// Whether nothing has been received since the last request that timed out was sent.
+  /// Whether a request has timed out with nothing received since it was sent, on a channel that has
+  /// had time to connect.
   synchronized boolean isUnresponsive() {
     return monitor.waitedSince - monitor.heardAt >= 0
         && nanoTime.getAsLong() - monitor.madeAt >= silentNanos;

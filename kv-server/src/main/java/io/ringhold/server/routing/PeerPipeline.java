@@ -52,7 +52,7 @@ final class PeerPipeline {
     return request.response();
   }
 
-  /// Makes a call for one request. It is cancelled with the current context.
+  /// Sends a request in an RPC of its own, which is cancelled with the current gRPC context.
   <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Deadline deadline) {
     try {
       return PeerClients.completable(

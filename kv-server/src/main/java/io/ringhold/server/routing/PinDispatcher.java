@@ -18,7 +18,7 @@ public record PinDispatcher(ShardDispatcher shards, Here here) {
     QueryResult.Page page(String pin, int shard, Query.Scan query);
   }
 
-  /// Sends [PinStep.Ready] to the shard's leader, and returns the name of that node.
+  /// Sends the first step of a snapshot to the shard's leader, and returns the name of that node.
   public String ready(String pin, int shard, Deadline deadline) throws InterruptedException {
     var ready = new PinStep.Ready();
     return shards.onLeader(

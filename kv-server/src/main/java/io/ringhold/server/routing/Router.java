@@ -46,8 +46,8 @@ public final class Router implements Routes {
         : new Route.Remote(leader);
   }
 
-  /// Routes a read to the local replica if it belongs to the shard. Its ReadIndex call to the
-  /// leader takes no longer than forwarding would, and serves all waiting reads.
+  /// Routes a read to the local replica if it is placed here and healthy, else like a write. Its
+  /// ReadIndex call to the leader takes no longer than forwarding, and serves all waiting reads.
   @Override
   public Route forRead(int shard, boolean forwarded) {
     Replica here = raft.replica(shard);
@@ -95,7 +95,7 @@ public final class Router implements Routes {
     return nodes(shard).stream().filter(node -> !node.equals(self)).toList();
   }
 
-  /// Records a leader hint. A hint for this node is stale, because it has just had to forward.
+  /// Records which node leads a shard. It ignores this node's own name, which is a stale hint.
   @Override
   public void leaderIs(int shard, String node) {
     if (!node.equals(self)) {

@@ -34,7 +34,7 @@ public final class ScatterScan {
   private static final int ROWS_PER_ASK_MIN = 16;
   private static final int BYTES_PER_ASK = 256 * 1024;
 
-  /// The limit on values that a keys-only page omits. They are still read, twice by a range delete.
+  /// The most bytes of values that one keys-only page may skip, since shards still read them.
   private static final int OMITTED_BYTES_PER_PAGE = 16 << 20;
 
   /// The heap overhead of a row, in addition to its key and value.

@@ -110,8 +110,7 @@ public record ShardDispatcher(
             : propose(replica, shard, command, null, context));
   }
 
-  /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
-  /// they have the same tag.
+  /// Whether all keys of a write are in one shard. A split may separate keys with different tags.
   public boolean isOfOneShard(Command.Write write) {
     return write.operations().stream().mapToInt(op -> shardOfStored(op.key())).distinct().count()
         == 1;
@@ -169,7 +168,7 @@ public record ShardDispatcher(
         });
   }
 
-  /// Returns the level for a shard. A session receipt of another shard makes it linearizable.
+  /// Returns the read level to use: linearizable in place of a session level of another shard.
   private static ReadLevel levelFor(int shard, ReadLevel level) {
     return level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
         ? new ReadLevel.Linearizable()
@@ -206,8 +205,8 @@ public record ShardDispatcher(
     };
   }
 
-  /// Waits out an election, or the end of a split, on the caller's behalf. The first retry follows
-  /// at once, because a refusal often names the new leader.
+  /// Repeats an attempt for up to 5 s while it is refused for an election or a split, unless it
+  /// must end here. The first retry follows at once, because a refusal often names the new leader.
   private <T> CompletableFuture<T> withRetries(
       DispatchContext context,
       Function<DispatchContext, CompletableFuture<T>> attempt,
@@ -252,7 +251,7 @@ public record ShardDispatcher(
     return context.span() instanceof RequestSpan span ? others.tracedBy(span) : others;
   }
 
-  /// Sends a request to another node, and learns from its end which node to ask next.
+  /// Sends a request to another node, and updates the shard's leader hint from the result.
   ///
   /// @param withoutAnswer gives the result if that node does not respond
   <T> CompletableFuture<T> forward(
@@ -309,7 +308,7 @@ public record ShardDispatcher(
     };
   }
 
-  /// Calls [#forward], and fails if the other node does not respond.
+  /// Forwards a request. Without a response it fails: as refused if never sent, else indeterminate.
   <T> CompletableFuture<T> forwardToLeader(
       String node, int shard, boolean endsHere, Supplier<CompletableFuture<T>> request) {
     return forward(

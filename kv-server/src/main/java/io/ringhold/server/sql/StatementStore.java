@@ -36,7 +36,7 @@ final class StatementStore implements SqlStore {
   private static final Duration RETRYING_MAX = Duration.ofSeconds(5);
   private static final Duration QUOTA_WAIT_MAX = Duration.ofSeconds(2);
 
-  /// The number of writes that share one log entry.
+  /// The most row changes that a statement sends in parallel, so that they can share a log entry.
   private static final int CHANGES_AT_ONCE = 100;
 
   private final Requests requests;
@@ -45,10 +45,10 @@ final class StatementStore implements SqlStore {
   private long changed;
   private @Nullable Deadline lastRetry;
 
-  /// The snapshot that the statement reads, encoded as in [PagedScan.Options].
+  /// The token of the statement's snapshot: null if it uses none, empty if it is yet to be taken.
   private @Nullable String snapshot;
 
-  /// Whether the client knows the snapshot, and can send this call again.
+  /// Whether the snapshot came in the client's cursor, so that it must survive a retryable failure.
   private boolean isSnapshotInCursor;
 
   private KeyRange extent = KeyRange.all();
@@ -148,7 +148,7 @@ final class StatementStore implements SqlStore {
         .toList();
   }
 
-  /// Whether the rows fit one second of the caller's quota. With more, every retry would fail.
+  /// Whether rereading these rows fits one second of the user's quota. If not, every retry fails.
   @Override
   public boolean canGetAgain(int rows, long bytes) throws InterruptedException {
     requireWritable();
@@ -188,7 +188,7 @@ final class StatementStore implements SqlStore {
     return Result.await(requests.write(caller, new StrongWrite(keyspace, operations, null, scope)));
   }
 
-  /// Pauses before a retry. It gives up well before the deadline, when a write would be in doubt.
+  /// Pauses after a write conflict, or fails if retries have lasted 5 s or half of the time left.
   @Override
   public void awaitRetry() throws InterruptedException {
     Time time = requests.time();

@@ -171,7 +171,7 @@ public final class Certificates {
     }
   }
 
-  /// When the certificate in use expires, or an authority that it depends on.
+  /// Returns the earliest expiry time of the node's certificate and of the CAs that it depends on.
   public Instant expiry() {
     TlsMaterial now = current;
     return TlsMaterial.expiry(now.chain(), now.authorities());
@@ -216,8 +216,7 @@ public final class Certificates {
   /// Who is at the other end of a connection, by the certificate that it has shown:
   /// `ringhold://CLUSTER/node`, `ringhold://CLUSTER/admin` or `ringhold://CLUSTER/user/NAME`.
   ///
-  /// @return empty when the certificate is revoked, also if that happened after the connection was
-  ///   made
+  /// @return empty if the certificate is revoked, even after the connection was made
   public Optional<Identity> identity(SSLSession connection) {
     TlsMaterial now = current;
     if (connection.getValue(IDENTITY) instanceof Known known && known.files().equals(now)) {

@@ -59,9 +59,8 @@ record TlsMaterial(
     return revoked.stream().anyMatch(one -> one.getPublicKey().equals(certificate.getPublicKey()));
   }
 
-  /// When the first certificate on the path to an authority expires. Of several authorities with
-  /// the issuer's name the longest valid one counts, because a renewed one may stand beside the old
-  /// one.
+  /// Returns the earliest expiry in the chain and its CA. Of several CAs with the issuer's name the
+  /// longest valid one counts, because a renewed one may stand beside the old one.
   static Instant expiry(List<X509Certificate> chain, List<X509Certificate> authorities) {
     Optional<Instant> issuer =
         authorities.stream()
@@ -142,7 +141,7 @@ record TlsMaterial(
     return new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /// Leaves out the private key.
+  /// Returns the certificate's subject and expiry, and never the private key.
   @Override
   public String toString() {
     return "certificate of %s, valid until %s"

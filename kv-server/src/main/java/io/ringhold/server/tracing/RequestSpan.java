@@ -77,7 +77,7 @@ public final class RequestSpan {
     return new RequestSpan(tracer, Context.root().with(span), name, kind);
   }
 
-  /// The header that makes this span the parent of a call to another node.
+  /// Returns the W3C `traceparent` value that makes this span the parent of a call to another node.
   public String traceparent() {
     var ids = span.getSpanContext();
     return String.join("-", "00", ids.getTraceId(), ids.getSpanId(), ids.getTraceFlags().asHex());

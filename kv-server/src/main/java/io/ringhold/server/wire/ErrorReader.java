@@ -154,8 +154,7 @@ public final class ErrorReader {
     return detail(e, RetryInfo.class).map(retry -> Durations.toMillis(retry.getRetryDelay()));
   }
 
-  /// The reason of the `ErrorInfo`; an error that did not come from this code has only its gRPC
-  /// code.
+  /// Returns an error's reason, such as `NOT_LEADER`, or its gRPC code if it has no `ErrorInfo`.
   public static String reason(Throwable error) {
     if (error instanceof Failure failure) {
       return failure.facts().reason();
@@ -165,7 +164,7 @@ public final class ErrorReader {
         .orElseGet(() -> io.grpc.Status.fromThrowable(error).getCode().name());
   }
 
-  /// Returns `OK`, or the [#reason] with which a call has ended.
+  /// Returns `OK` for a successful call, and otherwise its error's reason or gRPC code.
   public static String outcomeName(io.grpc.Status status, Metadata trailers) {
     return status.isOk() ? status.getCode().name() : reason(status.asRuntimeException(trailers));
   }

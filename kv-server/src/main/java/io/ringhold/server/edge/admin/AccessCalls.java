@@ -165,7 +165,7 @@ public final class AccessCalls {
         node, MetaLeaderRouter.changed(node, epoch, now -> command.apply(AccessCommands.on(now))));
   }
 
-  /// Waits for the other nodes to learn of a change of permissions, and returns the response.
+  /// Waits for the other nodes to get `state`. The response names those that have not in time.
   static ChangeResponse announce(ServingNode node, ClusterState state) throws InterruptedException {
     return ChangeResponse.newBuilder()
         .setEpoch(state.epoch())
@@ -173,8 +173,8 @@ public final class AccessCalls {
         .build();
   }
 
-  /// Waits until the other nodes have the document, so that a change of users applies on every
-  /// node. Returns the names of the nodes that have not confirmed it in time.
+  /// Waits up to 3 s until the other nodes have this cluster state, so that a change applies on
+  /// every node. Returns the names of the nodes that have not confirmed it in time.
   static List<String> notTold(ServingNode node, ClusterState state) throws InterruptedException {
     // The change is made: the answer must reach the caller before its deadline.
     long nanos = Math.min(TELLING_MAX.toNanos(), CallRunner.deadline().remainingNanos() / 2);
@@ -199,7 +199,7 @@ public final class AccessCalls {
     return true;
   }
 
-  /// Whether a member has reached an epoch. The call also makes it fetch a newer document at once.
+  /// Whether a node has the cluster state of `epoch` or later. If not, the call makes it fetch it.
   private static boolean knows(ServingNode node, Member member, long epoch, Deadline deadline) {
     Metadata headers = new Metadata();
     headers.put(EpochSyncInterceptor.EPOCH, Long.toString(epoch));

@@ -38,14 +38,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class BackupCalls {
   private static final String READER = "backup";
 
-  /// The work between two pauses of a digest that the caller does not pace: 1/15 of a processor.
+  /// How long a digest that the caller does not pace hashes between pauses: 1/15 of the time.
   private static final Duration WORK = Duration.ofMillis(5);
 
   private static final Duration PAUSE = Duration.ofMillis(70);
 
   private static final int DIGEST_BYTES_PER_CALL = 16 << 20;
 
-  /// The digests in progress, by the ids of their checkpoints.
+  /// The hashes that are being computed to verify open backups, by the ids of their checkpoints.
   private final Map<String, BackupDigest> digests = new ConcurrentHashMap<>();
 
   void open(
@@ -89,7 +89,7 @@ final class BackupCalls {
     }
   }
 
-  /// Adds the moment of the digest to the checkpoint.
+  /// Creates a digest over a new snapshot, and records its version and time in `checkpoint`.
   private static BackupDigest prepareDigest(Replica replica, ShardCheckpoint.Builder checkpoint)
       throws InterruptedException {
     try (Snapshot snapshot = replica.snapshot()) {

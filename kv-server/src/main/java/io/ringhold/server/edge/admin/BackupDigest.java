@@ -17,22 +17,22 @@ final class BackupDigest implements AutoCloseable {
   private final long atMs;
   private final StateDigest digest = new StateDigest();
 
-  /// This snapshot and the cursor are released as early as possible: they keep memtables in memory.
+  /// The snapshot to hash; null once reading begins. It is released early, as it pins memtables.
   private @Nullable Snapshot unread;
 
   private @Nullable Cursor cursor;
   private long afterVersion;
   private Bytes result = Bytes.EMPTY;
 
-  /// The caller may close the snapshot.
+  /// Takes a reference of its own to the snapshot, so the caller may close `snapshot` at once.
   BackupDigest(Snapshot snapshot, Arc arc, long atMs) {
     unread = snapshot.withoutTablesUpTo(0);
     this.arc = arc;
     this.atMs = atMs;
   }
 
-  /// Leaves out the entries up to a version, and reads no table that has only those. Only the first
-  /// call counts.
+  /// Starts hashing the entries that are newer than `version`, and reads no SSTable that has only
+  /// older ones. Only the first call has an effect.
   synchronized void beginAfter(long version) {
     if (unread instanceof Snapshot whole) {
       unread = null;
@@ -44,7 +44,7 @@ final class BackupDigest implements AutoCloseable {
     }
   }
 
-  /// Hashes the next piece, and returns how many bytes it has read: 0 at the end.
+  /// Hashes the next 128 KiB or so of entries, and returns the bytes read, which are 0 at the end.
   synchronized long readPiece() {
     long bytes = 0;
     while (cursor != null && bytes < PIECE_BYTES) {

@@ -63,7 +63,7 @@ public final class ClusterChangeCalls {
     return change(node, request.getEpoch(), commands -> commands.endMaintenance(request.getNode()));
   }
 
-  /// Removes a node, given proof that it is drained: it holds nothing, and no group lists its disk.
+  /// Removes a node if it is drained: it reports no replicas, and is a voter in no Raft group.
   static ChangeResponse remove(ServingNode node, NodeRequest request) throws InterruptedException {
     ClusterState state = ClusterStateMapper.confirmed(node);
     Member member = state.node(request.getNode()).orElse(null);
@@ -85,7 +85,8 @@ public final class ClusterChangeCalls {
         });
   }
 
-  /// Returns the shards whose group lists the disk. It asks in parallel, to meet the deadline.
+  /// Returns the shards in whose Raft group the member is or may be a voter: those without a leader
+  /// or in a change of voters count too. It asks in parallel, to meet the deadline.
   private static List<Integer> groupsThatName(ServingNode node, ClusterState state, Member member) {
     return IntStream.range(ClusterState.META, state.shards())
         .boxed()
@@ -226,7 +227,7 @@ public final class ClusterChangeCalls {
         node, request.getEpoch(), commands -> commands.limit(request.getAtOnce(), bytesPerSecond));
   }
 
-  /// Transfers a leadership without changing the document, so the preferred leader takes it back.
+  /// Makes a node lead a shard. The placement stays, so the preferred leader takes it back later.
   static TransferLeaderResponse transferLeader(ServingNode node, TransferLeaderRequest request)
       throws InterruptedException {
     ClusterState state = node.view().state();

@@ -11,13 +11,13 @@ final class CountPacer {
   /// How long counting may run without a pause.
   static final Duration BURST = Duration.ofSeconds(1);
 
-  /// After the burst, counting runs for 1/SHARE of the time.
+  /// The throttle's ratio: after its initial burst, counting runs for 1/SHARE of the time.
   private static final int SHARE = 20;
 
   private final Time time;
   private final ReentrantLock fairLock = new ReentrantLock(true);
 
-  /// The time at which the pauses will have made up for the work so far.
+  /// The time at which all counting so far will be paid for, at `SHARE` times its duration.
   private long restedAtNanos;
 
   CountPacer(Time time) {

@@ -105,7 +105,7 @@ public final class HealthReports {
         .toList();
   }
 
-  /// Returns the sizes of the shards as their leaders report them.
+  /// Returns the policy for splits by size, given the shards' sizes as their leaders report them.
   private static SizeSplitPolicy sizes(NodeStatusSurvey survey) {
     OptionalLong[] bytes = new OptionalLong[survey.state().shards()];
     Arrays.fill(bytes, OptionalLong.empty());
@@ -126,7 +126,6 @@ public final class HealthReports {
         .toList();
   }
 
-  /// Returns advice about the nodes whose clocks are wrong.
   static List<String> clocks(Collection<StatusResponse> nodes) {
     return nodes.stream()
         .filter(status -> status.getClockAheadMs() != 0)
@@ -169,7 +168,7 @@ public final class HealthReports {
         : ReplicaLag.NONE;
   }
 
-  /// Returns each follower's lag by node name. During a disk replacement, two share a name.
+  /// Returns each follower's lag by node name; the larger one if a node is listed with two disks.
   private static Map<String, ReplicaLag> followerLags(ReplicaStatus leader) {
     return leader.getPeersList().stream()
         .collect(

@@ -30,10 +30,10 @@ final class KeyCountCache {
   interface Source {
     Part part();
 
-    /// Returns a number that changes with each write to the part.
+    /// Returns a number that changes with each write to these keys, to detect a stale count.
     long version();
 
-    /// Whether an equal version proves that nothing has changed.
+    /// Whether an unchanged [#version] proves that a cached count is still exact.
     boolean isExact();
 
     /// Counts for a few milliseconds from a user key on. Returns empty if the keys cannot be read.

@@ -74,7 +74,7 @@ final class KeyCountSources {
       return replica.stats().lag() == 0 && replica.arc().covers(part.arc());
     }
 
-    /// Counts one page without the Raft log or copies of values: the console must cause no write.
+    /// Counts a page of keys from the local store alone, as counting must cause no Raft write.
     @Override
     public Optional<KeyCountCache.Page> page(Bytes from, long nowMs) {
       try {
@@ -115,7 +115,7 @@ final class KeyCountSources {
           .orElse(0);
     }
 
-    /// Returns false, because this replica may have missed a write.
+    /// Returns false: the count is an estimate, as this AVAILABLE replica may have missed a write.
     @Override
     public boolean isExact() {
       return false;

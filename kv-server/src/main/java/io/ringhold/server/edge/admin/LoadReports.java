@@ -72,7 +72,7 @@ final class LoadReports {
         level == RaftHealth.Level.WHOLE);
   }
 
-  /// Merges the reports of a shard. It takes the smallest size, which compactions vary least.
+  /// Merges the load reports of a shard's replicas, with the smallest of their sizes as its size.
   private static ShardLoads.Shard shard(List<ReplicaStatus> replicas) {
     return ShardLoads.Shard.of(
         replicas.stream()

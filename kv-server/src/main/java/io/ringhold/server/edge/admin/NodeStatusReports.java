@@ -73,7 +73,7 @@ final class NodeStatusReports {
     return one.build();
   }
 
-  /// Merges both lists by shard: a quarantined replica is also reported while it is being reopened.
+  /// Returns one status per shard, although a quarantined replica that reopens is in both inputs.
   static List<ReplicaStatus> onePerShard(
       List<ReplicaStatus> reported, Map<Integer, String> quarantined) {
     Map<Integer, ReplicaStatus> byShard = new LinkedHashMap<>();

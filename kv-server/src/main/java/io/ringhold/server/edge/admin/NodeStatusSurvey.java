@@ -67,14 +67,14 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
     return answers;
   }
 
-  /// Returns the shards that a disk reports to hold; null if it is silent or does not know yet.
+  /// Returns the shards on a node's disk; null if the node has not answered, or starts or stops.
   @Nullable List<Integer> heldBy(String storeId) {
     StatusResponse answer = described().get(storeId);
     return answer == null ? null : answer.getHeldList();
   }
 
-  /// Returns the responses that describe a disk. A node that starts or stops leaves its disk out,
-  /// which would look both full and empty.
+  /// Returns the responses that have disk figures, by store id. A node that starts or stops sends
+  /// none, and its zeros would make the disk look both full and empty.
   private Map<String, StatusResponse> described() {
     return Maps.filterValues(
         byStore, answer -> answer.getReady() || answer.getDiskTotalBytes() > 0);
@@ -108,7 +108,6 @@ public record NodeStatusSurvey(ClusterState state, Map<String, StatusResponse> b
     return answer.getReplicasList().stream().mapToLong(ReplicaStatus::getTableBytes).sum();
   }
 
-  /// The replicas that say that they lead.
   Stream<ReplicaStatus> leaders() {
     return byStore.values().stream()
         .flatMap(answer -> answer.getReplicasList().stream())

@@ -63,8 +63,8 @@ final class RecoverCalls {
     node.recovery().confirm(planId);
   }
 
-  /// A cluster that works refuses a recovery without replaying its logs. A node that has stopped
-  /// can always get a new plan, because that may be its only way back.
+  /// Whether every shard has a leader, so that a recovery can be refused without replaying logs. It
+  /// is false on a node that has stopped for a recovery, as a new plan may be its only way back.
   private static boolean everyShardServes(ServingNode node) throws InterruptedException {
     return !node.recovery().survivor().isStopped()
         && HealthReports.judged(NodeStatusSurvey.of(node)).shards().stream()
@@ -106,7 +106,7 @@ final class RecoverCalls {
     }
   }
 
-  /// Rates what a shard may lose. The meta group never loses all, as every node keeps the document.
+  /// Returns how much of a shard a recovery may lose. The meta group's state is on every node.
   private static Loss loss(RecoveryPlan.Source source) {
     if (source.copy() == null && source.shard() != ClusterState.META) {
       return Loss.EVERYTHING;

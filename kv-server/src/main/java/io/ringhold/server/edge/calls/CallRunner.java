@@ -80,7 +80,7 @@ public final class CallRunner {
                 }));
   }
 
-  /// Tells the limiter of a cancelled unary call. Streams are exempt: clients cancel them normally.
+  /// Tells admission control if the client has cancelled this unary call, as a sign of overload.
   private static void noteIfAbandoned(Context call) {
     if (call.isCancelled()) {
       AdaptiveConcurrencyLimiter.abandoned(call);
@@ -161,7 +161,7 @@ public final class CallRunner {
         }));
   }
 
-  /// Returns the client's deadline, or else the default for the call or for one page of a stream.
+  /// Returns the client's deadline. Without one, a unary call or each page of a stream gets 10 s.
   public static Deadline deadline() {
     return deadline(Context.current());
   }
@@ -187,7 +187,7 @@ public final class CallRunner {
     return CallTracing.SPAN.get();
   }
 
-  /// Begins the requests of one message of the call. Their reads share the batch.
+  /// Runs `requests` in the context of `call`; their reads share the ReadIndex checks of the batch.
   public static void together(Context call, ReadBatch readBatch, Runnable requests) {
     call.withValue(READ_BATCH, readBatch).run(requests);
   }

@@ -132,7 +132,8 @@ public class HttpCalls {
       }
     }
 
-    /// Handles a closed connection. It cancels only a lease request, as nobody would release it.
+    /// Cleans up after the client has closed the connection. Only a request to acquire a lease is
+    /// cancelled, as nobody would release that lease; others run to their end.
     public void abandon() {
       endSpan(Failure.Kind.CANCELLED.name());
       if (method.equals(KvGrpc.getAcquireLeaseMethod())) {
@@ -148,7 +149,7 @@ public class HttpCalls {
       memory.taken();
     }
 
-    /// See [RequestSpan#end(String)].
+    /// Ends the call's tracing span, if it has one, with `ok` or the reason of an error.
     public void endSpan(String outcome) {
       if (CallTracing.SPAN.get(context) instanceof RequestSpan span) {
         span.end(outcome);

@@ -64,7 +64,7 @@ final class LatencyTimeline {
     return (shift << FINE_BITS) + (int) (micros >> shift);
   }
 
-  /// Returns the latency of a rank (1 is the fastest), as the middle of its bucket.
+  /// Returns the latency of the step's `rank`-th fastest operation, as the middle of its bucket.
   private static long microsAt(Step step, long rank) {
     int bucket = 0;
     long seen = step.buckets().get(0);

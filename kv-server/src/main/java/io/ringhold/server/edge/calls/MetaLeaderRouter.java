@@ -91,7 +91,7 @@ public final class MetaLeaderRouter {
     return stores;
   }
 
-  /// Applies a change that the caller decided on at `epoch`, and returns the new cluster state.
+  /// Applies a command to the cluster state if that is still at `epoch`, and returns the new state.
   ///
   /// @throws io.ringhold.server.failure.Failure if the change was refused or not confirmed
   public static ClusterState changed(

@@ -26,7 +26,7 @@ public final class MethodTable {
     this.service = ServerServiceDefinition.builder(descriptor);
   }
 
-  /// Binds a handler that begins on the event loop, as do the handlers of raw streams.
+  /// Binds a unary handler that gRPC calls directly on the event loop, so it must not block.
   public <Q, A> MethodTable raw(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> call) {
     service.addMethod(method, ServerCalls.asyncUnaryCall(call));
     return this;
@@ -44,7 +44,7 @@ public final class MethodTable {
     return this;
   }
 
-  /// Binds a handler that runs on a virtual thread, and only while the node serves.
+  /// Binds a handler that runs on a virtual thread. Calls fail while the node is not yet serving.
   public <Q, A> MethodTable unary(MethodDescriptor<Q, A> method, Call<Q, A> call) {
     return raw(
         method,

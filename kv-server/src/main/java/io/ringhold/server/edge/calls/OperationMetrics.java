@@ -136,7 +136,7 @@ public class OperationMetrics implements ServerInterceptor {
     }
   }
 
-  /// Records an operation that had no gRPC call of its own. `error` is null if it has succeeded.
+  /// Records the latency and outcome of an HTTP or pipelined operation. `error` is null on success.
   public void ended(
       String verb, RequestSummary summary, @Nullable Throwable error, long beganAtNanos) {
     ended(verb, summary, error == null ? OK : ErrorReader.reason(error), beganAtNanos);

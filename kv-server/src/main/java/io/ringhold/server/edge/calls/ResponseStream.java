@@ -17,7 +17,7 @@ public final class ResponseStream<T extends MessageLite> {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// Must be called on the call's own thread before it returns, as gRPC takes handlers only then.
+  /// Must run on gRPC's thread before the RPC method returns, as gRPC takes listeners only then.
   ResponseStream(ServerCallStreamObserver<T> observer) {
     this.observer = observer;
     observer.setOnReadyHandler(this::signal);
@@ -42,7 +42,7 @@ public final class ResponseStream<T extends MessageLite> {
     sendNow(answer);
   }
 
-  /// Sends an answer whose memory was counted while it was read, after [#awaitTaken].
+  /// Sends a response without waiting. The caller has reserved its memory and called [#awaitTaken].
   ///
   /// @throws io.ringhold.server.failure.Failure when the caller's login is no longer valid
   public void sendNow(T answer) {

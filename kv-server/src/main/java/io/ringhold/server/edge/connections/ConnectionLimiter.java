@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Limits the connections to the gRPC, HTTP and management ports of a node with certificates.
 ///
 /// A new connection is never refused: whoever held all connections could then keep everybody out,
-/// also the other nodes. Instead, whoever has the most connections loses the one that was unused
-/// for the longest time. Connections without a login are counted separately, by their network
-/// address.
+/// also the other nodes. Instead, whoever has the most connections loses the least recently used
+/// one. Connections without a login are counted separately, by their network address.
 @Singleton
 public class ConnectionLimiter {
   private static final int WITHOUT_LOGIN_MAX = 1_000;

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// caller is authenticated on each call.
 @ApplicationScoped
 public class GrpcServerTls implements ServerBuilderCustomizer<VertxServerBuilder> {
-  /// Enough for a handshake and the headers of the first calls.
+  /// The burst that a client may send before it logs in: a TLS handshake and the first headers.
   static final int BYTES_BEFORE_LOGIN = 16 * 1024;
 
   private final Optional<Certificates> certificates;

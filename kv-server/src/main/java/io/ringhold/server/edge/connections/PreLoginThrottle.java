@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class PreLoginThrottle extends ChannelDuplexHandler {
   static final int BYTES_PER_SECOND = 4 * 1024;
 
-  /// The delay before closing, in which the calls already read can log in or get their errors.
+  /// How long a client that has sent too much gets for a login, before its connection is closed.
   static final int CLOSE_AFTER_SECONDS = 2;
 
   private final Channel channel;
@@ -66,7 +66,7 @@ final class PreLoginThrottle extends ChannelDuplexHandler {
     context.fireChannelRead(message);
   }
 
-  /// Netty's decoders ask for more by themselves when a frame is not complete.
+  /// Drops read requests while paused, as Netty's decoders make them even with auto-read off.
   @Override
   public void read(ChannelHandlerContext context) {
     if (!isPaused) {

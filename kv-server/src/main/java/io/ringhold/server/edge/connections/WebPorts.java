@@ -26,7 +26,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /// handler to its listening sockets.
 @Singleton
 class WebPorts {
-  /// Room for a handshake and the longest request line, or for loading the console.
+  /// The burst allowed before a login: a handshake and the longest URL, or loading the console.
   private static final int BYTES_BEFORE_LOGIN = 64 * 1024;
 
   /// The name under which `WebTls` gives Quarkus the certificates.
@@ -63,8 +63,8 @@ class WebPorts {
     listening.add(socket);
   }
 
-  /// Vert.x 4.5 drops the connections that it accepts while it loads certificates. So they wait in
-  /// the kernel meanwhile.
+  /// Loads renewed certificates. Vert.x 4.5 drops connections that it accepts meanwhile, so
+  /// accepting is paused, and new connections wait in the kernel's backlog.
   private void reload(TlsConfiguration tls) {
     acceptor.submit(() -> accept(false)).awaitUninterruptibly();
     try {

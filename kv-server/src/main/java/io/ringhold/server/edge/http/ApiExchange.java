@@ -168,9 +168,9 @@ final class ApiExchange {
     response.end().onComplete(_ -> close());
   }
 
+  /// Sets whether closing an HTTP/1.0 connection sends a TCP reset, even if the process is killed.
   /// HTTP/1.0, which nginx speaks by default, has no chunks: a body ends when its connection
-  /// closes. Only a TCP reset shows that a stream is incomplete. With this option the kernel sends
-  /// one, even if the process is killed.
+  /// closes, so only a reset shows that a stream is incomplete.
   private void resetOnClose(boolean resets) {
     var channel = ((ConnectionBase) http.connection()).channel();
     if (http.version() == HttpVersion.HTTP_1_0) {

@@ -202,7 +202,7 @@ final class ApiRequest {
     return fenced(versionCondition());
   }
 
-  /// Adds the fence of the request, if it has one.
+  /// Returns `also`, plus the condition that the lease in the parameter `fence` is held, if given.
   Condition fenced(Condition also) {
     if (!isGiven("fence") && !flag("attach")) {
       return also;

@@ -30,7 +30,7 @@ record ApiResponse(int status, Map<String, String> headers, Bytes body, @Nullabl
     return of(200, JSON, line(new TreeMap<>(members)));
   }
 
-  /// The answer to one call of a request that can need several.
+  /// Returns one JSON page of a result, with `complete` and the cursor for the next request.
   ///
   /// @param cursor empty if this is the last one
   static ApiResponse page(Map<String, ?> members, String cursor) {

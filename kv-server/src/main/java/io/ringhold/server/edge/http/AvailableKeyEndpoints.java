@@ -36,7 +36,7 @@ record AvailableKeyEndpoints(NodeHolder nodes) {
     return asksForSiblings(request) || keyspace(request).mode() == Mode.AVAILABLE;
   }
 
-  /// Whether [#takes] is false, as far as that is known without asking the meta group.
+  /// Whether this node knows, without asking the meta group, that the request is for a STRONG key.
   boolean isSurelyStrong(ApiRequest request) {
     return !asksForSiblings(request)
         && nodes.requests().keyspaces().find(request.keyspace()).orElse(null)
@@ -79,7 +79,7 @@ record AvailableKeyEndpoints(NodeHolder nodes) {
     return update(request, new Change.Delete(VersionVector.EMPTY));
   }
 
-  /// Changes a counter or a set.
+  /// Serves `POST kv/KEY`: increments a counter, or adds an element to a set or removes one.
   ApiResponse post(ApiRequest request) throws InterruptedException {
     if (request.isGiven("increment") && keyspace(request).mode() == Mode.STRONG) {
       throw Errors.wrongMode(

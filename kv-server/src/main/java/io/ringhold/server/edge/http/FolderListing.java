@@ -74,7 +74,7 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
                 : new Key(entry.key(), size.bytes(), entry.expiresAtMs(), entry.leased()));
   }
 
-  /// Stops counting the last child, and returns where the next one may begin.
+  /// Returns the key to list next. If the last child is a folder, skips its rest as incomplete.
   private static Bytes leaveFolder(List<Child> children, Bytes resume) {
     if (!(children.getLast() instanceof Folder open)) {
       return resume;

@@ -33,10 +33,10 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 class HttpApi {
   static final String ROOT = "/api/v1/";
 
-  /// The order of the routes: before Quarkus' limit on bodies, which refuses without saying why.
+  /// The routes' priority: they run before Quarkus' body limit, which refuses without saying why.
   private static final int ORDER = -10;
 
-  /// Quarkus checks no URL ([MalformedRequests]), so only plain paths may reach its files.
+  /// Matches the paths that may reach static files, as Quarkus' own URL check is turned off.
   private static final Pattern FILE = Pattern.compile("[\\w./-]+");
 
   private static final String CLUSTER_ID = "Ringhold-Cluster-Id";
@@ -173,7 +173,7 @@ class HttpApi {
     management.router().route().order(ORDER).handler(HttpApi::requireReading);
   }
 
-  /// Stops a client that sends requests without reading the replies, which would fill the memory.
+  /// Closes the connection of a client that sends requests but reads no replies, to bound memory.
   private static void requireReading(RoutingContext context) {
     if (context.response().writeQueueFull()) {
       ApiExchange.abort(context.request());

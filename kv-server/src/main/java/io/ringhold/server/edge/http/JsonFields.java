@@ -77,7 +77,7 @@ record JsonFields(Map<String, JsonText> members) {
     }
   }
 
-  /// Like [#positive], for a member that must be there.
+  /// Returns the value of a field that must be present and a positive integer.
   long requiredPositive(String name) {
     if (!members.containsKey(name)) {
       throw HttpErrors.invalid("'%s' is missing".formatted(name));
@@ -85,13 +85,13 @@ record JsonFields(Map<String, JsonText> members) {
     return positive(name);
   }
 
-  /// The UTF-8 of the string `name`, or the bytes of `name_base64`.
+  /// Returns the string field `name` as UTF-8, or the decoded `name_base64`; just one must exist.
   Bytes bytes(String name) {
     String given = plainOrEncoded(name);
     return decoded(text(given), given);
   }
 
-  /// Like [#bytes], but any other JSON than a string stands for its own text.
+  /// Returns a string field's UTF-8, the decoded `name_base64`, or the text of any other JSON.
   Bytes value(String name) {
     return members.get(name) instanceof JsonText json
             && json.kind() != JsonText.Kind.STRING
@@ -100,7 +100,7 @@ record JsonFields(Map<String, JsonText> members) {
         : bytes(name);
   }
 
-  /// Like [#bytes], for an array of strings.
+  /// Returns the strings of the array `name` as UTF-8, or those of `name_base64` decoded.
   List<Bytes> listOfBytes(String name) {
     String given = plainOrEncoded(name);
     List<JsonText> strings = list(given);

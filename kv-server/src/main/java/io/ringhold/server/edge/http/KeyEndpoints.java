@@ -212,7 +212,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     return Result.await(beginWrite(request, operation));
   }
 
-  /// A result or a failure may come on the shard's thread, which has no time to make replies.
+  /// Moves the completion of `work` to the request's event loop, to keep the shard's thread free.
   private static <T> CompletableFuture<T> onEventLoop(
       ApiRequest request, CompletableFuture<T> work) {
     return work.whenCompleteAsync((_, _) -> {}, request.eventLoop());

@@ -27,8 +27,8 @@ import jakarta.inject.Singleton;
 /// Explains malformed HTTP requests, which Quarkus or Vert.x would reject with an empty body.
 @Singleton
 class MalformedRequests {
-  /// Lets `{tag}` and `|` through, and leaves a stray `%` to [ApiRequest]. Quarkus reads this
-  /// property before its `StartupEvent`.
+  /// Turns off URL validation, so that keys can contain `{tag}` and `|`; [ApiRequest] reports a
+  /// stray `%`. Quarkus reads this property before its `StartupEvent`.
   void acceptEveryUrl(@Observes @Initialized(ApplicationScoped.class) Object event) {
     System.setProperty("vertx.disableURIValidation", "true");
   }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// HTTP endpoints that read or delete a list of keys, and count or delete a range.
 record ManyKeysEndpoints(NodeHolder nodes) {
-  /// How long one request counts or deletes a range: as long as one call of an SQL statement.
+  /// How long one request counts or deletes a range before it returns a cursor for the rest.
   private static final Duration WALK = Duration.ofSeconds(2);
 
   ApiResponse get(ApiRequest request) {

@@ -58,7 +58,7 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     }
   }
 
-  /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
+  /// Returns the options of a scan of the keys that `prefix`, `from`, `to` and `cursor` all allow.
   static PagedScan.Options options(ApiRequest request, CursorTag tag, long limit) {
     boolean reverse = request.flag("reverse");
     PageCursor cursor =

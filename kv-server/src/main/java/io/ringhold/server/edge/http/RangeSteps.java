@@ -10,8 +10,8 @@ import java.util.function.Function;
 final class RangeSteps {
   private RangeSteps() {}
 
-  /// Runs steps while `goesOn` is true. A refusal after the first step only ends the loop, because
-  /// it would claim that nothing was changed. If its cause lasts, the next request reports it.
+  /// Counts or deletes parts of a range while `goesOn` is true. A refusal after the first part only
+  /// ends the loop, as it would claim that nothing was changed; the next request can report it.
   ///
   /// @param from runs the step that begins at a cursor
   static RangeProgress walk(

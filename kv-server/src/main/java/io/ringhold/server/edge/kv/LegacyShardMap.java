@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 final class LegacyShardMap {
   private static final int ARCS_MAX = 4096;
 
-  /// The tolerance for a border between arcs, because each split rounds it to a whole hash.
+  /// The tolerance when a shard's first hash is compared with an even division of the hash ring.
   private static final long ROUNDING = 1L << 24;
 
   private LegacyShardMap() {}
@@ -47,7 +47,7 @@ final class LegacyShardMap {
     return answer.build();
   }
 
-  /// Whether a hash is a border between `arcs` equal arcs. Then `hash * arcs` wraps to about 0.
+  /// Whether a hash is a border of `arcs` equal parts of the ring: `hash * arcs` wraps to about 0.
   private static boolean isBorder(long hash, int arcs) {
     long rest = hash * arcs;
     return -ROUNDING < rest && rest < ROUNDING;

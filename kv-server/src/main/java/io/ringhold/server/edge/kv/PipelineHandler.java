@@ -80,7 +80,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
         .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
   }
 
-  /// Returns the action that begins a message, or nothing if it is empty or the call is ending.
+  /// Returns the action that starts a message's requests; empty if it has none or the call ends.
   private Optional<Consumer<Batch>> accept(PipelineRequest request, boolean onlyWrites) {
     long now = System.nanoTime();
     int first = accepted;

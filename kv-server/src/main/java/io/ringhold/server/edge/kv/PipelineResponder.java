@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends the responses of a [PipelineHandler], and ends its RPC after the last one. Responses that
 /// are ready at the same time share a message.
 final class PipelineResponder {
-  /// The size at which a message takes no more responses. So it exceeds this size by at most one
-  /// response.
+  /// The size at which a message takes no more responses; the last one added may exceed it.
   private static final int MESSAGE_BYTES = 1 << 20;
 
   private record Ready(PipelineResponse.One answer, CallMemory memory) {}
@@ -27,19 +26,19 @@ final class PipelineResponder {
   private final CallMemory memory = CallMemory.current();
   private final Queue<Ready> ready = new ArrayDeque<>();
 
-  /// The memory of answers that the client may not have taken yet.
+  /// The memory accounts of responses that were sent, but that the client may not have read yet.
   private final Queue<CallMemory> sent = new ConcurrentLinkedQueue<>();
 
   private int unanswered;
 
-  /// The messages that have come since all requests were last answered. They still take memory.
+  /// The number of request messages whose memory is held until no request is left unanswered.
   private int messagesInMemory;
 
   private boolean isSending;
   private @Nullable Runnable ending;
 
-  /// Whether answers may be large. The thread of a shard has no time to send those, but a virtual
-  /// thread has.
+  /// Whether the call has had requests other than plain writes. Their responses may be large, so a
+  /// virtual thread sends them instead of a shard's thread.
   private volatile boolean hasValues;
 
   PipelineResponder(StreamObserver<PipelineResponse> client, BooleanSupplier isBusy) {
@@ -50,7 +49,7 @@ final class PipelineResponder {
     this.client.setOnReadyHandler(this::taken);
   }
 
-  /// Registers the requests of a message. It must be called before they begin.
+  /// Adds a message's requests to those that await a response. Call it before they begin.
   synchronized void expect(int requests, boolean mayHaveValues) {
     unanswered += requests;
     messagesInMemory++;
@@ -104,7 +103,7 @@ final class PipelineResponder {
     }
   }
 
-  /// When all requests are answered, this frees their memory, and ends a call that takes no more.
+  /// If all requests are answered, frees their memory, and ends the call if its end was requested.
   private void settle() {
     if (unanswered > 0) {
       return;

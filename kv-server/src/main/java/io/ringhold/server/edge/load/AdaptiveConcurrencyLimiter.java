@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// without effect on a node that keeps up. It falls below its first value only on a node that is so
 /// slow that clients give up their requests (ADR 27).
 public final class AdaptiveConcurrencyLimiter {
-  /// The limiter of the current call. It is set only for calls that an overloaded node refuses.
+  /// The context key of a call's limiter. It is unset for methods exempt from admission control.
   public static final Context.Key<AdaptiveConcurrencyLimiter> OF_CALL =
       Context.key("ringhold-inflow");
 
@@ -25,7 +25,7 @@ public final class AdaptiveConcurrencyLimiter {
   /// answer, when the next may have arrived.
   public static final int LIMIT_MIN = 320;
 
-  /// The minimum while clients time out. Even a new process on a shared core answers this many.
+  /// The floor of the limit while clients time out. Even a new process on a shared core keeps up.
   static final int LIMIT_MIN_WHILE_ABANDONED = 32;
 
   private static final int LIMIT_MAX = 1 << 16;
@@ -50,7 +50,7 @@ public final class AdaptiveConcurrencyLimiter {
     underWay.decrementAndGet();
   }
 
-  /// Notes that the client of a request has not waited for the answer.
+  /// Notes that a client gave up on a request, which lets the limit fall below its usual minimum.
   public static void abandoned(Context call) {
     if (OF_CALL.get(call) instanceof AdaptiveConcurrencyLimiter limiter) {
       limiter.abandoned();
@@ -61,8 +61,8 @@ public final class AdaptiveConcurrencyLimiter {
     sawAbandoned.set(true);
   }
 
-  /// Adjusts the limit to a measured delay. One thread calls it about ten times a second. One long
-  /// wait is a pause or a burst; two in a row are a queue.
+  /// Raises the limit after a short queueing delay, and lowers it after two long ones in a row: one
+  /// may be just a pause or a burst. One thread calls it about ten times a second.
   public void measured(Duration wait) {
     boolean waits = wait.compareTo(WAIT_MAX) > 0;
     int lowest =
@@ -75,7 +75,7 @@ public final class AdaptiveConcurrencyLimiter {
     waitedBefore = waits;
   }
 
-  /// Quick refusals of a starting node say nothing about its speed, but slow ones do.
+  /// Adjusts the limit only for a long delay, as a starting node is quick just because it refuses.
   void measuredWhileStarting(Duration wait) {
     if (wait.compareTo(WAIT_MAX) > 0) {
       measured(wait);

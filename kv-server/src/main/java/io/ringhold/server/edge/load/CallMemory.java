@@ -28,7 +28,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
   /// The size limit of a request, which is more than the largest batch takes on the wire.
   static final int REQUEST_BYTES_MAX = 8 * 1024 * 1024;
 
-  /// How often a running request is in memory: as it arrived, as a command and as a log entry.
+  /// The number of copies of a running request in memory: as received, as command and as log entry.
   private static final int COPIES = 3;
 
   /// The overhead charged for each piece of a request, which keeps the buffer that it arrived in.
@@ -62,7 +62,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
   private long uncompressed;
   private long request;
 
-  /// The part of `request` that belongs to a message on which nobody has begun to work.
+  /// The bytes charged for a request message that is still arriving, and has no handler yet.
   private long arriving;
 
   private long answer;
@@ -139,7 +139,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return refused;
   }
 
-  /// Takes the bytes that the call still lacks from the budget, and returns whether they fitted.
+  /// Reserves what the call still lacks, and returns whether it could. `inAnyCase` ignores limits.
   private boolean fits(boolean inAnyCase) {
     long missing = request + answer - taken;
     if (missing <= 0 || users == 0) {
@@ -161,7 +161,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return answer > 0 ? budget.forAnswers() : budget.forRequests();
   }
 
-  /// Notes that a handler works on the call until [#ends], even if the client leaves earlier.
+  /// Notes that a handler has started. The memory stays reserved until [#ends], even if cancelled.
   public synchronized void begins() {
     users++;
     arriving = 0;
@@ -185,8 +185,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
   }
 
-  /// Runs one of several requests of this call. Within it, [#current] is a separate account, which
-  /// lasts until [#taken] or the end of the call.
+  /// Runs one of several requests of this call with a memory account of its own, which [#current]
+  /// returns meanwhile. That account lasts until its [#taken] or the end of the call.
   public void part(Runnable request) {
     CallMemory part = new CallMemory(budget);
     synchronized (this) {
@@ -199,12 +199,12 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     Context.current().withValue(CURRENT, part).run(request);
   }
 
-  /// Drops the parts that have released their memory, because a stream may stay open for long.
+  /// Drops the closed accounts of single requests, which would pile up on a long-lived stream.
   public synchronized void forgetTakenParts() {
     parts.removeIf(part -> part.isClosed);
   }
 
-  /// Notes that the client has received the response of this part, which releases its memory.
+  /// Notes that the client has received the response, so that this account's memory can be freed.
   public void taken() {
     streamClosed(Status.OK);
   }
@@ -248,7 +248,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
         : Duration.ZERO;
   }
 
-  /// Discards what the client has not read. The client sees a broken stream.
+  /// Cancels the call and discards what its client has not read. The client sees a broken stream.
   void end() {
     Context.CancellableContext context;
     synchronized (this) {
@@ -263,7 +263,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
   }
 
-  /// Reserves memory for bytes of a request that gRPC does not read, and for their copies.
+  /// Reserves memory for request data that does not come through gRPC, such as an HTTP body.
   ///
   /// @throws Failure if the budget has no room
   public void reserve(long bytes) {
@@ -328,8 +328,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return true;
   }
 
-  /// Charges a response that is in memory already. It waits long enough for stalled clients to lose
-  /// their memory, because after a failure the parts sent before would have to be sent again.
+  /// Reserves memory for a response that is built already. It waits long enough for stalled clients
+  /// to lose theirs, because after a failure the stream's earlier responses would be sent again.
   public void holds(long bytes) throws InterruptedException {
     shrinksTo(0);
     try {

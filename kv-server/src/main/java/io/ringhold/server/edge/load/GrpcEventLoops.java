@@ -17,7 +17,7 @@ import jakarta.inject.Singleton;
 /// register their port, and the loser holds up the start for a minute.
 @Singleton
 public class GrpcEventLoops {
-  /// Quarkus has started its gRPC server before this event.
+  /// Adds gRPC event loops, up to one per two processors, once Quarkus has started its server.
   void start(
       @Observes StartupEvent event, Vertx vertx, GrpcConfiguration grpc, OverloadMonitor overload) {
     if (LaunchMode.current().isDevOrTest()) {
@@ -35,8 +35,8 @@ public class GrpcEventLoops {
     }
   }
 
-  /// A further server for the same address only lends its event loop to the first one, whose
-  /// services, interceptors and TLS apply to all connections. It stops with its verticle.
+  /// Starts another gRPC server on the same address. It only lends its event loop to the first one,
+  /// whose services, interceptors and TLS apply to all connections. It stops with its verticle.
   static Future<String> addLoop(Vertx owner, String host, int port, Runnable onLoop) {
     return owner.deployVerticle(
         new AbstractVerticle() {

@@ -30,7 +30,7 @@ final class MemoryBudget {
   private final AtomicLong taken = new AtomicLong();
   private final Set<CallMemory> calls = ConcurrentHashMap.newKeySet();
 
-  /// The open watches. They never end by themselves, so they may take only a part of the memory.
+  /// The open watches and their users. They are long-lived, so their number is limited.
   private final Map<CallMemory, Identity> watches = new ConcurrentHashMap<>();
 
   /// Serves waiting calls in the order of arrival, so that small ones do not starve large ones.
@@ -45,7 +45,7 @@ final class MemoryBudget {
     this.stallTimeout = stallTimeout;
   }
 
-  /// The budget of this process: the rest of the heap is for the storage engine and the logs.
+  /// Returns a budget of a quarter of the heap. The rest is for the storage engine and the logs.
   static MemoryBudget ofHeap(Timing timing) {
     return new MemoryBudget(Runtime.getRuntime().maxMemory() / 4, timing.stallUnderPressure());
   }
@@ -71,7 +71,7 @@ final class MemoryBudget {
     watches.remove(call);
   }
 
-  /// All watches may take a quarter of the budget, and those of one user half of that.
+  /// Registers a watch. All watches may take a quarter of the budget, and one user's half of that.
   ///
   /// @throws io.ringhold.server.failure.Failure when there are too many
   synchronized void admitWatch(CallMemory call, Identity caller) {

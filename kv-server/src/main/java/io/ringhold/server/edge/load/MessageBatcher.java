@@ -14,27 +14,27 @@ import java.util.function.Consumer;
 /// Most clients send again as soon as they have an answer. So a batch begins when it has nearly as
 /// many messages as were lately under way, or after a time that grows with the node's load.
 public final class MessageBatcher {
-  /// A message with this many requests is held only with others that wait already.
+  /// A message with at least this many requests starts no batch, but joins one that is waiting.
   static final int MESSAGE_REQUESTS_ENOUGH = 12;
 
-  /// Single requests start a batch only among this many. A few callers save little by waiting, and
-  /// often depend on each other, as the holders of a lock do.
+  /// How many requests must be in flight before a single one is held for a batch. A few callers
+  /// save little by waiting, and often depend on each other, as the holders of a lock do.
   static final int SINGLE_REQUESTS_MIN = 16;
 
-  /// This is well below [AdaptiveConcurrencyLimiter#LIMIT_MIN], so that a batch by itself does not
-  /// overload a node that answers in time.
+  /// The number of requests at which a batch begins without waiting for more. It is well below
+  /// [AdaptiveConcurrencyLimiter#LIMIT_MIN], so that one batch does not overload a node.
   static final int BATCH_REQUESTS_ENOUGH = 128;
 
   /// The longest delay of a batch. One whose first message has only writes may wait twice as long.
   static final Duration DELAY_MAX = Duration.ofMillis(50);
 
-  /// A message whose deadline is nearer than this is not held.
+  /// A message whose deadline is nearer than this begins at once instead of waiting for a batch.
   private static final Duration URGENT_WITHIN = Duration.ofMillis(400);
 
   /// The queueing delay that counts as none: even an idle node takes this long to wake a thread.
   private static final long IDLE_WAIT_NANOS = 500_000;
 
-  /// The cap on a measured wait, so that a single pause does not look like load.
+  /// The cap on a sample of the queueing delay, so that a single pause does not look like load.
   private static final long WAIT_NANOS_MAX = 10_000_000;
 
   private static final int SMOOTHING = 16;
@@ -85,7 +85,7 @@ public final class MessageBatcher {
 
   private final Timer timer;
 
-  /// The unanswered requests of all messages that could have been held.
+  /// The number of unanswered requests, except those that bypassed batching by [#beginAlone].
   private final AtomicInteger unanswered = new AtomicInteger();
 
   private volatile Duration delay = Duration.ZERO;
@@ -99,7 +99,7 @@ public final class MessageBatcher {
     this.timer = timer;
   }
 
-  /// Notes how long a request has waited for a thread. One thread calls it ten times a second.
+  /// Sets the batching delay from a moving average of this queueing delay. One thread calls it.
   public void measured(Duration wait) {
     meanWaitNanos += (Math.min(wait.toNanos(), WAIT_NANOS_MAX) - meanWaitNanos) / SMOOTHING;
     long millis = Duration.ofNanos(DELAY_PER_WAIT * (meanWaitNanos - IDLE_WAIT_NANOS)).toMillis();
@@ -110,7 +110,7 @@ public final class MessageBatcher {
     return delay.isPositive();
   }
 
-  /// Begins a message now or with others later.
+  /// Runs `begin` for a client's message: at once, or on a busy node later in a batch with others.
   ///
   /// @param left the time until its deadline
   /// @param begin must neither block nor throw

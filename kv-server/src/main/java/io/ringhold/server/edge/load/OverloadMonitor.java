@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuilder> {
   private static final long PERIOD_MS = 100;
 
-  /// The methods that an overloaded node refuses. Exempt are the map, by which a client finds
-  /// another node; leases, whose holders would lose their locks; and watches and turns, which wait.
+  /// The methods that an overloaded node refuses. Exempt are the shard map, which leads a client to
+  /// other nodes; leases, whose holders would lose their locks; and watches and `Turn`, which wait.
   private static final Set<String> LIMITED =
       Stream.<MethodDescriptor<?, ?>>of(
               KvGrpc.getPutMethod(),
@@ -82,7 +82,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
         timer.scheduleWithFixedDelay(this::measure, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
   }
 
-  /// Quarkus calls this on the event loop that is going to read the calls.
+  /// Puts gRPC calls under admission control, and probes this event loop, which will read them.
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
     var tracers =

@@ -17,7 +17,7 @@ final class QueueDelayProbe {
     this.nanos = nanos;
   }
 
-  /// Returns how long the last probe took, or has taken so far. Sends the next once it has arrived.
+  /// Returns how long the last empty task waited, or has so far. If it has run, queues the next.
   synchronized Duration next() {
     if (isUnderWay) {
       return Duration.ofNanos(Math.max(tookNanos, nanos.getAsLong() - sentAtNanos));

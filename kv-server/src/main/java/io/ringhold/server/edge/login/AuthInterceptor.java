@@ -155,7 +155,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
         : Contexts.interceptCall(context, call, headers, next);
   }
 
-  /// The context of a call that came over HTTP, where callers have no certificates.
+  /// Authenticates and authorizes an HTTP request by its header, and returns its caller's context.
   public Context overHttp(Channel channel, @Nullable String authorization, String method) {
     if (certificates.isEmpty()) {
       return Context.ROOT.withValue(CALLER, Identity.EVERYBODY);
@@ -246,7 +246,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
     };
   }
 
-  /// Whether a request is one of an upload's many pieces. The call that ends it is audited instead.
+  /// Whether a request is one chunk of a restore's upload. Only the upload's last call is audited.
   private static boolean isPiece(Message request) {
     return request instanceof UploadShardRequest upload && !upload.getFile().isEmpty();
   }

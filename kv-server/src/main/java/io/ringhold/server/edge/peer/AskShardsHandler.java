@@ -67,7 +67,7 @@ record AskShardsHandler(
   }
 
   private static final class Replies {
-    /// The largest response that waits to share a message. So no message has two larger ones.
+    /// The largest response that is held back to share a message; a larger one is sent at once.
     private static final int HELD_BYTES_MAX = 16 * 1024;
 
     private record Ready(AskShardsResponse reply, CallMemory part) {}
@@ -76,7 +76,7 @@ record AskShardsHandler(
     private final ServerCallStreamObserver<AskShardsResponse> caller;
     private final CallMemory memory = CallMemory.current();
 
-    /// The memory of answers that the caller may not have taken yet.
+    /// The memory accounts of responses that were sent, but that the caller may not have read yet.
     private final Queue<CallMemory> sent = new ConcurrentLinkedQueue<>();
 
     private int unanswered;

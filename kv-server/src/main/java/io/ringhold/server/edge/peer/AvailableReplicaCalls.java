@@ -68,7 +68,7 @@ public final class AvailableReplicaCalls implements AvailableTransport {
         });
   }
 
-  /// Serves `Peer/AskReplicas` without blocking, after it has caught up with the sender's epoch.
+  /// Serves `Peer/AskReplicas` without blocking. A newer cluster state is fetched from the sender.
   static CompletableFuture<AskReplicasResponse> answer(
       ServingNode node, AskReplicasRequest request) {
     Deadline deadline = CallRunner.deadline();
@@ -102,7 +102,7 @@ public final class AvailableReplicaCalls implements AvailableTransport {
     return response.build();
   }
 
-  /// Fetches a peer's newer document: replicas need the same epoch, and the meta group may be down.
+  /// Fetches a newer cluster state directly from a peer, because the meta group may be down.
   private static void catchUp(ClusterView view, ControlPlaneClient peerCalls, String storeId) {
     ClusterState known = view.state();
     known

@@ -23,7 +23,7 @@ public record GrpcDocumentSearch(PeerClients peers) implements ClusterStateDisco
     return read(peers.peerAtAddress(grpcAddress, Deadline.in(TIMEOUT)), known);
   }
 
-  /// Asks a voter at its Raft port, the only one that is known. [RaftPortCalls] answers there.
+  /// Asks a voter for a newer cluster state. It uses the Raft port, as no other address is known.
   @Override
   public Optional<ClusterState> fromVoter(ShardGroup.Member voter, ClusterState known) {
     String address = voter.raftAddress();

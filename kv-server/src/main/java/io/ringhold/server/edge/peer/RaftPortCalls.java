@@ -67,7 +67,7 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
     return ALL;
   }
 
-  /// Whether a method never blocks. A candidacy can, on the log's lock while the disk hangs.
+  /// Whether an RPC is answered without ever blocking. `Candidacy` can block on the log's lock.
   @Override
   public boolean isInstant(String method) {
     return method.equals(TERMS) || method.equals(TERMS_STREAM) || method.equals(READ_INDEX);
@@ -117,7 +117,7 @@ public record RaftPortCalls(NodeHolder nodes) implements RaftNodeHooks {
     return response.build();
   }
 
-  /// Returns the disk's room as of the last poll, because a network thread must not wait for it.
+  /// Returns the kinds of writes that the disk had no room for at its last poll. It never blocks.
   private static DiskRoom diskRoom(ServingNode node) {
     return new DiskRoom(
         Stream.of(DiskUse.values())

@@ -30,7 +30,7 @@ public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
-  /// Asks a member for its report. A short call comes first, to tell a lost node from a slow one.
+  /// Asks a node what data it has for a recovery. A short first call tells lost from slow nodes.
   @Override
   public RecoveryPeers.Answer ask(String clusterId, Member member) {
     boolean hasAnswered = false;
@@ -110,7 +110,7 @@ public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
     return PrepareRecoveryRequest.newBuilder().setClusterId(clusterId).setStoreId(member.storeId());
   }
 
-  /// The call names no cluster in its headers, because the member may have the new id already.
+  /// Calls `PrepareRecovery` without a cluster id header, as a recovered node has a new cluster id.
   private PrepareRecoveryResponse call(
       Member member, PrepareRecoveryRequest.Builder request, Duration timeout) {
     return peers
