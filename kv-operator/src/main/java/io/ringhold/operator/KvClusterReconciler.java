@@ -62,12 +62,12 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private static final Logger LOG = System.getLogger(KvClusterReconciler.class.getName());
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  /// The least time for a new CA to reach all pods. The operator copies it once a minute, and a
-  /// kubelet renews files within 90 s by default. The rest is for the time that both take.
+  /// The shortest allowed wait for a new CA to reach all pods. The operator copies it once a
+  /// minute, and a kubelet renews files within 90 s by default. The rest is a margin.
   private static final Duration TLS_SPREAD_MIN = Duration.ofMinutes(3);
 
-  /// How long a cluster may wait on cached state alone, so that a stalled watch does not hold up a
-  /// repair.
+  /// How long an operation may wait on cached objects before the API server is read again, so that
+  /// a stalled watch does not hold up a repair.
   private static final Duration WAITS_ON_CACHES = Duration.ofMinutes(1);
 
   private static final Set<Operation.Type> IDLE =
@@ -79,8 +79,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private final RestoreJobRunner restoreJobs;
   private final OperatorMeters meters;
 
-  /// The action that each cluster's last round planned. A destructive one needs two rounds in a
-  /// row, so a restart costs one more. An entry stays until fresh reads find nothing to write.
+  /// The action that each cluster's last reconciliation planned. A destructive one runs only if
+  /// planned twice in a row. An entry stays until uncached reads find nothing to write.
   private final Map<ResourceID, Action> intended = new ConcurrentHashMap<>();
 
   private final Map<ResourceID, Instant> lastFresh = new ConcurrentHashMap<>();
@@ -100,7 +100,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
             tlsSpread.map(KvClusterReconciler::safeSpread).orElse(KubeView.Tls.SPREAD)));
   }
 
-  /// Ignores values that are too short, such as `15` meant as minutes.
+  /// Returns the configured wait for certificates to reach pods, or 5 minutes if it is below 3.
   static Duration safeSpread(Duration asked) {
     if (asked.compareTo(TLS_SPREAD_MIN) >= 0) {
       return asked;
@@ -136,8 +136,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
         && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null);
   }
 
-  /// Runs a round on the caches. Returns empty if there seems to be something to write, even only a
-  /// status: later steps rely on it, for example on the time since which a machine has been gone.
+  /// Reconciles from cached objects. Returns empty if fresh reads are needed: after a long wait, or
+  /// for any write, even of the status, as later steps rely on it, for example on its times.
   private Optional<UpdateControl<KvCluster>> cachedRound(ResourceID id, KvCluster resource) {
     ObservedState cached = observer.fromCaches(resource);
     Plan next = Planner.next(cached);
@@ -197,7 +197,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     static final Outcome NONE = new Outcome(null, null);
   }
 
-  /// @param before what the previous round intended
+  /// Runs the action, but a destructive one only if it equals `before`, the last round's action.
   private Outcome act(ResourceID id, ObservedState seen, Action action, @Nullable Action before) {
     intended.put(id, action);
     if (action instanceof Action.Nothing || (action.isFinal() && !action.equals(before))) {

@@ -44,8 +44,8 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
         throws AdminCallException, NotAppliedException;
   }
 
-  /// @param patch a new, empty resource of the same kind
-  /// @param status the next status, which gets the condition
+  /// Makes the change in the named cluster, and returns the update that puts `status`, with the
+  /// outcome as its Ready condition, on `patch`, which is a new, empty resource of the same kind.
   <S extends AccessStatus, R extends CustomResource<?, S>> UpdateControl<R> apply(
       R resource, R patch, S status, String clusterName, Change change) {
     KvCluster cluster = cluster(resource, clusterName);
@@ -73,7 +73,7 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
     return update.rescheduleAfter(problem == null ? CaBundleCopy.PERIOD : AFTER_FAILURE);
   }
 
-  /// The resource stays until the change is made, or its cluster is deleted.
+  /// Makes the change that a deletion needs. The finalizer stays until then, or the cluster goes.
   DeleteControl delete(HasMetadata resource, String clusterName, Change change) {
     KvCluster cluster = cluster(resource, clusterName);
     String problem = cluster == null ? null : problem(cluster, change);

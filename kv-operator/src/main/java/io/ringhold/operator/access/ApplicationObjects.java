@@ -74,7 +74,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     }
   }
 
-  /// The password in the user's Secret. Makes the Secret if there is none.
+  /// Returns the password in the user's Secret, which it creates with a random one if missing.
   String password(KvCluster cluster) throws NotAppliedException {
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);
@@ -127,7 +127,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
         .build();
   }
 
-  /// @throws NotAppliedException when the operator must not write the object
+  /// Returns the live object or null. Throws if it is not ours, or its namespace has not opted in.
   private <T extends HasMetadata> @Nullable T existing(KvCluster cluster, T wanted)
       throws NotAppliedException {
     if (!isBesideCluster() && !agrees(cluster)) {

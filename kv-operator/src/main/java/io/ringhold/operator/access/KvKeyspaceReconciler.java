@@ -75,7 +75,7 @@ public final class KvKeyspaceReconciler implements Reconciler<KvKeyspace>, Clean
     return DeleteControl.defaultDelete();
   }
 
-  /// Reads the resource from the API server: the cache may lack its id or a new `whenDeleted`.
+  /// Rereads the resource, as the cache may be stale. Returns null if it was deleted or recreated.
   private @Nullable KvKeyspace current(KvKeyspace cached) {
     KvKeyspace now = changes.client().resource(cached).get();
     return now != null && now.getMetadata().getUid().equals(cached.getMetadata().getUid())

@@ -94,7 +94,7 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
             .formatted(ApplicationObjects.namespace(user), user.getSpec().serviceAccount);
   }
 
-  /// All resources that describe this user and are not being deleted.
+  /// Returns the KvUsers that map to the same user of the same cluster, and are not being deleted.
   private static Stream<ObjectMeta> sameUser(KvUser user, Context<KvUser> context) {
     return context
         .getPrimaryCache()

@@ -58,7 +58,7 @@ public final class Actuator {
         .build();
   }
 
-  /// @throws AdminCallException when the cluster refuses, or cannot be asked
+  /// Carries out the action. Throws if the cluster refuses its admin RPC, or cannot be reached.
   public void act(ObservedState seen, Action action) throws AdminCallException {
     String namespace = seen.cluster().getMetadata().getNamespace();
     AdminClient admin = Observer.admin(seen.cluster(), seen.kube());
@@ -179,7 +179,7 @@ public final class Actuator {
         "/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, name), "POST", eviction);
   }
 
-  /// The annotation is not in the template of the pods, because a new template restarts them.
+  /// Annotates a pod so that Argo CD does not prune it. Changing the template would restart pods.
   private void protectPod(String namespace, String name) {
     try {
       client

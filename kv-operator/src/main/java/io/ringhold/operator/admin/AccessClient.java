@@ -31,9 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// Sets the users and roles of one cluster. Each method can be repeated: the cluster changes only
 /// what differs.
 public record AccessClient(AdminClient admin) {
-  /// Leaves out grants that the cluster would refuse, so that they do not keep old grants in force.
-  ///
-  /// @return why each of them was left out
+  /// Sets a role's grants. It leaves out those that the cluster would refuse, so that they do not
+  /// keep the old grants in force, and returns a message for each that it left out.
   public List<String> setRole(String name, List<KvRoleSpec.Grant> grants)
       throws AdminCallException {
     ClusterResponse now = admin.call(stub -> stub.cluster(ClusterRequest.getDefaultInstance()));
@@ -86,9 +85,8 @@ public record AccessClient(AdminClient admin) {
     }
   }
 
-  /// Leaves out roles that do not exist, so that a typing error does not keep old roles in force.
-  ///
-  /// @return the roles that were left out
+  /// Sets a user's roles and rate limits. It leaves out and returns the roles that do not exist, so
+  /// that a typing error does not keep the old roles in force.
   public List<String> setUser(String name, KvUserSpec user) throws AdminCallException {
     return admin.call(stub -> {
       AccessResponse now = list(stub);

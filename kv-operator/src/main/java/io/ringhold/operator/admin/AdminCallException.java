@@ -25,7 +25,7 @@ public final class AdminCallException extends Exception {
     return new AdminCallException(reason(e), member + said(timeout, e), e);
   }
 
-  /// Describes a failed call for users. gRPC's own text for a silent member is too technical.
+  /// Returns the text after a member's name in an error, such as " did not answer within 8 s".
   private static String said(Duration timeout, StatusRuntimeException e) {
     if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return " did not answer within %d s".formatted(timeout.toSeconds());

@@ -31,9 +31,8 @@ public final class AdminClient {
     this.endpoints = List.copyOf(endpoints);
   }
 
-  /// @throws AdminCallException with a refusal, or with the first member's error if none answers
-  /// @throws CancellationException if the operator is being stopped, which says nothing about the
-  ///   cluster
+  /// Tries an RPC on each member until one answers. Throws its refusal, or the first error if none
+  /// does, or a [CancellationException] if the operator is being stopped.
   public <T> T call(Function<AdminBlockingStub, T> rpc) throws AdminCallException {
     AdminCallException first = null;
     for (Endpoint endpoint : endpoints) {
@@ -53,9 +52,9 @@ public final class AdminClient {
     throw first == null ? AdminCallException.nobody() : first;
   }
 
-  /// Members on empty disks answer NOT_READY, so the call goes on to a survivor. That replays its
-  /// logs before it answers. A short call comes first, so that no silent member is awaited for as
-  /// long.
+  /// Tells a surviving member to carry out a plan for recovery from a lost majority. Members on
+  /// empty disks answer NOT_READY and are skipped. A survivor replays its logs before it answers,
+  /// so the deadline is long; a short status call comes first, to skip members that hang.
   public void confirmRecovery(String planId) throws AdminCallException {
     var request = RecoverRequest.newBuilder().setConfirmPlanId(planId).build();
     call(stub -> {

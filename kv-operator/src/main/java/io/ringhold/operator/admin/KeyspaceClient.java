@@ -29,7 +29,8 @@ public record KeyspaceClient(AdminClient admin, String name) {
     record OtherMode(String mode) implements Result {}
   }
 
-  /// @param created gets the id of a new keyspace at once, because setting its quota can still fail
+  /// Creates the keyspace if it is missing, and sets its quota or quorums as in the spec. `created`
+  /// gets the id of a new keyspace at once, because setting its quota can still fail.
   public Result apply(KvKeyspaceSpec spec, Consumer<String> created) throws AdminCallException {
     ClusterResponse cluster = cluster();
     Keyspace wanted = wire(spec);

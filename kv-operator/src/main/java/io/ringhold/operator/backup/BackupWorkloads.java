@@ -47,7 +47,8 @@ record BackupWorkloads(KubernetesClient client) {
     String run(BackupStatus status) throws Unfinished;
   }
 
-  /// @param patch a new, empty resource of the same kind. It gets the new status
+  /// Runs `work`, and returns the update that puts its outcome, as a status with a Ready condition,
+  /// on `patch`, which is a new, empty resource of the same kind.
   static <R extends CustomResource<?, BackupStatus>> UpdateControl<R> report(
       R resource, R patch, Work work) {
     BackupStatus before = requireNonNullElse(resource.getStatus(), new BackupStatus());
@@ -100,9 +101,8 @@ record BackupWorkloads(KubernetesClient client) {
     return cluster;
   }
 
-  /// Creates the job unless it exists, and returns when it was completed.
-  ///
-  /// @param advice what the user should do if the job has failed
+  /// Creates the job unless it exists, and returns its completion time. Throws if it still runs or
+  /// has failed; in that case the message includes `advice`.
   String completion(Job wanted, String advice) throws Unfinished {
     Job job = existing(wanted) instanceof Job running ? running : client.resource(wanted).create();
     JobStatus status = requireNonNullElse(job.getStatus(), new JobStatus());

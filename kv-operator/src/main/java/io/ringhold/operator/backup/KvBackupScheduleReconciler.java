@@ -29,8 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps two CronJobs and the log shipper of a KvBackupSchedule, and publishes when they last
-/// succeeded.
+/// Keeps the two CronJobs and the log shipper of a KvBackupSchedule, and publishes their status.
 @ControllerConfiguration(name = "kvbackupschedule")
 @GradualRetry(maxAttempts = -1, initialInterval = 2_000, maxInterval = 60_000)
 public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSchedule> {
@@ -114,7 +113,8 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         : BackupObjects.withRate(spec.mibPerSecond, keep, "--keep-for=" + spec.keepDays + "d");
   }
 
-  /// If the job names no period, the earlier one is removed: its backups may have been deleted.
+  /// Puts a backup's time into the status, with the restorable period from its job's termination
+  /// message. Without one the old period is cleared, as its backups may have been deleted.
   private void noteBackup(CronJob create, String time, BackupStatus status) {
     String[] period = workloads.lastMessage(create).split("/", -1);
     status.restorableFrom = period.length == 2 ? period[0] : null;
@@ -122,7 +122,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     status.lastBackup = time;
   }
 
-  /// Returns false if a pod should upload the log, and none is available.
+  /// Applies the log shipper's Deployment. Returns false if a pod is wanted and none is available.
   private boolean applyShipper(KvBackupSchedule schedule, BackupObjects objects, boolean wanted)
       throws BackupWorkloads.Unfinished {
     boolean available = false;
@@ -142,7 +142,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     }
   }
 
-  /// The gauge shows NaN while no pod should upload the log of this cluster.
+  /// Registers a gauge: 1 if the log shipper's pod is available, 0 if not, NaN if none is wanted.
   private void publishShipper(KvBackupSchedule schedule, Context<KvBackupSchedule> context) {
     var schedules = context.getPrimaryCache();
     ResourceID id = ResourceID.fromResource(schedule);

@@ -21,7 +21,7 @@ public record RestoreJobRunner(KubernetesClient client) {
   private static final String AFTER_FAILURE =
       "If its log says that the data was restored but something is missing, another run cannot help: remove restoreFrom to accept the data and let clients in. Otherwise delete the job to try again";
 
-  /// Adds the state of the restore to the new status of a cluster.
+  /// Starts the restore job once the cluster is ready, and records its progress in `status`.
   public void advance(ObservedState seen, KvClusterStatus status) {
     status.restoreTime = seen.status().restoreTime;
     RestoreFrom from = seen.spec().restoreFrom;
@@ -76,7 +76,7 @@ public record RestoreJobRunner(KubernetesClient client) {
             .toList();
   }
 
-  /// The repository and the moment that a job restores.
+  /// Returns a restore job's command and its `--to` and `--backup` options, to detect a change.
   private static List<String> source(Job job) {
     Container kv = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
     return Stream.concat(

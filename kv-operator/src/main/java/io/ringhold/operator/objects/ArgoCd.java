@@ -21,14 +21,14 @@ public final class ArgoCd {
 
   private ArgoCd() {}
 
-  /// Whether a claim has the operator's labels, and lacks an option that protects it.
+  /// Whether Argo CD could delete this volume claim of the operator, as it lacks a sync option.
   public static boolean mayDelete(HasMetadata claim) {
     Map<String, String> labels = requireNonNullElse(claim.getMetadata().getLabels(), Map.of());
     return ResourceNames.OPERATOR.equals(labels.get(ResourceNames.MANAGED_BY))
         && !missing(claim, FOR_CLAIMS).isEmpty();
   }
 
-  /// The value of [#SYNC_OPTIONS] with these options added. An option that a person has set stays.
+  /// Returns the object's sync-options annotation plus those of `wanted` that it does not set yet.
   public static String syncOptions(HasMetadata object, List<String> wanted) {
     List<String> all = new ArrayList<>(options(object));
     all.addAll(missing(object, wanted));

@@ -50,7 +50,7 @@ public record BackupObjects(
   private static final String STORE_CA_DIR = "/etc/ringhold-store-ca";
   private static final int RETRIES = 3;
 
-  /// The exit codes with which `kv backup` reports an incomplete result, or refuses the work.
+  /// The exit codes of `kv backup` that fail a job without retry: incomplete result, or refusal.
   private static final List<Integer> FINAL_EXIT_CODES = List.of(5, 6);
 
   private static final List<String> OPTIONAL_SECRETS =
@@ -65,7 +65,7 @@ public record BackupObjects(
     this(owner, cluster, repository, null);
   }
 
-  /// @param command the subcommand of `kv backup`
+  /// Builds a Job that runs `kv backup COMMAND` with these options.
   public Job job(String command, List<String> options) {
     return new JobBuilder()
         .withMetadata(metadata(command))
@@ -262,7 +262,7 @@ public record BackupObjects(
     return argument.replace("$", "$$");
   }
 
-  /// Passes one key of the Secret. With all keys, JAVA_TOOL_OPTIONS could run code as an admin.
+  /// Maps one key of the Secret to a variable. Mapping all would let JAVA_TOOL_OPTIONS run code.
   private EnvVar secret(String name, boolean optional) {
     return new EnvVarBuilder()
         .withName(name)
@@ -297,7 +297,7 @@ public record BackupObjects(
     }
   }
 
-  /// The options of `kv backup create`.
+  /// Returns `others` as options for `kv backup create`, with `--rate` added if a rate is given.
   public static List<String> withRate(@Nullable Integer mibPerSecond, String... others) {
     List<String> options = new ArrayList<>(List.of(others));
     if (mibPerSecond != null) {

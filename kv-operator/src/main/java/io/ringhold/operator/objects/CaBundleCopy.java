@@ -12,7 +12,7 @@ import java.util.List;
 ///
 /// @param changedAt pods that started before this time may still have an older file
 public record CaBundleCopy(String namespace, List<X509Certificate> authorities, Instant changedAt) {
-  /// How often the operator renews the copies. [KubeView.Tls#spread] allows for this time.
+  /// How often the operator renews the CA ConfigMaps in the namespaces of applications.
   public static final Duration PERIOD = Duration.ofMinutes(1);
 
   public static CaBundleCopy of(ConfigMap copy) {
@@ -32,7 +32,7 @@ public record CaBundleCopy(String namespace, List<X509Certificate> authorities, 
     }
   }
 
-  /// Whether the pods of the applications have this authority in their files by now.
+  /// Whether the copy has this CA, and has been unchanged long enough to have reached all pods.
   boolean hasSpread(X509Certificate authority, Duration spread, Instant now) {
     return authorities.contains(authority) && !changedAt.isAfter(now.minus(spread).plus(PERIOD));
   }

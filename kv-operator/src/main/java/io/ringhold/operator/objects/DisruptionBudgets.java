@@ -11,17 +11,17 @@ import java.util.Optional;
 
 /// Builds a cluster's PodDisruptionBudget, which is either open or closed.
 public final class DisruptionBudgets {
-  /// The annotation of a closed budget. It tells people why their drain waits, also while no
-  /// operator runs.
+  /// The annotation of a budget that allows no evictions. It tells people why their drain waits,
+  /// also while no operator runs.
   public static final String CLOSED = "ringhold.io/evictions-refused";
 
-  /// Kubernetes gives this label to each pod of a stateful set.
+  /// The label with a pod's name, which Kubernetes gives to each pod of a stateful set.
   private static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
 
   private DisruptionBudgets() {}
 
-  /// Lets one pod go at a time, because any two members may hold replicas of the same shard. A
-  /// member that is not ready may still have the vote that a shard needs, so it counts.
+  /// Builds the budget that allows one eviction at a time, as any two members may share a shard.
+  /// Unready pods are protected too, because such a member may have a vote that a shard needs.
   public static PodDisruptionBudget open(KvCluster cluster) {
     return new PodDisruptionBudgetBuilder()
         .withMetadata(ResourceNames.owned(cluster, cluster.getMetadata().getName()))
@@ -35,10 +35,10 @@ public final class DisruptionBudgets {
         .build();
   }
 
-  /// Lets no pod go but `exempt`, which the selector leaves out. The policy `AlwaysAllow` would not
-  /// do: a broken member can be ready, and one that is not ready can be needed.
+  /// Builds the budget that allows no eviction, except of the pod `exempt`. The policy
+  /// `AlwaysAllow` would not do: a broken member can be ready, and an unready one can be needed.
   ///
-  /// @param needed the members that shards cannot do without
+  /// @param needed the members that shards cannot do without, named in an annotation
   public static PodDisruptionBudget closed(
       KvCluster cluster, List<String> needed, Optional<String> exempt) {
     PodDisruptionBudget budget = open(cluster);

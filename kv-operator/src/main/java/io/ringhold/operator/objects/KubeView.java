@@ -47,7 +47,7 @@ public record KubeView(
       Duration spread,
       List<String> problems,
       List<CaBundleCopy> copies) {
-    /// The default `spread`. With its default settings, Kubernetes renews files within two minutes.
+    /// The default wait for a changed Secret to reach all pods. Kubernetes needs up to 2 minutes.
     public static final Duration SPREAD = Duration.ofMinutes(5);
 
     public static final Tls NONE = new Tls(null, null, TlsStage.OFF, SPREAD, List.of(), List.of());

@@ -33,7 +33,7 @@ public final class ObjectDiff {
     }
   }
 
-  /// @param actual the live value; a missing node if there is none
+  /// Whether every non-empty field of `wanted` has the same value in the live JSON `actual`.
   private static boolean holds(JsonNode actual, JsonNode wanted, boolean quantity) {
     if (wanted.isObject()) {
       return wanted.properties().stream()

@@ -16,10 +16,10 @@ public final class ResourceNames {
   public static final String OPERATOR = "kv-operator";
   public static final String INSTANCE = "app.kubernetes.io/instance";
 
-  /// Holds the hash of the desired state on a pod template, its pods and the external Service.
+  /// The annotation with a hash of the desired pod template or external Service, to detect changes.
   public static final String REVISION = "ringhold.io/revision";
 
-  /// The annotation of a stateful set that says how many members its pods name as founders.
+  /// The stateful set's annotation with the number of pods that are listed as founding members.
   public static final String FOUNDERS = "ringhold.io/founders";
 
   /// The annotation of a stateful set with the hash of the pod settings that the user has given.
@@ -28,14 +28,14 @@ public final class ResourceNames {
   /// The annotation of a volume claim with the store id of the disk that is on it.
   public static final String STORE = "ringhold.io/store-id";
 
-  /// Names the owner of an application's objects, because owner references cannot name an owner in
-  /// another namespace.
+  /// The annotation that names the owner of a Secret or ConfigMap made for an application, because
+  /// owner references cannot name an owner in another namespace.
   public static final String OWNER = "ringhold.io/owner";
 
   /// The annotation that says when the operator last changed an application's copy of the CAs.
   public static final String CHANGE_TIME = "ringhold.io/change-time";
 
-  /// The volume claim of a member is `data-MEMBER`.
+  /// The name of the volume claim template, so that a member's claim is `data-MEMBER`.
   public static final String VOLUME = "data";
 
   public static final String CONTAINER = "kv-server";
@@ -63,21 +63,21 @@ public final class ResourceNames {
     }
   }
 
-  /// Whether the stateful set gives its pods such a name. Pods that a person has made, and nodes
-  /// that a person has joined to the cluster, may be called otherwise.
+  /// Whether the name is `CLUSTER-ORDINAL`, as the stateful set names its pods. Pods that a person
+  /// has made, and nodes that a person has joined to the cluster, may be called otherwise.
   public static boolean isMember(KvCluster cluster, String name) {
     return name.equals(cluster.getMetadata().getName() + "-" + ordinal(name));
   }
 
-  /// Whether a pod of the stateful set gets the volume claim of this name, whoever has made it.
-  /// There never was a member with a higher number than a cluster may have.
+  /// Whether a claim is named `data-CLUSTER-ORDINAL`, so that a pod of the stateful set would use
+  /// it, whoever has made it. The ordinal must be below the largest size of a cluster.
   public static boolean isVolume(KvCluster cluster, String name) {
     return name.startsWith(VOLUME + "-")
         && isMember(cluster, name.substring(VOLUME.length() + 1))
         && ordinal(name) < KvClusterSpec.REPLICAS_MAX;
   }
 
-  /// Returns the name of the cluster as its nodes know it.
+  /// Returns `NAMESPACE.NAME`, the cluster name that the servers are configured with.
   public static String clusterName(KvCluster cluster) {
     return cluster.getMetadata().getNamespace() + "." + cluster.getMetadata().getName();
   }

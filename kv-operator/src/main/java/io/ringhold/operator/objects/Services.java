@@ -16,11 +16,12 @@ import java.util.Map;
 public final class Services {
   private static final String NAME = "app.kubernetes.io/name";
 
-  /// A selector value that matches no pod. An extra label could never be removed: see [ObjectDiff].
+  /// The selector value that cuts a client Service off from all pods during a restore. It replaces
+  /// a value, as [ObjectDiff] would not notice an extra label that has to go.
   private static final String CLOSED = "ringhold-restoring";
 
-  /// Tells a service mesh to pass the bytes on. Otherwise it goes by the name of the port and reads
-  /// HTTP. It then fails on TLS, and repeats a write whose node has died before it could answer.
+  /// The `appProtocol` that makes a service mesh pass bytes on. Otherwise it goes by the port's
+  /// name and reads HTTP, so it fails on TLS, and repeats a write whose node died before answering.
   private static final String OPAQUE = "tcp";
 
   private Services() {}
@@ -73,8 +74,8 @@ public final class Services {
         .build();
   }
 
-  /// Whether [#external] has made it. A person may have copied another Service of the cluster to
-  /// that name, with its labels and its owner.
+  /// Whether the object is the Service that the operator made for `spec.external`. A person may
+  /// have copied another Service of the cluster to that name, with its labels and its owner.
   public static boolean isExternal(KvCluster cluster, HasMetadata object) {
     return object instanceof Service
         && object.getMetadata().getName().equals(ResourceNames.external(cluster))
@@ -87,7 +88,7 @@ public final class Services {
     return kube.objects().stream().anyMatch(Services::isClosed);
   }
 
-  /// Whether an apply would close an existing open Service, which may have clients.
+  /// Whether applying `wanted` would make a live Service that selects pods select none.
   public static boolean wouldClose(HasMetadata wanted, HasMetadata there) {
     return isClosed(wanted) && !isClosed(there);
   }

@@ -51,8 +51,8 @@ public final class StatefulSets {
 
   private StatefulSets() {}
 
-  /// @param replicas the number of pods at this step
-  /// @param founders the number of members that found the cluster, counted from ordinal 0
+  /// Builds the stateful set with `replicas` pods, of which the first `founders` are listed as the
+  /// cluster's founding members. The replication factor and TLS stage are those of the spec.
   public static StatefulSet of(KvCluster cluster, int replicas, int founders) {
     return of(
         cluster, replicas, founders, cluster.getSpec().replicationFactor, TlsStage.goal(cluster));
@@ -95,7 +95,7 @@ public final class StatefulSets {
         .build();
   }
 
-  /// The number of replicas that the pods of a set would found a cluster with.
+  /// Returns the initial replication factor in the environment of the set's pod template, if any.
   public static Optional<Integer> replication(StatefulSet set) {
     return variable(set.getSpec().getTemplate().getSpec(), REPLICATION_VARIABLE)
         .map(Ints::tryParse);
@@ -122,7 +122,7 @@ public final class StatefulSets {
     return hash(podSettings);
   }
 
-  /// Whether a hash equals [#wish], or its form from an operator that knew only `restartAt`.
+  /// Whether `hash` matches the spec's pod settings, as this or an older operator hashes them.
   public static boolean isWish(KvCluster cluster, @Nullable String hash) {
     KvClusterSpec spec = cluster.getSpec();
     Map<String, Object> podSettings = podSettings(spec);
@@ -252,7 +252,7 @@ public final class StatefulSets {
         .build();
   }
 
-  /// A namespace with the Pod Security level "restricted" refuses a container without a context.
+  /// Gives a sidecar a security context if it has none, as Pod Security level "restricted" demands.
   private static Container sidecar(Container given) {
     return given.getSecurityContext() == null
         ? given.edit().withSecurityContext(SecurityContexts.ofContainer()).build()

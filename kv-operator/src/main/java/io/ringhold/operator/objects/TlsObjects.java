@@ -38,7 +38,7 @@ public final class TlsObjects {
 
   private TlsObjects() {}
 
-  /// Returns the TLS objects with their names but no data. [#of] decides their data.
+  /// Returns the Secrets and the ConfigMap that `spec.tls` needs, with names but without data.
   public static List<HasMetadata> empty(KvCluster cluster) {
     if (cluster.getSpec().tls == null) {
       return List.of();
@@ -53,7 +53,7 @@ public final class TlsObjects {
         : List.of(trust);
   }
 
-  /// Returns the TLS objects in the order of their creation. Certificates that are still good stay.
+  /// Returns the desired TLS objects in creation order. It issues missing or expiring certificates.
   public static List<HasMetadata> of(KvCluster cluster, KubeView kube, Instant now) {
     if (cluster.getSpec().tls == null) {
       return List.of();
@@ -88,8 +88,8 @@ public final class TlsObjects {
         && !nodes.isFrom(authority.certificate());
   }
 
-  /// The namespaces whose applications should trust the present authority by now, and may not. One
-  /// more period is allowed for, so that a copy that was a few seconds late is not reported.
+  /// Returns the application namespaces that a new CA should have reached by now, and may not have.
+  /// It allows one more minute, so that a copy that was a few seconds late is not reported.
   public static List<String> lateCopies(KvCluster cluster, KubeView kube, Instant now) {
     Duration spread = kube.tls().spread();
     if (kube.tls().copies().isEmpty()
@@ -104,7 +104,7 @@ public final class TlsObjects {
         .toList();
   }
 
-  /// `spec.tls.rotateTime`, once it has come. Certificates know only whole seconds.
+  /// Returns `spec.tls.rotateTime` in whole seconds if it has passed, or else `Instant.MIN`.
   private static Instant rotated(KvCluster cluster, Instant now) {
     return Optional.ofNullable(cluster.getSpec().tls)
         .map(tls -> tls.rotateTime)
@@ -145,14 +145,14 @@ public final class TlsObjects {
               copy -> copy.hasSpread(authority.own().certificate(), kube.tls().spread(), now));
     }
 
-    /// New names wait while a certificate of this authority would not be trusted everywhere.
+    /// Whether to reissue a certificate as its hosts differ. That waits until the CA is trusted.
     private boolean needsOtherHosts(TlsKeyPair issued, List<String> hosts) {
       return !issued.hosts().equals(Set.copyOf(hosts))
           && (issued.isFrom(authority.own().certificate())
               || (isCopied() && ClusterCa.hasSpread(authority.own(), kube.tls().spread(), now)));
     }
 
-    /// @param role `node` or `admin`
+    /// Builds the Secret for `role`, `node` or `admin`. A certificate that is still good is kept.
     Secret secret(String name, String role, List<String> hosts) {
       TlsKeyPair issued = keyPair(kube.objects(), name);
       if (issued == null

@@ -9,7 +9,7 @@ import java.util.List;
 /// talk to each other.
 public enum TlsStage {
   OFF,
-  /// The other three are the values of the server's setting `ringhold.plaintext`.
+  /// The node accepts both TLS and plaintext, and connects to its peers without TLS.
   SEND,
   ACCEPT,
   REFUSE;
@@ -25,7 +25,7 @@ public enum TlsStage {
     return tls.allowPlaintext ? ACCEPT : REFUSE;
   }
 
-  /// The stage for new pods: at most one step ahead of the lowest that exists.
+  /// Returns the stage for new pods: the spec's, but at most one step after the `lowest` in use.
   public static TlsStage next(KvCluster cluster, TlsStage lowest) {
     TlsStage allowed =
         switch (lowest) {

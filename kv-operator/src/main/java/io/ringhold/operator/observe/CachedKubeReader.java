@@ -30,7 +30,7 @@ final class CachedKubeReader implements KubeReader {
   /// How long objects without an informer are cached. One for Secrets would need to list them all.
   private static final Duration OBJECTS_KEPT = Duration.ofMinutes(1);
 
-  /// How long all clusters share an API document. It is short, as new token keys wait for it.
+  /// How long the token issuer's documents are cached. It is short, so new keys soon reach nodes.
   private static final Duration DOCUMENTS_KEPT = Duration.ofSeconds(10);
 
   private record Key(Class<?> kind, @Nullable String namespace, String name) {}
@@ -54,7 +54,7 @@ final class CachedKubeReader implements KubeReader {
     documents = CacheBuilder.newBuilder().ticker(ticker).expireAfterWrite(DOCUMENTS_KEPT).build();
   }
 
-  /// Only the API server can say that an object is missing: informers miss those without our label.
+  /// Returns the cached object, or else asks the API server, as informers miss unlabelled objects.
   @Override
   public <R extends HasMetadata> @Nullable R get(
       Class<R> kind, @Nullable String namespace, String name) {
@@ -71,7 +71,7 @@ final class CachedKubeReader implements KubeReader {
     return found;
   }
 
-  /// Drops a cluster's cached Secrets, so that none is older than its last fresh read.
+  /// Drops a cluster's cached TLS Secrets, so that the next cached read fetches them again.
   void forget(KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     Stream.concat(
@@ -94,7 +94,7 @@ final class CachedKubeReader implements KubeReader {
         .toList();
   }
 
-  /// A member's claim that a person has brought back may have no labels, so it is read by name.
+  /// Returns the members' volume claims, also looked up by name: a restored one may have no labels.
   @Override
   public List<PersistentVolumeClaim> claims(KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
@@ -133,7 +133,7 @@ final class CachedKubeReader implements KubeReader {
     return document;
   }
 
-  /// Copies can only delay a write, and each write is planned again with fresh reads.
+  /// Returns no CA copies. They can only delay a write, and writes are planned on uncached reads.
   @Override
   public List<CaBundleCopy> authorityCopies(KvCluster cluster) {
     return List.of();

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// Builds a [KvView] from the responses of a cluster's admin service.
 final class ClusterReader {
-  /// The feature level from which every released build empties a member in maintenance.
+  /// The feature level from which all releases move N = 1 shards off a member in maintenance.
   private static final int LEAVES_MAINTENANCE_LEVEL = 8;
 
   private static final int AUTOMATIC_MOVES_LEVEL = 12;
@@ -57,8 +57,8 @@ final class ClusterReader {
     }
   }
 
-  /// Returns how many splits, moves and leader changes a rebalance would make. It is 0 unless all
-  /// shards are whole and no move is open.
+  /// Returns how many splits, moves and leader changes a dry run of a rebalance plans. It is 0 if
+  /// the cluster is not fully healthy, a move or split is unfinished, or the dry run fails.
   private static int imbalance(AdminClient admin, ClusterResponse cluster, HealthResponse health) {
     if (health.getLevel() != HealthResponse.Level.WHOLE || open(cluster) > 0) {
       return 0;
@@ -211,7 +211,7 @@ final class ClusterReader {
         cluster.getFeatureLevel() >= LEAVES_MAINTENANCE_LEVEL);
   }
 
-  /// Older servers do not say which replicas of a changing shard are the complete ones.
+  /// For older servers, counts the replicas that answer as complete, but none if placement changes.
   private static List<String> surelyComplete(Available.Shard placed, HealthResponse health) {
     return health.getNodesList().stream()
         .filter(node -> node.getAnswers() && node.getState() != Member.State.WAITING)

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Sets up the informers that cache Kubernetes Nodes and the objects with the operator's label.
 final class Informers {
-  /// The kinds of objects whose changes start a round at once.
+  /// The kinds of objects whose changes trigger a reconciliation of their cluster at once.
   private static final List<Class<? extends HasMetadata>> WAKING =
       List.of(Pod.class, PersistentVolumeClaim.class, StatefulSet.class);
 
-  /// The kinds whose changes start no round, so a controller that undoes our writes causes no loop.
+  /// The kinds that are cached but trigger no reconciliation, so that undone writes cause no loop.
   private static final List<Class<? extends HasMetadata>> SILENT =
       List.of(Service.class, ConfigMap.class, ServiceAccount.class, PodDisruptionBudget.class);
 
@@ -76,7 +76,7 @@ final class Informers {
     return new InformerEventSource<>(informer.build(), context);
   }
 
-  /// Drops large parts that no plan reads.
+  /// Removes managed fields and a Node's image list from an object before it is cached.
   private static <R extends HasMetadata> R trim(R object) {
     object.getMetadata().setManagedFields(List.of());
     if (object instanceof Node node && node.getStatus() != null) {

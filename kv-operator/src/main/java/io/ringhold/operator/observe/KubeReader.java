@@ -15,8 +15,8 @@ sealed interface KubeReader permits LiveKubeReader, CachedKubeReader {
   /// @param namespace null for a cluster-scoped kind
   <R extends HasMetadata> @Nullable R get(Class<R> kind, @Nullable String namespace, String name);
 
-  /// Like [#get], but it may miss a Service without the operator's label. In return, a cache needs
-  /// no call to say that there is none.
+  /// Returns a Service, or null. A cached reader finds it only if it has the operator's label, and
+  /// so needs no request to say that there is none.
   @Nullable Service labelledService(String namespace, String name);
 
   /// The pods with the cluster's labels, ordered by name.
@@ -27,7 +27,7 @@ sealed interface KubeReader permits LiveKubeReader, CachedKubeReader {
 
   List<KubeView.Machine> machines();
 
-  /// The copies of the cluster's authorities that the applications of its KvUsers have.
+  /// Returns the ConfigMaps with the cluster's CAs in the application namespaces of its KvUsers.
   List<CaBundleCopy> authorityCopies(KvCluster cluster);
 
   /// JSON that the API server has at a path; `{}` if there is none.

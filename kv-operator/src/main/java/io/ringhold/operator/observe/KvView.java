@@ -37,7 +37,7 @@ public sealed interface KvView {
       advice = List.copyOf(advice);
     }
 
-    /// The member of this name that is neither removed nor waiting.
+    /// Returns the member of this name that is active, draining or in maintenance, if there is one.
     public Optional<Member> member(String name) {
       return members.stream().filter(m -> m.name().equals(name) && m.state().belongs()).findFirst();
     }
@@ -49,8 +49,8 @@ public sealed interface KvView {
           .findFirst();
     }
 
-    /// Whether a disk was removed and is needed no more. One that another member stands in for may
-    /// still vote until the moves are through.
+    /// Whether the disk with this store id was removed from the cluster, holds no replica, and
+    /// votes in no shard. A replaced member can remain a voter until its shards have moved.
     public boolean isEmptied(String storeId) {
       return members.stream()
           .filter(m -> m.storeId().equals(storeId) && m.state() == State.REMOVED)
@@ -58,7 +58,7 @@ public sealed interface KvView {
           .anyMatch(m -> health.stream().noneMatch(shard -> shard.voters().contains(m.name())));
     }
 
-    /// Whether the shards of a removed disk still have to move to another.
+    /// Whether a removed member of this name still holds replicas or is still a voter of a shard.
     public boolean isStillNeeded(String name) {
       return members.stream()
           .anyMatch(
@@ -74,15 +74,15 @@ public sealed interface KvView {
       return advice.isEmpty() ? otherwise : advice.getFirst();
     }
 
-    /// Whether a shard that is not whole depends on this member for its majority, or for its last
-    /// current replicas.
+    /// Whether this member answers, and a degraded shard would lose its majority or its last
+    /// up-to-date replicas without it.
     public boolean needs(String name) {
       return member(name).filter(Member::answers).isPresent()
           && (health.stream().anyMatch(shard -> shard.needs(name))
               || available.stream().anyMatch(shard -> shard.needs(name)));
     }
 
-    /// Whether this member answers, and fetches shards or is going to.
+    /// Whether this member answers, and is copying shards from others or is the target of a move.
     public boolean copies(String name) {
       return member(name).filter(member -> member.answers() && member.copies()).isPresent();
     }
@@ -142,7 +142,7 @@ public sealed interface KvView {
       return number < 0 ? "meta" : Integer.toString(number);
     }
 
-    /// Whether a majority is current when one node is gone.
+    /// Whether the up-to-date voters are still a majority without the node `lost`.
     public boolean survives(String lost) {
       long left = current.stream().filter(name -> !name.equals(lost)).count();
       return left > voters.size() / 2;
@@ -176,7 +176,8 @@ public sealed interface KvView {
       current = List.copyOf(current);
     }
 
-    /// Whether the shard needs this member for a majority. With N = 1 or 2, one may be lost.
+    /// Whether the member has a complete replica, and fewer than a majority would be up to date
+    /// without it. With N = 2 one other replica is enough, and with N = 1 it is always false.
     boolean needs(String name) {
       int replicas = Math.min(n, nodes.size());
       long left = current.stream().filter(other -> !other.equals(name)).count();

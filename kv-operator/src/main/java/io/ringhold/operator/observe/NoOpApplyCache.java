@@ -14,7 +14,7 @@ public final class NoOpApplyCache {
 
   private final Map<String, Answer> byUid = new ConcurrentHashMap<>();
 
-  /// @param there the live object, which an apply of `wanted` leaves unchanged
+  /// Records that applying `wanted` does not change this version of the live object `there`.
   public void add(HasMetadata wanted, HasMetadata there) {
     byUid.put(
         there.getMetadata().getUid(), new Answer(there.getMetadata().getResourceVersion(), wanted));

@@ -38,7 +38,7 @@ public final class Observer {
   private final Duration tlsSpread;
   private final BiFunction<KvCluster, KubeView, KvView> askNodes;
 
-  /// @param tlsSpread see [KubeView.Tls]
+  /// @param tlsSpread how long a changed Secret or ConfigMap needs to reach all pods
   public Observer(
       KubernetesClient client, InstantSource clock, NoOpApplyCache unchanged, Duration tlsSpread) {
     this(
@@ -149,7 +149,7 @@ public final class Observer {
         .toList();
   }
 
-  /// Without `spec.external` the cluster does not need the name, and only its own Service matters.
+  /// Returns the external Service. Without `spec.external`, only one that the operator made counts.
   private static Optional<Service> external(KubeReader reader, KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     String name = ResourceNames.external(cluster);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class TlsReader {
   private TlsReader() {}
 
-  /// @param ours the cluster's objects
+  /// Collects the cluster's TLS state. `ours` are the Kubernetes objects that the cluster owns.
   static KubeView.Tls read(
       KubeReader reader,
       KvCluster cluster,

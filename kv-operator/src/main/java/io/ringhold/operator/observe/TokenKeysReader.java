@@ -29,7 +29,7 @@ final class TokenKeysReader {
     return JSON.writeValueAsString(all);
   }
 
-  /// @param field a field that the document must have
+  /// Fetches JSON from a path of the API server. Throws if that fails, or if it lacks `field`.
   private static JsonNode document(KubeReader reader, String path, String field)
       throws IOException {
     try {

@@ -51,13 +51,14 @@ final class DiskReplacement {
         .or(() -> old.filter(member -> isAskedFor(seen, member)).map(_ -> awaitNewDisk(name)));
   }
 
-  /// Waits until the stateful set has made a new volume, and its pod has asked to join.
+  /// Returns a plan that waits until the member's pod, on a new volume, has asked to join.
   private static Plan awaitNewDisk(String name) {
     return Plan.await(
         Operation.Type.Replace, name, "AwaitNewDisk", "waits for the new disk to ask");
   }
 
-  /// Gives the old disk's place to the new disk that waits, unless the old one still answers.
+  /// Plans to replace a member's old disk with the new one that has asked to join. It is blocked if
+  /// the old disk still answers, or may hold the last complete replica of an AVAILABLE shard.
   private static Plan give(KvView.Known kv, KvView.Member old) {
     if (old.answers()) {
       return blocked(
@@ -119,7 +120,7 @@ final class DiskReplacement {
         .map(other -> other.name() + " is not ready");
   }
 
-  /// Reports a deleted volume claim whose pod must stay for now. No other step waits for it.
+  /// Returns a plan that only reports a deleted volume claim whose pod and data are still needed.
   static Optional<Plan> kept(ObservedState seen) {
     return seen.kube().volumes().stream()
         .filter(KubeView.Volume::terminating)
@@ -138,7 +139,7 @@ final class DiskReplacement {
         .findFirst();
   }
 
-  /// Returns why the member's disk is lost, or empty if it is not, or not for long enough.
+  /// Returns why a member's disk is to be replaced: on request, lost volume, or machine long gone.
   private static Optional<String> why(
       ObservedState seen, int ordinal, Optional<KvView.Member> old, KubeView.Volume volume) {
     if (old.filter(member -> isAskedFor(seen, member) && MemberLoss.isOn(volume, member))
@@ -164,8 +165,8 @@ final class DiskReplacement {
         .anyMatch(member -> !MemberLoss.waitedForUntil(seen, member).isAfter(seen.now()));
   }
 
-  /// Whether the user's request to replace this disk is due. A member in maintenance keeps its
-  /// disk. With one replica, a disk also stays until the later steps have raised that number.
+  /// Whether `spec.replaceDisks` names this member's disk, and that can begin. It waits while the
+  /// member is in `spec.maintenance`, or while the replication factor is yet to rise from 1.
   private static boolean isAskedFor(ObservedState seen, KvView.Member member) {
     boolean awaitsReplicas =
         member.answers()

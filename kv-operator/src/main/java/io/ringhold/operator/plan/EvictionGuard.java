@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 final class EvictionGuard {
   private EvictionGuard() {}
 
-  /// The budget stays as it is while the state of the cluster is unknown. In a paused cluster it is
-  /// never closed, but it is opened: else a pause could block drains for ever.
+  /// Plans to make the disruption budget refuse or allow evictions, if that has to change. In a
+  /// paused cluster it never begins to refuse them, but still allows them again, or a pause could
+  /// block drains for ever. Nothing changes while the cluster's state is unknown.
   static Optional<Plan> next(ObservedState seen) {
     HasMetadata open = DisruptionBudgets.open(seen.cluster());
     HasMetadata there = seen.kube().object(open).orElse(null);
@@ -46,8 +47,8 @@ final class EvictionGuard {
         : Optional.of(write(seen, closed, "RefuseEvictions", message));
   }
 
-  /// Whether the open budget could let a needed pod go. It lets a pod go when all others are ready,
-  /// and a member is ready long before its AVAILABLE replicas are full.
+  /// Whether the usual budget of one unavailable pod could let a `needed` pod be evicted. It does
+  /// when all others are ready, and a member is ready before its AVAILABLE replicas are full.
   private static boolean couldBeEvicted(ObservedState seen, KvView.Known kv, List<String> needed) {
     List<String> unready = unready(seen);
     return unready.isEmpty()
@@ -64,7 +65,7 @@ final class EvictionGuard {
         && LastReplicaGuard.shardsOn(kv, name).anyMatch(shard -> !shard.current().contains(name));
   }
 
-  /// Chooses the one member that may still go, because that may be how it gets repaired.
+  /// Chooses a broken member that no shard needs, which stays evictable as that may repair it.
   private static Optional<String> exempt(ObservedState seen, KvView.Known kv) {
     List<String> unready = unready(seen);
     if (unready.size() > 1) {
@@ -98,7 +99,7 @@ final class EvictionGuard {
         .toList();
   }
 
-  /// Plans a write of the budget as a step of the running operation, so that its clock runs on.
+  /// Plans a write of the budget under the running operation's type, which keeps its start time.
   private static Plan write(ObservedState seen, HasMetadata budget, String step, String message) {
     var running = seen.status().operation;
     Operation.Type type =

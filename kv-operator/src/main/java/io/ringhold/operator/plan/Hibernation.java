@@ -45,7 +45,7 @@ final class Hibernation {
         : Optional.empty();
   }
 
-  /// Whether all pods can stop: all shards are whole, no move is open, and no claim is deleted.
+  /// Whether all pods can stop: the cluster is fully healthy, no shard moves, no claim is deleted.
   private static boolean isCalm(ObservedState seen) {
     return seen.kv() instanceof KvView.Known known
         && known.level() == Level.WHOLE

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class LastReplicaGuard {
   private LastReplicaGuard() {}
 
-  /// Why the disk of a member must not go now; empty when no AVAILABLE shard needs it.
+  /// Returns why a member's disk must not be deleted now; empty if no AVAILABLE shard needs it.
   static Optional<String> danger(KvView.Known kv, String name) {
     boolean answers = kv.member(name).filter(KvView.Member::answers).isPresent();
     return shardsOn(kv, name)
@@ -36,7 +36,7 @@ final class LastReplicaGuard {
         : Optional.of("%s is not known to have another complete replica".formatted(shard.label()));
   }
 
-  /// Returns why a silent disk must stay. It does not wait for filling, which that disk blocks.
+  /// Returns why an unreachable member's disk must stay: the shard has no other complete replica.
   private static Optional<String> ofSilentDisk(AvailableShard shard, String name) {
     return hasAnother(shard, name)
         ? Optional.empty()
@@ -49,8 +49,8 @@ final class LastReplicaGuard {
     return shard.complete().stream().anyMatch(other -> !other.equals(name));
   }
 
-  /// Empties a working disk of the shards that have N = 1. A drain would need a spare member;
-  /// maintenance moves only these. If the request is withdrawn, [Maintenance] ends it.
+  /// Plans to move the shards with N = 1 off a working member by putting it into maintenance; a
+  /// drain would need a spare member. If the disk is to stay after all, [Maintenance] ends that.
   static Optional<Plan> empty(KvView.Known kv, String name) {
     KvView.Member member = kv.member(name).filter(KvView.Member::answers).orElse(null);
     if (member == null
@@ -73,7 +73,7 @@ final class LastReplicaGuard {
             : Plan.await(Operation.Type.Replace, name, "EmptyDisk", message));
   }
 
-  /// Ends the maintenance of a member that is being emptied, as it would block another's repair.
+  /// Plans to end a maintenance that the user did not ask for, as it would block another's repair.
   static Optional<Plan> giveWay(ObservedState seen, String name, String danger) {
     KvView.Known kv = Planner.known(seen);
     return kv.member(name)

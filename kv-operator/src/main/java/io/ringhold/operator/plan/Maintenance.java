@@ -59,7 +59,7 @@ final class Maintenance {
                     .formatted(String.join(", ", worked))));
   }
 
-  /// Whether maintenance must last until the disk is replaced, or N = 1 shards would move back.
+  /// Whether a member whose disk is lost stays in maintenance, so no shard with N = 1 moves back.
   private static boolean awaitsItsDisk(ObservedState seen, KvView.Member member) {
     int ordinal = ResourceNames.ordinal(member.name());
     return Planner.known(seen).available().stream().anyMatch(shard -> shard.n() == 1)

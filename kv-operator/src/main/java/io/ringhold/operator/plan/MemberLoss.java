@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class MemberLoss {
   private MemberLoss() {}
 
-  /// The machine that a member's volume is bound to, when that machine is gone.
+  /// Returns the machine that a member's volume is bound to, if it is deleted or out of service.
   public static Optional<String> goneMachine(ObservedState seen, int ordinal) {
     return seen.kube()
         .volume(ordinal)
@@ -29,7 +29,7 @@ public final class MemberLoss {
     return Instant.parse(member.lostTime).plus(DeprecatedFields.failoverAfter(seen.spec()));
   }
 
-  /// Whether a member is silent and its disk is gone, or out of reach with its machine.
+  /// Whether a member does not answer, and its volume or the machine that holds it is gone.
   static boolean isLost(ObservedState seen, int ordinal) {
     return Planner.known(seen)
         .member(seen.member(ordinal))
@@ -43,9 +43,9 @@ public final class MemberLoss {
         .isPresent();
   }
 
-  /// A crash loop counts because it is the only sign of a volume that was wiped under its claim:
-  /// the founder exits with code 1 rather than found the cluster a second time. A bad setting gives
-  /// that code too, so another member must run with the same template.
+  /// Whether a pod may have to join on an empty disk: it is no member, its disk is lost, or it
+  /// crash-loops with exit code 1, the only sign of a founder whose volume was wiped. A bad setting
+  /// gives that code too, so it counts only if another member runs with the same template.
   static boolean mayNeedToJoin(ObservedState seen, int ordinal) {
     return Planner.known(seen).member(seen.member(ordinal)).isEmpty()
         || isLost(seen, ordinal)
@@ -68,7 +68,7 @@ public final class MemberLoss {
     return member.storeId().equals(volume.storeId());
   }
 
-  /// Why the cluster cannot do without a member now; empty when it can.
+  /// Returns why stopping this member now could cost a shard its majority; empty if it is safe.
   static Optional<String> danger(ObservedState seen, String name) {
     KvView.Known kv = Planner.known(seen);
     Optional<KvView.Member> member = kv.member(name);

@@ -48,7 +48,7 @@ public final class ObjectSync {
                 "annotates %s so that Argo CD does not delete it".formatted(volume.name())));
   }
 
-  /// Waits until all names are free before creating anything, as the cluster may get another name.
+  /// Returns a plan that waits if objects of other owners have names that the cluster needs.
   private static Optional<Plan> takenNames(ObservedState seen) {
     String foreign =
         seen.kube().others().stream()
@@ -175,8 +175,8 @@ public final class ObjectSync {
         seen.kube().volumes().stream().mapToInt(volume -> volume.ordinal() + 1).max().orElse(0));
   }
 
-  /// Returns the number of founders, which are the only members that an empty disk asks to join. If
-  /// none is left, all members become founders. That is not done earlier, as it restarts the pods.
+  /// Returns how many members the pods list as founders, the only ones that an empty disk asks to
+  /// join. If all are lost, it grows to all members; no earlier, because that restarts the pods.
   public static int founders(ObservedState seen) {
     int founders = writtenFounders(seen);
     boolean areLost =
@@ -187,7 +187,7 @@ public final class ObjectSync {
     return areLost ? Math.max(founders, seen.kube().size()) : founders;
   }
 
-  /// Returns the number of founders so far. The status keeps it while the set is recreated.
+  /// Returns the number of founding members on the stateful set, else in the status, else the spec.
   private static int writtenFounders(ObservedState seen) {
     return seen.kube()
         .set()
@@ -197,8 +197,8 @@ public final class ObjectSync {
         .orElse(seen.spec().replicas);
   }
 
-  /// Returns the replication factor in the pods' settings. It never changes: that would restart
-  /// them, and older servers would refuse to start.
+  /// Returns the replication factor that the pods were first configured with. That setting never
+  /// changes, because it would restart them, and older servers would refuse to start.
   public static int initialReplication(ObservedState seen) {
     return seen.kube()
         .set()

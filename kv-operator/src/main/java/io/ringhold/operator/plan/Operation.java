@@ -5,7 +5,6 @@ package io.ringhold.operator.plan;
 /// @param target the member that it is about, or empty
 /// @param message what is done or waited for, in words for people
 public record Operation(Type type, String target, String step, String message) {
-  /// The kinds of operation on a cluster.
   public enum Type {
     None,
     Paused,

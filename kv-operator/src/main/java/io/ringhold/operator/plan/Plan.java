@@ -3,17 +3,14 @@ package io.ringhold.operator.plan;
 import java.time.Duration;
 
 /// The planner's result: the next action, the operation that it is part of, and the requeue delay.
-///
-/// @param operation what goes on, for people
 public record Plan(Action action, Operation operation, Duration requeueDelay) {
   private static final Duration AT_ONCE = Duration.ofMillis(100);
   static final Duration SOON = Duration.ofSeconds(1);
   static final Duration LATER = Duration.ofSeconds(15);
 
-  /// The requeue delay during a restore. The job's end triggers no round, and clients wait for it.
+  /// The requeue delay during a restore. It is short, as the job's end triggers no reconciliation.
   static final Duration WHILE_RESTORING = Duration.ofSeconds(3);
 
-  /// Returns a plan that executes an action.
   static Plan act(Action action, Operation.Type type, String target, String step, String message) {
     return new Plan(
         action,

@@ -55,8 +55,8 @@ public final class Planner {
     return first(STEPS.values().stream(), seen);
   }
 
-  /// Returns what to do instead if the action of [#next] has failed. Only the disruption budget is
-  /// passed over: an admission policy may refuse it for ever, and no later step depends on it.
+  /// Returns the plan of the later steps if the failed action was a write of the disruption budget,
+  /// or else empty. An admission policy may refuse that write for ever, and no step depends on it.
   public static Optional<Plan> afterFailure(ObservedState seen) {
     return EvictionGuard.next(seen).map(_ -> first(STEPS.values().stream().skip(1), seen));
   }

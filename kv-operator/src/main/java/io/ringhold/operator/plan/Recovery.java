@@ -73,7 +73,7 @@ public final class Recovery {
     };
   }
 
-  /// Cancels a recovery, even a merely requested one: its confirmation may have missed the status.
+  /// Plans to cancel an unfinished recovery. Even one shown as only requested may have begun.
   private static Optional<Plan> cancel(ObservedState seen, RecoveryStatus now) {
     Plan cancel =
         Plan.act(
@@ -95,8 +95,8 @@ public final class Recovery {
         : "";
   }
 
-  /// Whether the status gets the id of a recovered cluster in this round. A new KvCluster may not
-  /// know the plan, but only a recovery gives a cluster a name-based UUID (version 3).
+  /// Whether this reconciliation is the first to see the cluster that a recovery has created. A new
+  /// KvCluster may not know the plan, but only a recovery gives a cluster a version 3 UUID.
   static boolean isFirstSeen(ObservedState seen) {
     return adopts(seen)
         || (seen.status().clusterId == null
@@ -104,7 +104,7 @@ public final class Recovery {
             && kv.clusterId().matches(".{8}-.{4}-3.*"));
   }
 
-  /// Whether the pods belong to the cluster of the plan, and the status does not have its id yet.
+  /// Whether the pods report the new cluster id from the recovery plan, and the status lacks it.
   public static boolean adopts(ObservedState seen) {
     return seen.kv() instanceof KvView.Known kv
         && !kv.clusterId().equals(seen.status().clusterId)
@@ -112,7 +112,7 @@ public final class Recovery {
         && kv.clusterId().equals(clusterIdAfter(recovery.planId));
   }
 
-  /// The next `status.recovery`, unless a member answers a confirmation in this round.
+  /// Returns `status.recovery` as the spec and the observed cluster imply it; null without a plan.
   public static @Nullable RecoveryStatus status(ObservedState seen) {
     RecoveryStatus recovery = requested(seen);
     if (recovery == null || !(seen.kv() instanceof KvView.Known kv)) {
@@ -153,13 +153,13 @@ public final class Recovery {
             "asks a surviving member to carry out the plan " + wanted.planId);
   }
 
-  /// Whether a refused plan was removed and set again. The condition exists only while it is set.
+  /// Whether the user removed a refused plan from the spec and set it again: its condition is gone.
   private static boolean isSetAgain(ObservedState seen, RecoveryStatus before) {
     return before.state == RecoveryState.Refused
         && seen.status().conditions.stream().noneMatch(one -> one.getType().equals(CONDITION));
   }
 
-  /// Whether the request has expired, by its condition's time, which a pause does not reset.
+  /// Whether the Recovered condition last changed over 15 minutes ago, so the request has expired.
   private static boolean isExpired(ObservedState seen) {
     return seen.status().conditions.stream()
         .filter(condition -> condition.getType().equals(CONDITION))
@@ -167,7 +167,7 @@ public final class Recovery {
         .anyMatch(since -> since.plus(REQUEST_TIMEOUT).isBefore(seen.now()));
   }
 
-  /// Returns the next `status.recovery`, or null if the action has no part in a recovery.
+  /// Returns `status.recovery` after a successful confirm or cancel action; null for other actions.
   public static @Nullable RecoveryStatus succeeded(Action action) {
     if (action instanceof Action.CancelRecovery(var planId)) {
       return in(
@@ -185,14 +185,14 @@ public final class Recovery {
         "each surviving member restarts once for the recovery. Their logs say what they wait for");
   }
 
-  /// Whether the action repeats a confirmation, only to learn whether that has ended.
+  /// Whether the action resends a plan that the survivors have accepted, only to poll its outcome.
   public static boolean isProgressCheck(ObservedState seen, Action action) {
     return action instanceof Action.ConfirmRecovery
         && status(seen) instanceof RecoveryStatus now
         && now.state == RecoveryState.Confirmed;
   }
 
-  /// Returns the next `status.recovery`, or null if the failure does not end a recovery.
+  /// Returns a Refused `status.recovery` if this failed action ends the recovery, or else null.
   public static @Nullable RecoveryStatus failed(
       ObservedState seen, Action action, String reason, String message) {
     String why = reason + " from " + message;
@@ -219,7 +219,7 @@ public final class Recovery {
             + ". To try the same plan again, remove spec.recover, wait until this condition is gone, and set it again");
   }
 
-  /// The servers derive it in the same way, in `RecoveryPlan.clusterIdAfter`.
+  /// Returns the id that the cluster has after this recovery, derived as the servers derive it.
   private static String clusterIdAfter(String planId) {
     return UUID.nameUUIDFromBytes(planId.getBytes(UTF_8)).toString();
   }

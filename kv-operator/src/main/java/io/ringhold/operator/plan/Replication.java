@@ -12,13 +12,13 @@ import java.util.stream.IntStream;
 /// Plans a change of `replicationFactor`. It acts only after a dry run was accepted, so a refusal
 /// holds up no other step. The servers plan and carry out the moves.
 public final class Replication {
-  /// The voters that the meta group needs to be whole, unless shards have fewer replicas too.
+  /// The voters that the meta group should have, or the replication factor if that is lower.
   private static final int META_VOTERS = 3;
 
   private Replication() {}
 
-  /// Later steps wait for whole shards. They would wait for ever if moves of a change were
-  /// cancelled, or if a lost member can only be removed with fewer replicas.
+  /// Plans to set the replication factor early if a change is half done, or if a lost member can
+  /// only be removed with fewer replicas. Later steps would wait for healthy shards for ever.
   static Optional<Plan> repair(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     boolean halfDone =
@@ -61,7 +61,7 @@ public final class Replication {
                 : Optional.empty());
   }
 
-  /// Whether shards have yet to give up replicas.
+  /// Whether the cluster's replication factor, or a moving shard's voter count, exceeds the spec's.
   static boolean isLowering(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     int wanted = seen.spec().replicationFactor;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 public final class RetainedDisks {
   private RetainedDisks() {}
 
-  /// The next `status.retainedDisks`.
+  /// Returns the store ids of the disks that a recovery left out, and whose volumes still exist.
   public static List<String> ids(ObservedState seen) {
     return seen.kube().volumes().stream()
         .<String>flatMap(volume -> Stream.ofNullable(volume.storeId()))
@@ -30,7 +30,7 @@ public final class RetainedDisks {
         && !seen.spec().replaceDisks.contains(id);
   }
 
-  /// Names a volume that keeps its member from joining.
+  /// Returns a Blocked plan if a volume kept after a recovery prevents its member from joining.
   static Optional<Plan> blocking(ObservedState seen) {
     return seen.kube().volumes().stream()
         .filter(volume -> volume.ordinal() < seen.kube().size() && contains(seen, volume))

@@ -75,8 +75,8 @@ final class Rollout {
     return kv.copies(pod.name());
   }
 
-  /// Restarts an unready pod, unless it has only just started, or answers and may have a vote that
-  /// a shard needs. Restarting a silent pod loses nothing that is not lost already.
+  /// Plans the restart of an unready pod, unless it has only just started, or answers and may have
+  /// a vote that a shard needs. Restarting a pod that does not answer loses nothing more.
   private static Plan unready(ObservedState seen, KubeView.Pod pod, String progress) {
     if (pod.terminating() || pod.createdAt().plus(START).isAfter(seen.now())) {
       return awaitReady(pod, "%s; waits for %s".formatted(progress, pod.name()));
@@ -100,7 +100,7 @@ final class Rollout {
                 "%s; restarts %s, which is not ready".formatted(progress, pod.name())));
   }
 
-  /// Whether the cluster is whole with one replica, so that no better moment for a restart will
+  /// Whether the replication factor is 1 and all is healthy, so no better moment for a restart will
   /// come. Waiting would keep a pod with a broken sidecar from ever getting the corrected one.
   private static boolean isWholeWithOneReplica(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);

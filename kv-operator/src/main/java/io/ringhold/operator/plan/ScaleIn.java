@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class ScaleIn {
   private ScaleIn() {}
 
-  /// Continues a removal that has begun, or undoes it if the spec has changed and that is possible.
+  /// Continues a member's removal, or undoes its drain if the spec no longer asks for the removal.
   static Optional<Plan> underWay(ObservedState seen) {
     return strayMember(seen)
         .or(() -> takeBack(seen))
@@ -96,7 +96,7 @@ final class ScaleIn {
     return member.state() == State.DRAINING && seen.status().draining.contains(member.storeId());
   }
 
-  /// A member that a person drains or has drained stays so until that person ends it.
+  /// Returns a plan that only reports a member that a person drains. The operator does not undo it.
   static Optional<Plan> byHand(ObservedState seen) {
     return Planner.known(seen).members().stream()
         .filter(member -> member.state() == State.DRAINING)
@@ -202,7 +202,7 @@ final class ScaleIn {
     return Plan.await(Operation.Type.ScaleIn, name, step, message);
   }
 
-  /// Whether the pod never became a member, for example because it cannot be scheduled.
+  /// Whether the pod is missing or unready, which for a non-member means that it never joined.
   private static boolean neverJoined(ObservedState seen, int ordinal) {
     return seen.kube().pod(ordinal).filter(KubeView.Pod::ready).isEmpty();
   }

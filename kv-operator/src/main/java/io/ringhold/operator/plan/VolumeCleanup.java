@@ -12,7 +12,7 @@ import java.util.Optional;
 final class VolumeCleanup {
   private VolumeCleanup() {}
 
-  /// Records on each volume claim which disk is on it. That can be seen only while its member runs.
+  /// Plans to annotate a volume claim with its disk's store id, known only while its member runs.
   static Optional<Plan> note(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     return seen.kube().volumes().stream()

@@ -19,7 +19,8 @@ final class VolumeExpansion {
         : Optional.empty();
   }
 
-  /// Recreates the set with the new volume size before a disk is replaced, so the new disk has it.
+  /// If the set's claim template has another size than the spec, plans to delete the set but not
+  /// its pods, so that it is recreated and new volumes get the right size.
   static Optional<Plan> template(ObservedState seen) {
     return seen.kube()
         .set()

@@ -43,7 +43,7 @@ final class DeprecatedStatus {
     };
   }
 
-  /// Returns the disk that a member had when it was named, so that its new one is never suggested.
+  /// Returns the disk that a member had when `spec.replace` first named it, never its replacement.
   private static Optional<Replacing> disk(String name, KvClusterStatus status, ObservedState seen) {
     var remembered = seen.status().replacing.stream().filter(disk -> disk.name.equals(name));
     var present =

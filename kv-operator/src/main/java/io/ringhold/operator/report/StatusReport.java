@@ -44,7 +44,7 @@ public final class StatusReport {
     before = seen.status();
   }
 
-  /// @param error why the last step failed, or null
+  /// Computes the next status. `error` says why this reconciliation's action failed, or is null.
   public static KvClusterStatus of(
       ObservedState seen, Operation operation, @Nullable String error) {
     return new StatusReport(seen, operation, error).status();
@@ -127,7 +127,7 @@ public final class StatusReport {
     status.members = members(known);
   }
 
-  /// Text that is no version counts as the oldest, so that the status shows it.
+  /// Parses a server version. Invalid text counts as the oldest, so that `status.version` shows it.
   private static Version parseVersion(String text) {
     try {
       return Version.parse(text);
@@ -194,7 +194,7 @@ public final class StatusReport {
     return now;
   }
 
-  /// Treats the step `Stuck` as `AwaitWhole`, because the rollout still waits for the same member.
+  /// Maps the step `Stuck` to `AwaitWhole`, so that an overdue rollout keeps its step's start time.
   private static String steps(String step) {
     return step.equals("Stuck") ? "AwaitWhole" : step;
   }

@@ -27,8 +27,6 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /// The self-signed certificate authority that issues a cluster's node and admin certificates.
-///
-/// @param own its certificate and key
 public record ClusterCa(TlsKeyPair own) {
   private static final Duration YEARS = Duration.ofDays(3650);
   private static final Duration QUARTER = Duration.ofDays(90);
@@ -43,7 +41,7 @@ public record ClusterCa(TlsKeyPair own) {
         throws IOException, GeneralSecurityException;
   }
 
-  /// @param name the readable part of the CA's common name
+  /// Creates a self-signed CA, valid for ten years. Its common name is `name` and a timestamp.
   public static ClusterCa make(String name, Instant now) {
     KeyPair keys = keys();
     // Of several trusted authorities with the same name, grpc-java keeps only the last.
@@ -103,9 +101,8 @@ public record ClusterCa(TlsKeyPair own) {
         keys.getPrivate());
   }
 
-  /// Whether this CA can go on issuing certificates. Its successor is trusted long before it ends.
-  ///
-  /// @param rotated a CA that was made before this time has to be replaced
+  /// Whether this CA needs no replacement: it is valid for another year, and was not made before
+  /// `rotated`, the time of the last rotation that the user asked for.
   public boolean isGood(Instant rotated, Instant now) {
     return !madeAt(own.certificate()).isBefore(rotated)
         && own.isValidFor(AUTHORITY_RENEWED_BEFORE, now);
@@ -132,7 +129,7 @@ public record ClusterCa(TlsKeyPair own) {
             .anyMatch(issued::isFrom);
   }
 
-  /// Whether all nodes use a certificate of this authority by now.
+  /// Whether the nodes' certificate is from this CA, and older than `spread`, so all pods have it.
   public boolean hasTakenOver(TlsKeyPair nodes, Duration spread, Instant now) {
     return nodes.isFrom(own.certificate()) && hasSpread(nodes, spread, now);
   }

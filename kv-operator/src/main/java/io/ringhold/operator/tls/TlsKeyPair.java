@@ -23,7 +23,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 public record TlsKeyPair(X509Certificate certificate, PrivateKey key) {
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-  /// @throws GeneralSecurityException when one of them cannot be read
+  /// Parses a PEM certificate and a PEM PKCS #8 EC key, and throws if either is malformed.
   public static TlsKeyPair read(String certificate, String key) throws GeneralSecurityException {
     String encoded = key.replaceAll("-----[^-]*-----|\\s", "");
     try {

@@ -70,7 +70,7 @@ final class AdminRpcClient implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new HashMap<>();
   private final Deque<String> addresses;
 
-  /// The addresses whose present connection is known to lead to the cluster.
+  /// The addresses whose current connection was checked to reach a node with our cluster id.
   private final Set<String> confirmed = new HashSet<>();
 
   private volatile String clusterId;
@@ -79,8 +79,8 @@ final class AdminRpcClient implements AutoCloseable {
     this(options, options.endpoints(), "");
   }
 
-  /// @param addresses the nodes to ask, in place of the endpoints
-  /// @param clusterId empty for the cluster that answers [#cluster] first
+  /// @param addresses the nodes to ask, in place of the endpoints in `options`
+  /// @param clusterId the only cluster to talk to; if empty, the first that answers [#cluster]
   AdminRpcClient(KvClientOptions options, Collection<String> addresses, String clusterId) {
     this.options = options;
     this.addresses = new ArrayDeque<>(new LinkedHashSet<>(addresses));
@@ -135,10 +135,10 @@ final class AdminRpcClient implements AutoCloseable {
     return channel.build();
   }
 
-  /// Asks node after node until one answers, or the client's deadline passes. One silent node can
-  /// use up that time, so it goes on until it has asked a majority of the addresses.
+  /// Tries a call on node after node until one answers, or the client's deadline has passed. One
+  /// hung node can use up that time, so it also goes on until it has tried most of the addresses.
   ///
-  /// @throws HistoryGone when a shard says so
+  /// @throws HistoryGone if a shard no longer has the requested part of its change history
   <T> T ask(Function<AdminGrpc.AdminBlockingStub, T> call)
       throws IOException, InterruptedException {
     Set<String> ofOtherCluster = new HashSet<>();
@@ -264,7 +264,7 @@ final class AdminRpcClient implements AutoCloseable {
     return cluster;
   }
 
-  /// Returns the hash ranges of all shards, as this node knows them.
+  /// Returns the hash range of each shard, from the cluster map of the given node.
   static List<ShardArc> arcs(AdminGrpc.AdminBlockingStub node) {
     ClusterMapResponse map =
         KvGrpc.newBlockingStub(node.getChannel())

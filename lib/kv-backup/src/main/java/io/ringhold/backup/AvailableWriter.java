@@ -44,11 +44,11 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Map<Bytes, Int
     }
   }
 
-  /// Writes the values of a key even if a read finds them, because only one replica may have a
-  /// value, or another may have deleted it.
+  /// Replaces the values of a key, or deletes it if there are none. It writes even if a read finds
+  /// them already, because only one replica may have a value, or another may have deleted it.
   ///
-  /// With the context, repeated values do not pile up, and a request that arrives late does not
-  /// supersede the values after it.
+  /// It passes the causal context of a read, so repeated values do not pile up as siblings, and a
+  /// request that arrives late does not supersede the values after it.
   private void write(byte[] key, List<byte[]> values) {
     String context = keys.get(key).context();
     if (values.isEmpty()) {

@@ -40,12 +40,13 @@ public final class Backup {
   private static final Duration PAGE_TIMEOUT_MAX = Duration.ofSeconds(20);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
-  /// The base time for which shards are asked to keep recording changes during a backup.
+  /// How long shards are asked to keep a history of changes for a backup, plus a time per shard.
   private static final Duration RECORD = Duration.ofSeconds(30);
 
   private static final Duration RECORD_PER_SHARD = Duration.ofSeconds(5);
 
-  /// How often digests cover all data, so that a bad table is not reused for ever unnoticed.
+  /// How often a backup's digests cover all keys instead of only those written since the previous
+  /// backup, so that a bad table is not reused for ever unnoticed.
   private static final Duration WHOLE_DIGESTS_EVERY = Duration.ofDays(7);
 
   private final AdminRpcClient nodes;
@@ -132,7 +133,7 @@ public final class Backup {
     return commit(manifest.build());
   }
 
-  /// Returns a new throttle, needed after each scan because nodes count that as a slow client.
+  /// Returns a fresh throttle. An old one would count the backup's own scans as client latency.
   private BackupThrottle throttle(ClusterResponse cluster) throws InterruptedException {
     return new BackupThrottle(rate, new ClientLatencyProbe(nodes, cluster));
   }
@@ -146,7 +147,7 @@ public final class Backup {
     }
   }
 
-  /// Throws if an AVAILABLE keyspace is newer than the scans, so that the next attempt scans it.
+  /// Throws if an AVAILABLE keyspace was created after `before` was listed, so a retry copies it.
   private void requireNoNewAvailable(List<Keyspace> before) throws IOException {
     for (Keyspace keyspace : manifest.getKeyspacesList()) {
       if (keyspace.hasAvailable()
@@ -168,7 +169,7 @@ public final class Backup {
     }
   }
 
-  /// Keeps [Retention] from deleting what this backup uploads or reuses.
+  /// Writes this backup's `running/` object, so that pruning keeps what it uploads or reuses.
   private void markAsRunning(long atMs) throws IOException {
     repository.write(
         Repository.RUNNING + manifest.getId(),
@@ -228,8 +229,9 @@ public final class Backup {
     return part.build();
   }
 
-  /// Stores the changes that bring all shards to the same moment. It goes on up to the present: a
-  /// [LogShipper] that began before the marker had the checkpoints has nothing older.
+  /// Stores the changes made since the shards' checkpoints, so that all shards can be restored to
+  /// one moment. It reads on up to the present, because a [LogShipper] that began before this
+  /// backup had published its checkpoints archives nothing older.
   private void align(HistoryReader history) throws IOException, InterruptedException {
     long presentMs =
         HistoryReader.newestAtMs(new HistoryReader(nodes, RECORD.toMillis()).read(0).build());

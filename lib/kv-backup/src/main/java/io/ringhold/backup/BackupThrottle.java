@@ -10,10 +10,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The adaptive rate works and rests in turns. It compares the clients' latency in the two, so it
 /// need not know what latency is normal, and follows a load that changes.
 final class BackupThrottle {
-  /// The most steps that run at once. Each holds one table, so this bounds the memory.
+  /// The most file copies or other reads at once. Each can hold a table, so this bounds memory.
   static final int STEPS_AT_ONCE = 8;
 
-  /// The part of their throughput that clients may lose on average.
+  /// The fraction of their throughput that clients may lose to the backup on average.
   private static final double LOSS_MAX = 0.05;
 
   private static final long TURN_NANOS = Duration.ofMillis(500).toNanos();
@@ -28,7 +28,7 @@ final class BackupThrottle {
       return new Served(operations + other.operations, nanos + other.nanos);
     }
 
-    /// Whether clients waited for enough of this period that they could lose more than is allowed.
+    /// Whether client latencies add up to more than 5 % of the period, so a pause is worthwhile.
     boolean mattersIn(long periodNanos) {
       return nanos > LOSS_MAX * periodNanos;
     }
@@ -53,7 +53,7 @@ final class BackupThrottle {
   }
 
   interface Step {
-    /// Returns how many bytes it has read.
+    /// Performs one read of the backup, such as a file copy, and returns its size in bytes.
     long run() throws IOException;
   }
 
@@ -61,13 +61,13 @@ final class BackupThrottle {
   private final Probe probe;
   private final Semaphore permits = new Semaphore(STEPS_AT_ONCE);
 
-  /// The lock that a step must pass to begin. Holding it during a rest pauses the backup.
+  /// The lock that each read takes to begin. The throttle holds it while it pauses the backup.
   private final ReentrantLock admission = new ReentrantLock(true);
 
   private long turnBeganAt;
   private long paidUntil;
 
-  /// Whether clients were active in the last rest. During work, stalled clients look like none.
+  /// Whether clients were active in the backup's last pause. While it reads, they may be stalled.
   private boolean hadClients;
 
   /// The estimated fraction of their throughput that clients lose while the backup works.
@@ -83,7 +83,7 @@ final class BackupThrottle {
     paidUntil = turnBeganAt;
   }
 
-  /// Returns the throttle for digests: a separate one at a fixed rate, or else this adaptive one.
+  /// Returns the throttle for digest reads: a new one if the rate is fixed, or else this one.
   BackupThrottle forDigests() throws InterruptedException {
     return rate instanceof BackupRate.Fixed ? new BackupThrottle(rate, probe) : this;
   }

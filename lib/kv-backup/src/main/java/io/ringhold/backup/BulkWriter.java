@@ -27,8 +27,8 @@ public final class BulkWriter<T> implements AutoCloseable {
 
   /// The limits of each partition.
   ///
-  /// @param atOnce the most batches in flight. With one, items are stored in order
-  /// @param waiting the most full batches that are queued behind those
+  /// @param atOnce the most batches being stored at once. With one, items are stored in order
+  /// @param waiting the most full batches that may be queued before `add` blocks
   /// @param itemsMax the most items in a batch
   /// @param bytesMax the most bytes in a batch, unless one item alone has more
   public record Limits(int atOnce, int waiting, int itemsMax, int bytesMax) {}
@@ -61,7 +61,7 @@ public final class BulkWriter<T> implements AutoCloseable {
   private State state = State.OPEN;
   private long heldBytes;
 
-  /// @param failed is called at once with anything that `store` throws
+  /// @param failed gets any exception of `store` immediately; the writer then stops
   public BulkWriter(int partitions, Limits limits, Store<T> store, Consumer<Throwable> failed) {
     this.limits = limits;
     this.store = store;
@@ -152,7 +152,7 @@ public final class BulkWriter<T> implements AutoCloseable {
       }
     }
 
-    /// Waits for an item, and returns it with those that follow soon; an empty batch at the end.
+    /// Frees the last batch's bytes and waits for the next. An empty batch means there is no more.
     private Batch<T> next(long storedBytes) throws InterruptedException {
       lock.lock();
       try {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class CaBundle {
   private CaBundle() {}
 
-  /// Trusts the authorities in the file, and those that Java trusts anyway.
+  /// Returns trust managers for the CAs in a PEM file, in addition to the JVM's default CAs.
   static TrustManager[] trust(Path file) {
     try (var in = Files.newInputStream(file)) {
       List<Certificate> authorities =
@@ -41,7 +41,7 @@ final class CaBundle {
     }
   }
 
-  /// @param store null for Java's own authorities
+  /// Returns trust managers for the CAs in `store`, or for the JVM's default CAs if it is null.
   private static TrustManager[] trusting(@Nullable KeyStore store) throws GeneralSecurityException {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);

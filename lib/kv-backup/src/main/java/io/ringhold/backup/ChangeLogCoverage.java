@@ -20,7 +20,7 @@ final class ChangeLogCoverage {
 
   private final Arc whole;
 
-  /// The progress of each piece of the arc, by its first hash. A piece ends where the next starts.
+  /// The version and time up to which each hash subrange has its changes, by its first hash.
   private final NavigableMap<Long, Reached> pieces = new TreeMap<>(Long::compareUnsigned);
 
   ChangeLogCoverage(Arc whole, long version) {
@@ -60,7 +60,7 @@ final class ChangeLogCoverage {
     return missing;
   }
 
-  /// Whether all changes up to the end of this page were taken, which a gap before it prevents.
+  /// Whether the page's hash range has all changes up to the page's last version, without a gap.
   boolean hasTaken(HistoryPage page) {
     Arc arc = arc(page.getArc());
     return pieces.entrySet().stream()
@@ -76,7 +76,7 @@ final class ChangeLogCoverage {
     return requireNonNull(pieces.floorEntry(hash)).getValue();
   }
 
-  /// Returns the time before which all changes of the shard have been taken.
+  /// Returns the time before which the pages seen so far hold every change of the shard.
   long completeAtMs() {
     return pieces.values().stream().mapToLong(Reached::completeAtMs).min().orElseThrow();
   }

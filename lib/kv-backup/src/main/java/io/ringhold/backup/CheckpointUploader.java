@@ -54,7 +54,8 @@ final class CheckpointUploader {
     this.progress = progress;
   }
 
-  /// Uploads the missing files, and adds the digests and the uploaded size to the manifest.
+  /// Uploads the checkpoint files that the repository lacks, and adds each shard's digest and the
+  /// uploaded size to the manifest.
   void run(AdminRpcClient nodes, List<HeldCheckpoint> shards, Manifest.Builder manifest)
       throws IOException, InterruptedException {
     Set<String> stored = repository.objects();

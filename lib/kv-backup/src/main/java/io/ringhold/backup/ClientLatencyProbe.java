@@ -30,7 +30,8 @@ final class ClientLatencyProbe implements BackupThrottle.Probe {
             .toList();
   }
 
-  /// Polls all nodes. No step begins meanwhile, so a node too busy to answer slows the backup, too.
+  /// Polls all nodes, and returns the count and total latency of requests since the last poll. No
+  /// backup read begins meanwhile, so a node too busy to answer slows the backup, too.
   @Override
   public BackupThrottle.Served served() throws InterruptedException {
     List<Future<StatusResponse>> answers = addresses.stream().map(this::ask).toList();

@@ -72,8 +72,8 @@ record HeldCheckpoint(
         .toList();
   }
 
-  /// The version up to which earlier backups have digests. A checkpoint that shares no table with
-  /// the previous one is read whole anyway, so it gets a whole digest.
+  /// Returns the version up to which earlier backups' digests cover the shard, so that the new one
+  /// covers only later writes. It is 0 if no table is shared, as everything is read anyway.
   static long digested(ShardCheckpoint next, Manifest previous) {
     return previous.getCheckpointsList().stream()
         .filter(old -> next.getDigestOnRequest() && covers(old, next.getArc()))

@@ -28,12 +28,12 @@ final class HistoryReader {
   private final AdminRpcClient nodes;
   private final long recordMs;
 
-  /// The last version read, by the start of each arc. A split-off shard inherits its parent's.
+  /// The last version read of each shard, by its first hash. A split-off shard uses its parent's.
   private final NavigableMap<Long, Long> versionByStart = new TreeMap<>(Long::compareUnsigned);
 
-  /// Creates a reader that begins at the present, unless [#continueAfter] gives it positions.
+  /// Creates a reader of the changes from now on, unless [#continueAfter] sets earlier positions.
   ///
-  /// @param recordMs how long the shards keep recording after each read; 0 for their maximum
+  /// @param recordMs how long shards keep a change history after each read; 0 for their maximum
   HistoryReader(AdminRpcClient nodes, long recordMs) {
     this.nodes = nodes;
     this.recordMs = recordMs;
@@ -47,7 +47,8 @@ final class HistoryReader {
     segment.getPagesList().forEach(page -> continueAfter(page.getArc(), page.getVersion()));
   }
 
-  /// Reads the next segment without advancing. Call [#continueAfter] once the segment is stored.
+  /// Reads the next changes of all shards, and reads them again until [#continueAfter] is called.
+  /// `archivedAtMs` tells the nodes, for a metric, up to when the changes are archived.
   Segment.Builder read(long archivedAtMs) throws IOException, InterruptedException {
     return nodes.ask(node -> {
       List<ShardArc> arcs = AdminRpcClient.arcs(node);
@@ -93,7 +94,7 @@ final class HistoryReader {
     return lastPages(segment).mapToLong(HistoryPage::getCompleteAtMs).min().orElseThrow();
   }
 
-  /// Returns the latest time in the segment: that of a change, or up to which a page is complete.
+  /// Returns the latest time in the segment: of a write, or up to which a shard has sent changes.
   static long newestAtMs(Segment segment) {
     return segment.getPagesList().stream()
         .flatMap(page ->

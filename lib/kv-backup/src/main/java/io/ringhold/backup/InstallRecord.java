@@ -12,12 +12,13 @@ import java.util.Optional;
 ///
 /// @param targets a hash of the keyspace ids, which voids the record if a keyspace is recreated
 record InstallRecord(Arc arc, long targets, long keys) {
-  /// The smallest share of the ring that is installed. Its [#key] takes a million tries to find.
+  /// The smallest fraction of the hash ring that is restored by ingesting tables. Finding a [#key]
+  /// that hashes into so small a range takes a million tries.
   static final double SHARE_MIN = 0x1p-20;
 
   private static final int BYTES = 4 * Long.BYTES;
 
-  /// Returns a key for this record whose hash lies in the arc.
+  /// Returns the first key `installed-N` whose hash lies in the hash range of this record.
   byte[] key() {
     for (long number = 0; ; number++) {
       byte[] key = ("installed-" + number).getBytes(UTF_8);

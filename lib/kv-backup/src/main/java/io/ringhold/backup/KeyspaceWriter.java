@@ -21,10 +21,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the operations of a restore to one keyspace. Each key comes once, so batches may
-/// overtake each other. An AVAILABLE keyspace has no batches, so it gets a few single keys at a
-/// time.
+/// overtake each other. An AVAILABLE keyspace has no batches, so it gets a few keys at a time.
 final class KeyspaceWriter implements AutoCloseable {
-  /// The batch limits for a STRONG keyspace. Only one batch waits, as waiting extends its TTLs.
+  /// The batch limits for a STRONG keyspace. Only one batch is queued, as delay extends its TTLs.
   private static final BulkWriter.Limits STRONG = new BulkWriter.Limits(4, 1, 1_000, 512 << 10);
 
   private static final BulkWriter.Limits AVAILABLE = new BulkWriter.Limits(4, 1, 32, 512 << 10);
@@ -65,7 +64,7 @@ final class KeyspaceWriter implements AutoCloseable {
     ofKey.add(operation);
   }
 
-  /// Waits for all answers, and returns the number of operations.
+  /// Sends what is queued, waits until all is applied, and returns the number of operations.
   long finish() throws InterruptedException {
     if (!ofKey.isEmpty()) {
       endKey();
@@ -75,7 +74,7 @@ final class KeyspaceWriter implements AutoCloseable {
     return reported;
   }
 
-  /// Returns, after [#finish], the keys whose values did not all fit, with how many were written.
+  /// Returns the AVAILABLE keys that hit the limit of values, each with how many were written.
   Map<Bytes, Integer> fullKeys() {
     return Map.copyOf(fullKeys);
   }

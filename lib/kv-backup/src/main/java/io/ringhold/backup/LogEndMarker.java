@@ -10,7 +10,7 @@ import java.util.List;
 record LogEndMarker(Repository repository) {
   static final String NAME = "log-end";
 
-  /// Records that the log reaches this time. Call it only after the segment is stored.
+  /// Records that the archived log is complete up to this time. Store its segment first.
   void note(long untilMs) throws IOException {
     repository.write(NAME, ByteBuffer.allocate(Long.BYTES).putLong(untilMs).array());
   }

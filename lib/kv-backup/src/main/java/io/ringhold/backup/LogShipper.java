@@ -33,8 +33,8 @@ public final class LogShipper implements AutoCloseable {
   private SegmentName last = new SegmentName(0, 0, 0, writer);
   private long notedMs;
 
-  /// The time up to which the log is archived. The nodes publish it for an alert. It is capped at
-  /// the last upload, so that a shard whose time is ahead cannot hide that uploads have stopped.
+  /// The time up to which the log is archived, which the nodes export as a metric. It is capped at
+  /// the last upload's time, so a shard whose clock is ahead cannot hide that uploads stopped.
   private long archivedAtMs;
 
   /// @param until the repository has all changes up to this time
@@ -58,7 +58,7 @@ public final class LogShipper implements AutoCloseable {
     }
   }
 
-  /// Reads one segment of changes and stores it. After an [IOException], call it again.
+  /// Uploads the cluster's next changes as one log segment. After an [IOException], call it again.
   public Shipped ship() throws IOException, InterruptedException {
     Segment.Builder read = read();
     ClusterResponse cluster = nodes.cluster();

@@ -17,16 +17,16 @@ import java.util.Optional;
 record LogTail(Repository repository) {
   private static final Duration CLOCKS_DIFFER_MAX = Duration.ofSeconds(5);
 
-  /// Whether the time of a shard was ahead of the shipper's clock. Old segments lack that clock.
+  /// Whether the segment has a time more than 5 s after its upload, so a shard's clock was ahead.
   static boolean isAhead(SegmentName name, Segment segment) {
     return segment.getKeyspacesAtMs() > 0
         && name.newestAtMs() - segment.getKeyspacesAtMs() > CLOCKS_DIFFER_MAX.toMillis();
   }
 
-  /// Returns the segment at which a restore of the newest data ends, or empty if it can end by
-  /// time.
+  /// Returns the last log segment if a shard's clock ran ahead, so that a restore of the newest
+  /// data must end there. Returns empty in the normal case, in which it ends at `lastMomentMs`.
   ///
-  /// @throws BackupException if either end may lose something, so that a person has to choose
+  /// @throws BackupException if both ways may lose writes, so that a person has to choose
   Optional<SegmentName> defaultEnd(Manifest backup, long lastMomentMs) throws IOException {
     List<SegmentName> log = repository.log();
     if (log.isEmpty() || log.getLast().newestAtMs() <= lastMomentMs) {
@@ -65,7 +65,8 @@ record LogTail(Repository repository) {
     return false;
   }
 
-  /// Whether the backup's own segments, which can reach beyond the log, may split a transaction.
+  /// Whether the changes stored with the backup may hold only a part of a transaction or batch that
+  /// was written at or after `fromMs`. They can reach further than the archived log.
   private boolean maySplitFrom(long fromMs, Manifest backup) throws IOException {
     boolean endsAtFullPage = false;
     for (String name : backup.getSegmentsList()) {

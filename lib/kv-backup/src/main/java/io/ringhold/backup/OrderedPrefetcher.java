@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 /// Processes the next few items of a list in parallel, and returns the results in list order. A
 /// failure is thrown only when its result is taken.
 final class OrderedPrefetcher<T, R> implements AutoCloseable {
-  /// The most tables in memory at once. Each is there twice while decrypted, and `kv` has 512 MiB.
+  /// The most tables in memory at once. Decrypting one needs two copies, and the heap is 512 MiB.
   static final int TABLES_IN_MEMORY_MAX = 4;
 
   static final int SHARDS_AT_ONCE =

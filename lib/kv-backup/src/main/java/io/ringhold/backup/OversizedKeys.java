@@ -27,10 +27,10 @@ final class OversizedKeys {
     this.nodes = nodes;
   }
 
-  /// Writes the values that did not fit. It rereads the saved keyspace, to keep none in memory.
+  /// Writes the values that ordinary writes refused, reading them from the backup once more.
   ///
   /// @param saved the keyspace, with its id in the backup and its name in the target
-  /// @param fullKeys see [AvailableWriter]
+  /// @param fullKeys the keys that hit the limit, each with the number of values already written
   void complete(Keyspace saved, Map<Bytes, Integer> fullKeys)
       throws IOException, InterruptedException {
     if (fullKeys.isEmpty()) {

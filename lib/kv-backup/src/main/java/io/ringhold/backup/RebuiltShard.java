@@ -82,15 +82,15 @@ final class RebuiltShard {
     return store.lastSequence();
   }
 
-  /// Returns a cursor over a range as of `atMs`. It includes keys that [#restores] rejects.
+  /// Returns a cursor over the keys unexpired at `atMs`, even leased ones or other shards' keys.
   Cursor scan(KeyRange range, long atMs) {
     try (Snapshot snapshot = store.snapshot()) {
       return snapshot.scan(range, Direction.FORWARD, atMs);
     }
   }
 
-  /// Whether a key is to be restored: its hash lies in `part` of the shard's arc, and it has no
-  /// lease, which nobody would renew. After a split, tables also have keys of other shards.
+  /// Whether a key is to be restored: its hash lies in the range `part`, and it has no lease, which
+  /// nobody would renew. After a split, tables also have keys of other shards.
   boolean restores(Bytes key, Arc part) {
     return isIn(part, key)
         && (leased.isEmpty() || !leased.contains(ByteString.copyFrom(key.array())));

@@ -105,7 +105,7 @@ public final class Replay implements AutoCloseable {
 
   /// Creates a replay that reads only the tables of one selection, and can restore no other.
   ///
-  /// @param scratchParent needs room for a wave of shards, and for the log since the backup
+  /// @param scratchParent a directory with room for a few shards, and the log since the backup
   /// @param progress is called by several threads
   public static Replay of(
       Repository repository,
@@ -125,28 +125,28 @@ public final class Replay implements AutoCloseable {
     return backup.getId();
   }
 
-  /// When the backup was taken. AVAILABLE keyspaces are as they were just before.
+  /// When the backup was taken. AVAILABLE keyspaces are restored as of just before that time.
   public Instant backupAt() {
     return Instant.ofEpochMilli(backup.getTakenAtMs());
   }
 
-  /// The AVAILABLE keyspaces that the backup has.
+  /// Returns the names of the AVAILABLE keyspaces whose data is in the backup.
   public List<String> available() {
     return names(keyspace -> Repository.scanOf(backup, keyspace).isPresent());
   }
 
-  /// The AVAILABLE keyspaces that are newer than the backup, or that it could not read.
+  /// Returns the AVAILABLE keyspaces without data in the backup: created later, or unreadable.
   public List<String> leftOut() {
     return names(keyspace -> Repository.lacks(backup, keyspace));
   }
 
-  /// Whether a keyspace in [#leftOut] already existed when the backup was taken.
+  /// Whether the backup lacks the data of an AVAILABLE keyspace that existed when it was taken.
   public boolean isIncomplete() {
     return !Collections.disjoint(leftOut(), Repository.Summary.of(backup).leftOut());
   }
 
-  /// Returns the `restoring-...` keyspaces at the restore point. Each names the backup of a restore
-  /// that was under way then, so some keys were missing or about to be replaced.
+  /// Returns the marker keyspaces (`restoring-...`) of restores that were running in the source
+  /// cluster at the restore point. If there are any, keys were missing or about to be replaced.
   public List<String> unfinishedRestores() {
     return names(RestoreMarker::is);
   }
@@ -164,12 +164,12 @@ public final class Replay implements AutoCloseable {
     return point.segment() instanceof SegmentName end ? end.toString() : at().toString();
   }
 
-  /// Whether writes from before the moment may be missing, because a shard's time was ahead.
+  /// Whether writes before the restore point may be missing, as a shard's clock dated them later.
   public boolean lacksMisdatedWrites() {
     return lacksMisdatedWrites;
   }
 
-  /// Whether a transaction may be restored only in part, which requires a [Moment#segment].
+  /// Whether a transaction may be restored in part. Only a replay up to a log segment risks that.
   public boolean maySplitTransactions() {
     return point.maySplitTransactions();
   }
@@ -291,8 +291,8 @@ public final class Replay implements AutoCloseable {
     keyspaces.put(keyspace.getName(), keyspace);
   }
 
-  /// Whether a keyspace that the log lists only after the restore point existed by then, as keys
-  /// prove. An AVAILABLE one has no keys here, and counts so that it is reported as left out.
+  /// Whether to add a keyspace that the log lists only after the restore point. A STRONG one is
+  /// added if it had keys by then; an AVAILABLE one, so that it is reported as left out.
   private boolean wasCreatedInTime(Keyspace later, boolean hasKeys) {
     Keyspace known = keyspaces.get(later.getName());
     if (known != null && known.getId() == later.getId()) {
@@ -316,8 +316,8 @@ public final class Replay implements AutoCloseable {
             .concat(Bytes.utf8(prefix)));
   }
 
-  /// Passes on the keys and values that a restore would write to a STRONG keyspace, in no order.
-  /// There are none if it did not exist at the moment.
+  /// Gives `entries` each key with this prefix, and its value, that a restore would write to a
+  /// STRONG keyspace, in no order. There are none if it did not exist at the restore point.
   public void read(String keyspace, String prefix, BiConsumer<byte[], byte[]> entries)
       throws IOException, InterruptedException {
     if (keyspaces.get(keyspace) instanceof Keyspace saved) {
@@ -330,8 +330,8 @@ public final class Replay implements AutoCloseable {
     void add(Operation.Put put) throws InterruptedException;
   }
 
-  /// Makes the puts that restore the keys of an AVAILABLE keyspace: one for each value. The log has
-  /// no changes of them, so they are as they were at the backup.
+  /// Gives `puts` a put for each saved value of each key with this prefix in an AVAILABLE keyspace.
+  /// The log has no changes of such keys, so they are as they were at the backup.
   void forEachScanned(Keyspace keyspace, String prefix, Puts puts)
       throws IOException, InterruptedException {
     ByteString start = ByteString.copyFromUtf8(prefix);
@@ -358,8 +358,8 @@ public final class Replay implements AutoCloseable {
     return slice.shard().scan(range(keyspace, prefix), Math.max(atMs, repository.clock.millis()));
   }
 
-  /// Makes the puts that restore the keys of a STRONG keyspace. They overwrite nothing. The slices
-  /// take turns, so that all shards of the target have work.
+  /// Gives `puts` a put-if-absent for each saved key with this prefix in a STRONG keyspace. It
+  /// takes one key from each slice in turn, so that all shards of the target cluster have work.
   void forEach(List<ShardSlice> slices, Keyspace keyspace, String prefix, Puts puts)
       throws InterruptedException {
     record Reading(ShardSlice slice, Cursor cursor) {}

@@ -32,7 +32,7 @@ public final class Repository implements AutoCloseable {
   static final String LOG = "log/";
   private static final String CLUSTER = "cluster";
 
-  /// Matches the names of our own objects: a folder, and then the id of a table or of a backup.
+  /// Matches the object names that backups write: a folder, then the id of a table or backup.
   private static final Pattern OURS =
       Pattern.compile("\\w+/([-0-9a-f]{36}|\\d{8}-\\d{6}-\\p{XDigit}{4}(\\.[-.\\w]+)?)");
 
@@ -91,8 +91,8 @@ public final class Repository implements AutoCloseable {
     }
   }
 
-  /// Claims the repository for a cluster, or throws if another has it, as their logs must not mix.
-  /// Writers repeat this: a store without conditional writes lets a claim overwrite another.
+  /// Records this cluster as the repository's owner, or throws if another is: logs must not mix.
+  /// Writers check repeatedly, as without conditional writes one claim can overwrite another.
   void claimFor(String clusterId) throws IOException {
     byte[] id = clusterId.getBytes(UTF_8);
     Optional<byte[]> claim = bucket.get(CLUSTER);
@@ -145,7 +145,7 @@ public final class Repository implements AutoCloseable {
     return all;
   }
 
-  /// The backup that began last; an empty manifest if there is none, or it is damaged.
+  /// Returns the manifest of the newest complete backup; an empty one if missing or damaged.
   Manifest previous() throws IOException {
     List<String> all = names(BACKUPS);
     Optional<byte[]> last = all.isEmpty() ? Optional.empty() : readIfWhole(all.getLast());
@@ -184,7 +184,7 @@ public final class Repository implements AutoCloseable {
         .findFirst();
   }
 
-  /// Whether neither this backup nor the log after it has the keys of a keyspace.
+  /// Whether the keyspace is AVAILABLE and the backup has no copy of it. The log never has one.
   static boolean lacks(Manifest backup, Keyspace keyspace) {
     return keyspace.hasAvailable() && scanOf(backup, keyspace).isEmpty();
   }
@@ -200,7 +200,7 @@ public final class Repository implements AutoCloseable {
     return names;
   }
 
-  /// The names of the objects that backups can refer to.
+  /// Returns the names of all stored tables and other data files of backups, in use or not.
   Set<String> objects() throws IOException {
     Set<String> names = new HashSet<>(names(TABLES));
     names.addAll(names(PARTS));

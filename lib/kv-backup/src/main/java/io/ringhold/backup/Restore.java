@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes a [Replay] into a cluster of any size: with the [TableInstaller] where it can, otherwise
 /// as a client does. The keys get new versions. A [RestoreMarker] exists until it has finished.
 public final class Restore {
-  /// The most keyspaces that a cluster can have, not counting those of [RestoreMarker]s.
+  /// The most keyspaces that a cluster can have, not counting the `restoring-...` markers.
   private static final int KEYSPACES_MAX = 1_000;
 
   private static final int AVAILABLE_KEYSPACES_MAX = 16;
@@ -90,7 +90,8 @@ public final class Restore {
                 selection.keyspace(), selection.into(), selection.prefix(), !selection.replaces()));
   }
 
-  /// Runs a restore, and returns the number of keys written. Each sibling counts as a key.
+  /// Writes the selected data into the client's cluster, and returns the number of keys written.
+  /// Each value of a key with several counts as a key.
   ///
   /// @param progress is called by several threads, and so is `warnings`
   public static long run(
@@ -142,7 +143,8 @@ public final class Restore {
     return written;
   }
 
-  /// Marks the backup as in use, and returns false if it cannot: a restore needs only read access.
+  /// Marks the backup as in use so that it is not pruned. If that write fails, as with read-only
+  /// access, it warns and returns false.
   private boolean protectBackup(String clusterId) throws IOException, InterruptedException {
     try {
       marker.write(replay.repository, clusterId);
@@ -176,7 +178,7 @@ public final class Restore {
     }
   }
 
-  /// Checks the target cluster, and refuses a restore that would harm its keys.
+  /// Throws if the target has keys in the way, or its keyspace modes or limits do not fit the data.
   private void prepare(List<Keyspace> keyspaces) throws IOException, InterruptedException {
     Map<String, Keyspace> existing = catalog.keyspaces();
     requirePlaces(keyspaces, existing.values());
@@ -337,7 +339,7 @@ public final class Restore {
     }
   }
 
-  /// Checks the saved keys against the target's limits, before anything is deleted for them.
+  /// Runs each keyspace's size and quota check over its saved keys, before anything is deleted.
   private void requireWithinLimits(Map<Keyspace, Replay.Puts> limitChecks)
       throws IOException, InterruptedException {
     Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
@@ -401,7 +403,7 @@ public final class Restore {
     }
   }
 
-  /// Deletes the keys in front of a saved key, and skips that key.
+  /// Consumes the existing keys in `left` up to `saved`, and deletes all but `saved` itself.
   private static void deleteBefore(byte[] saved, PeekingIterator<Entry> left, KeyspaceWriter writer)
       throws InterruptedException {
     while (left.hasNext() && Arrays.compareUnsigned(left.peek().key(), saved) <= 0) {

@@ -44,7 +44,8 @@ record RestorePoint(
         backup, end == null ? lastMs : uploadedAtMs(repository, end, backup), end, false);
   }
 
-  /// Returns when a segment was uploaded. By the shards' time, live values could count as expired.
+  /// Returns the shipper's clock time for a segment, but at least just after the backup. A shard's
+  /// clock may be ahead, and by its time live values could count as expired.
   private static long uploadedAtMs(Repository repository, SegmentName end, Manifest backup)
       throws IOException {
     return Math.max(repository.segment(end).getKeyspacesAtMs(), backup.getTakenAtMs() + 1);

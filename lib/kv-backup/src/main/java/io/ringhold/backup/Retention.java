@@ -28,7 +28,8 @@ public final class Retention {
   private static final String PRUNING = "pruning/";
   private static final Pattern MARKER = Pattern.compile(PRUNING + "(\\d{1,15})-.*");
 
-  /// The longest that one run deletes. Its marker counts twice as long, to allow for clock skew.
+  /// The time limit for deleting tables in one run. Its marker blocks backups for twice as long at
+  /// most, to allow for clock skew.
   private static final Duration DELETING_MAX = Duration.ofMinutes(10);
 
   /// How long the tables of an unfinished backup are kept for the next attempt.
@@ -40,12 +41,11 @@ public final class Retention {
 
   private Retention() {}
 
-  /// Deletes all backups but the newest ones and those that an unfinished restore needs. Returns
-  /// the ids of those that it has deleted. A backup that lacks a keyspace does not count among the
-  /// newest.
+  /// Deletes all backups but the `newest` latest and those that an unfinished restore needs, and
+  /// returns the deleted ids. A backup that lacks a keyspace does not count among the latest.
   ///
-  /// @param window the backups also stay that are needed to restore this period before the latest
-  ///   backup. That includes the last one from before the period
+  /// @param window also keeps the backups that are needed to restore any moment in this period
+  ///   before the latest backup, including the last one from before the period
   public static List<String> keep(
       Repository repository, int newest, Duration window, Consumer<String> warnings)
       throws IOException, InterruptedException {
@@ -189,7 +189,7 @@ public final class Retention {
     return left.size();
   }
 
-  /// Whether the marker of a running backup is about to expire.
+  /// Whether a running backup is nearly two days old, after which pruning may delete its objects.
   static boolean mayGiveUp(Manifest unfinished, long nowMs) {
     return nowMs - unfinished.getTakenAtMs() > UNFINISHED_MAX.minus(DELETING_MAX).toMillis();
   }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// One shard of a backup, ready to be rebuilt any number of times. The scratch directory has its
 /// manifest and its share of the log. Its tables stay in the repository.
 final class SavedShard {
-  /// The tables that one shard fetches at once: its share of those that may be in memory.
+  /// The tables that one shard downloads at once, so that all shards together fit into memory.
   private static final int TABLES_AT_ONCE =
       OrderedPrefetcher.TABLES_IN_MEMORY_MAX / OrderedPrefetcher.SHARDS_AT_ONCE;
 
@@ -116,7 +116,7 @@ final class SavedShard {
     changedBytes += taken.size();
   }
 
-  /// Skips the tables outside of the ranges. If any is skipped, the digest cannot be verified.
+  /// Leaves out the tables with no keys in these ranges. If any is, the digest is not verified.
   void keepOnly(List<KeyRange> ranges) throws IOException {
     Set<String> kept = new CheckpointEdits(new DiskFileSystem(), manifest).keepOnly(ranges);
     if (tables.removeIf(table -> !kept.contains(table.getName()))) {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /// Rebuilds the shards of a backup in small groups, called waves, so that memory and scratch space
 /// do not grow with their number.
 final class ShardRebuilder {
-  /// The size up to which a wave takes more shards. It takes two in any case.
+  /// The total size up to which shards are rebuilt together. A group has room for at least two.
   private static final long BYTES_MAX = 1L << 30;
 
   private final List<List<SavedShard>> waves = new ArrayList<>();
@@ -18,7 +18,7 @@ final class ShardRebuilder {
   private List<ShardSlice> rebuilt = List.of();
 
   interface WaveVisitor<E extends Exception> {
-    /// @param wave a slice for each shard of the wave, readable until this method returns
+    /// @param wave the shards that were rebuilt together, readable until this method returns
     void visit(List<ShardSlice> wave) throws IOException, E;
   }
 
@@ -35,7 +35,7 @@ final class ShardRebuilder {
     }
   }
 
-  /// Rebuilds all shards as a single wave, and keeps them for all later passes.
+  /// Rebuilds all shards at once and keeps them on disk, so later passes download nothing.
   void join() throws IOException {
     List<SavedShard> all = waves.stream().flatMap(List::stream).toList();
     waves.clear();

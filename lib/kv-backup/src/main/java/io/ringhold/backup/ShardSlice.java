@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// The keys of a [RebuiltShard] that lie in one part of its hash range.
 record ShardSlice(RebuiltShard shard, Arc arc) {
-  /// Returns the part of this slice that lies in another arc, or empty if they do not overlap.
+  /// Returns the part of this slice within another hash range, or empty if they do not overlap.
   Optional<ShardSlice> within(Arc other) {
     long start = other.contains(arc.start()) ? arc.start() : other.start();
     long end = other.contains(arc.end() - 1) ? arc.end() : other.end();
@@ -15,7 +15,7 @@ record ShardSlice(RebuiltShard shard, Arc arc) {
         : Optional.empty();
   }
 
-  /// Moves a cursor of the shard to the next entry that is to be restored.
+  /// Advances a cursor to the next unleased key in this slice's hash range; false at the end.
   boolean next(Cursor cursor) {
     while (cursor.next()) {
       if (shard.restores(cursor.key(), arc)) {

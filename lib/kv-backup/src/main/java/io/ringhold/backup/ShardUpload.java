@@ -30,11 +30,11 @@ import java.util.zip.CRC32C;
 /// Sends restored SSTables to all replicas of a shard at once, while the caller builds the next. A
 /// replica that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
-  /// The size of a chunk of a file. A larger array would bypass the young generation on the node.
+  /// The size of each byte array in an upload. Larger ones would skip the node's young generation.
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /// The bytes sent in one call. A call costs a new node as much as a MiB of data, but the pieces
-  /// of all shards must fit into the memory that a small node has for calls.
+  /// The most bytes of a file in one upload RPC. An RPC costs a new node as much as a MiB of data,
+  /// but the concurrent RPCs of all shards must fit into the request memory of a small node.
   private static final int PIECE_BYTES = 31 / OrderedPrefetcher.SHARDS_AT_ONCE * CHUNK_BYTES;
 
   /// The files in flight at once, so that a node syncs one while the next arrives.
@@ -43,7 +43,7 @@ final class ShardUpload implements AutoCloseable {
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// The deadline of a call: long, as all pieces share the network. Pings find a dead node sooner.
+  /// The deadline of an upload RPC: long, as all share the network. Pings find a dead node sooner.
   private static final long CALL_SECONDS_MAX = 120;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -15,15 +15,15 @@ import java.util.SortedMap;
 /// @param saved the STRONG keyspaces of the backup, by the ids of their targets
 /// @param markerId the id of the keyspace that gets the [InstallRecord]
 record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int markerId) {
-  /// Returns the hash of the saved and target keyspace ids, for [InstallRecord#targets].
+  /// Returns a hash of the mapping from saved to target keyspace ids, to detect a changed one.
   long targets() {
     Hasher hash = Hashing.sha256().newHasher();
     saved.forEach((id, keyspace) -> hash.putInt(id).putInt(keyspace.getId()));
     return hash.hash().asLong();
   }
 
-  /// Writes the slice's tables. `reserved` is added to each version, so that it is above all that
-  /// the target has given out, and the target's next versions are above all of the backup.
+  /// Writes the slice as SSTables. `reserved` is added to each version, so that it is above all
+  /// that the target has given out, and the target's next versions are above all of the backup.
   void write(ShardSlice slice, long reserved, CheckpointWriter out) throws IOException {
     long keys = 0;
     for (var keyspace : saved.headMap(markerId).entrySet()) {

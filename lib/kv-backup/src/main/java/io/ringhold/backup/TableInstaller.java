@@ -40,7 +40,8 @@ record TableInstaller(
     Consumer<String> warnings) {
   private static final int FEATURE_LEVEL = 10;
 
-  /// The smallest backup worth installing. Less is written faster than shards elect new leaders.
+  /// The smallest backup that is restored by ingesting tables. Smaller ones are written key by key,
+  /// which takes less time than the leader election that follows an ingestion.
   private static final long BYTES_MIN = 4 << 20;
 
   private static final int ATTEMPTS = 4;
@@ -75,7 +76,8 @@ record TableInstaller(
     return installs;
   }
 
-  /// Installs a wave's slices, and returns those that cannot be, whose keys have to be written.
+  /// Ingests these rebuilt shards into the target cluster as SSTables. Returns the slices that were
+  /// refused or are too narrow for that, whose keys the caller has to write as a client.
   List<ShardSlice> install(List<ShardSlice> wave) throws IOException, InterruptedException {
     Map<Part, Attempt> last = new HashMap<>();
     for (int round = 0; ; round++) {
@@ -138,7 +140,7 @@ record TableInstaller(
     });
   }
 
-  /// Reads the install records from the cluster, retrying during the election after an install.
+  /// Reads which hash ranges are already installed. It retries, as an election follows an install.
   private List<InstallRecord> records() {
     for (int attempt = 1; ; attempt++) {
       List<InstallRecord> records = new ArrayList<>();

@@ -36,8 +36,7 @@ record TargetCatalog(AdminRpcClient nodes) {
     return cluster.getKeyspacesList().stream().map(Keyspace::getName).collect(Collectors.toSet());
   }
 
-  /// Creates a keyspace with the name and the mode of this one, unless the name exists. Returns the
-  /// keyspace that the cluster has then.
+  /// Creates a keyspace with the name and mode of `like` unless it exists, and returns it.
   Keyspace create(Keyspace like) throws IOException, InterruptedException {
     change((admin, now) ->
         names(now).contains(like.getName()) ? now : admin.createKeyspace(creation(like, now)));
@@ -81,9 +80,8 @@ record TargetCatalog(AdminRpcClient nodes) {
             : now);
   }
 
-  /// Gives a keyspace the limits and the quota of another, and returns it as it is then. Each
-  /// change rewrites the whole cluster document, so this leaves out those that would change
-  /// nothing.
+  /// Gives `target` the size limits and the quota of `like`, and returns the updated keyspace. It
+  /// skips settings that are equal already, as each change rewrites the whole cluster state.
   Keyspace limit(Keyspace target, Keyspace like) throws IOException, InterruptedException {
     if (target.getKeyBytesMax() != like.getKeyBytesMax()
         || target.getValueBytesMax() != like.getValueBytesMax()) {

@@ -2,8 +2,7 @@ package io.ringhold.json;
 
 import java.util.Map;
 
-/// JSON Merge Patch (RFC 7396): `{"a": 1, "b": null}` sets `a`, removes `b`, and keeps all other
-/// members.
+/// JSON Merge Patch (RFC 7396): `{"a": 1, "b": null}` sets `a`, removes `b`, and keeps the rest.
 public final class MergePatch {
   /// The deepest nesting of a patch, limited because each level holds a copy of what is below it.
   private static final int DEPTH_MAX = 8;

@@ -6,9 +6,8 @@ import static java.math.RoundingMode.HALF_EVEN;
 import java.math.BigDecimal;
 import java.math.MathContext;
 
-/// Does SQL arithmetic in decimal. Integers, sums and remainders are exact or refused. Only
-/// products and quotients of fractions are rounded: they would grow with each `SET score = score *
-/// 0.9`.
+/// Does SQL arithmetic in decimal. Integers, sums and remainders are exact or refused. Products and
+/// quotients of fractions are rounded, or they would grow with each `SET x = x * 0.9`.
 final class Arithmetic {
   /// The most characters of a number, because JSON with a longer one could not be read again.
   private static final int CHARACTERS_MAX = 1_000;

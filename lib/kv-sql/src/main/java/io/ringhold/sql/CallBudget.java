@@ -18,7 +18,7 @@ final class CallBudget {
   private static final int BYTES_AROUND_VALUE = 32;
   private static final Duration TIME = Duration.ofSeconds(2);
 
-  /// The hard time limit, which fails a call even within a row, where no cursor can point.
+  /// The time after which a call fails, even in the middle of a row, where it cannot be resumed.
   private static final Duration TIME_MAX = Duration.ofSeconds(15);
 
   private static final long YIELD_AFTER_NANOS = 1_000_000;
@@ -48,7 +48,7 @@ final class CallBudget {
         || System.nanoTime() - beganNanos > TIME.toNanos();
   }
 
-  /// Throws after [#TIME_MAX]. It also yields, because a computing virtual thread is not preempted.
+  /// Throws if the call has run for 15 s. It also yields, as virtual threads are not preempted.
   @SuppressWarnings("ThreadPriorityCheck")
   void checkTime() {
     long now = System.nanoTime();

@@ -137,7 +137,8 @@ record Cursor(
     };
   }
 
-  /// Reads the matched keys. They must ascend and lie before the position, so no row changes twice.
+  /// Decodes the keys that an UPDATE or DELETE has matched so far. It rejects the cursor unless
+  /// they ascend and lie before the scan position, so that no row changes twice.
   private static IsolationState.Matches matches(DataInputStream in, Bytes position)
       throws IOException {
     List<Bytes> keys = new ArrayList<>();

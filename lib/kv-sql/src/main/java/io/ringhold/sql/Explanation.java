@@ -54,7 +54,7 @@ final class Explanation {
     return bounds.toString();
   }
 
-  /// Formats a key bound as a condition. A bound that ends in a zero byte means "after that key".
+  /// Formats a bound as `key OP literal`. OP is `at`, or `after` with a final zero byte cut off.
   private static String bound(Bytes key, String at, String after) {
     int last = key.length() - 1;
     return key.at(last) == 0 && !(Value.ofKey(key) instanceof Value.Int)

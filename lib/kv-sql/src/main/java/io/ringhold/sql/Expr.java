@@ -39,7 +39,6 @@ sealed interface Expr {
       this.title = title;
     }
 
-    /// Returns the column's name in SQL.
     String title() {
       return title;
     }

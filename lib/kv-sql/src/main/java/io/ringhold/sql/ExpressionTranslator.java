@@ -61,7 +61,7 @@ final class ExpressionTranslator {
     return aggregates;
   }
 
-  /// Lets the expressions translated next refer to a selected column by its title.
+  /// Lets the expressions translated next, as in ORDER BY, name a selected column by its alias.
   void allowTitles(List<String> titles, List<Expression> titled) {
     this.titles = titles;
     this.titled = titled;

@@ -11,7 +11,7 @@ final class LikePattern {
   private static final int ANY_CHARACTER = -2;
   private static final int END = -3;
 
-  /// The compiled pattern: literal bytes and wildcard codes, followed by `END`.
+  /// The compiled pattern: literal bytes and negative wildcard codes, followed by `END`.
   private final int[] parts;
 
   /// @param escape the character that makes the next one literal; empty if there is none

@@ -18,7 +18,7 @@ final class Row {
   private final Consumer<Expr.Binary> onMixedTypes;
   private @Nullable Map<String, JsonText> members;
 
-  /// @param onMixedTypes is called with each comparison of a text with a number
+  /// Creates the row of a stored entry. `onMixedTypes` gets each comparison of text with a number.
   Row(SqlStore.Entry entry, CallBudget budget, Consumer<Expr.Binary> onMixedTypes) {
     this.onMixedTypes = onMixedTypes;
     this.entry = entry;
@@ -103,7 +103,7 @@ final class Row {
     }
   }
 
-  /// Whether the value has a member with the name of the column. A copy of the key does not count.
+  /// Whether the JSON value has a member named like the column. A copy of the key does not count.
   boolean hasMemberHiddenBy(Expr.Column column) {
     try {
       return containsInQuotes(column.title())

@@ -26,7 +26,8 @@ final class RowNotices {
     this.undecided = undecided;
   }
 
-  /// Checks a row for the mistakes still undecided. `matches` says whether it satisfies WHERE.
+  /// Records which suspected mistakes, such as a misspelled JSON member, this row proves or
+  /// disproves. `matches` says whether the row satisfies WHERE.
   void lookIn(Row row, boolean matches) {
     for (int i = 0; i < possible.size(); i++) {
       if (isSet(i) && decides(row, matches, possible.get(i))) {

@@ -95,7 +95,7 @@ final class RowScanner {
     hasAdvanced = true;
   }
 
-  /// Whether the next row is another value of the last key read. A cursor cannot point there.
+  /// Whether the next row is a sibling value of the last key read, so a page must not end here.
   boolean isWithinKey() {
     return page.peek() instanceof SqlStore.Entry next && next.key().equals(lastKey);
   }

@@ -48,13 +48,13 @@ public interface SqlStore {
   /// Returns the token of the snapshot being read, or an empty text if none has been read yet.
   String snapshot();
 
-  /// Rereads the first few keys, and at least one. An absent key gives an empty element.
+  /// Rereads a leading part of `keys`, at least one. An absent key gives an empty element.
   List<Optional<Entry>> getAgain(List<Bytes> keys) throws InterruptedException;
 
-  /// Whether one call can reread this many rows and bytes with [#getAgain].
+  /// Whether the caller's quota lets one call reread this many rows and bytes with [#getAgain].
   boolean canGetAgain(int rows, long bytes) throws InterruptedException;
 
-  /// Whether [#writeAtomically] takes several changes, on this node and on all others.
+  /// Whether all nodes support transactions, so that [#writeAtomically] can take several changes.
   boolean hasTransactions();
 
   /// Applies all changes or none.

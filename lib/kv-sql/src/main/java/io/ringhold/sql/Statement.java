@@ -18,7 +18,7 @@ sealed interface Statement {
       List<Order> order,
       long limit)
       implements Statement {
-    /// Whether the rows are read in the order of the result.
+    /// Whether rows can be returned as they are scanned: no grouping, and ordered by key at most.
     boolean streams() {
       return grouping == null && (order.isEmpty() || order.getFirst().by() == Expr.Column.KEY);
     }

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 final class StatementNotices {
   private StatementNotices() {}
 
-  /// @param hasRead whether the statement has read any row
+  /// Returns warnings about a finished statement. `hasRead` says whether it has read any row.
   static List<String> of(Statement statement, boolean hasRead) {
     return switch (statement) {
       case Statement.Insert insert -> ofAssignments(insert.rows().getFirst());

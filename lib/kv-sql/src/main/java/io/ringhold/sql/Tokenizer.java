@@ -16,7 +16,7 @@ final class Tokenizer {
   /// The private-use character that replaces a dot in a quoted name, which the parser would split.
   static final char DOT_IN_NAME = 0xe000;
 
-  /// The placeholder for `'\'` after ESCAPE, where the parser needs a plain text.
+  /// The literal that stands in for `'\'` after ESCAPE, since the parser must see no backslash.
   static final String BACKSLASH = "'backslash'";
 
   private static final int CHARACTERS_MAX = 64 * 1024;

@@ -88,7 +88,8 @@ record UpdateDeleteExecutor(
     return CallResult.atomic(changes.size());
   }
 
-  /// Rereads the rows and returns the changes of those that still match, stopping once too large.
+  /// Rereads the rows and returns the changes of those that still match. It stops early when they
+  /// exceed the limits of one atomic write.
   private List<SqlStore.Change> reread(List<Bytes> keys) throws InterruptedException {
     List<SqlStore.Change> changes = new ArrayList<>();
     long bytes = 0;

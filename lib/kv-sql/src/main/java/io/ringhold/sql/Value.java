@@ -61,8 +61,7 @@ public sealed interface Value {
     }
   }
 
-  /// Returns a key as text, or as an integer if it is eight bytes and not UTF-8 (see
-  /// `Keys.ofLong`).
+  /// Returns a key as text, or as an integer (`Keys.ofLong`) if it is eight bytes and not UTF-8.
   static Value ofKey(Bytes key) {
     return key.length() == Long.BYTES && key.text() == null
         ? new Int(ByteBuffer.wrap(key.array()).getLong() ^ Long.MIN_VALUE)

@@ -18,8 +18,6 @@ import java.util.Map;
 ///
 /// @param out results, buffered; commands that run for long flush it
 /// @param err progress and errors
-/// @param outIsTerminal whether `out` is a terminal
-/// @param errIsTerminal whether `err` is a terminal
 /// @param command what the user typed to get here, for hints that can be copied
 /// @param home the checkout or the release, where the server's jar is
 public record Console(
@@ -32,8 +30,7 @@ public record Console(
     Path home,
     Map<String, String> environment) {
 
-  /// Returns this process's console. The launcher passes in, as properties, what Java cannot
-  /// detect.
+  /// Returns this process's console. The launcher script passes terminal flags as properties.
   public static Console ofProcess() {
     return new Console(
         new FileInputStream(FileDescriptor.in),

@@ -15,7 +15,7 @@ public final class ExitCode {
   /// The request was not applied, because no server answers or can serve it. A retry is safe.
   public static final int UNAVAILABLE = 3;
 
-  /// A write that may or may not have been applied.
+  /// A write may or may not have been applied.
   public static final int INDETERMINATE = 4;
 
   private ExitCode() {}

@@ -10,8 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.regex.Pattern;
 
-/// Ends a command with one line on stderr and an exit code. The message says what happened and what
-/// to do.
+/// Ends a command with an exit code and one line on stderr that says what happened and what to do.
 public final class Failure extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final Pattern CLASS_NAME =

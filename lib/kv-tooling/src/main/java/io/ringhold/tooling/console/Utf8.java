@@ -10,8 +10,7 @@ import java.nio.charset.CoderResult;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Converts between bytes and text without replacing anything: otherwise two keys could look the
-/// same.
+/// Converts between bytes and text without replacement characters, so no two keys look the same.
 public final class Utf8 {
   private Utf8() {}
 

@@ -9,9 +9,8 @@ import java.util.List;
 public final class ServerCommand {
   private ServerCommand() {}
 
-  /// @param module the `kv-server` directory of a checkout or a release
-  /// @param app the packaged application
-  /// @param flags additional flags for the JVM
+  /// Returns the `java` command that starts the server packaged in `app`, with extra JVM `flags`.
+  /// `module` is the `kv-server` directory of a checkout or a release, which has `server.jvm`.
   public static List<String> of(Path module, Path app, List<String> flags) {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
