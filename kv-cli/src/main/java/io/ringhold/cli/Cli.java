@@ -159,8 +159,8 @@ public final class Cli {
     CommandGroups.install(commands);
   }
 
-  /// Registers the commands. An everyday command is registered alone, because describing all of
-  /// them to picocli takes longer than a get.
+  /// Sets up picocli. A frequent command, such as `get` or `put`, is registered alone, because
+  /// registering all commands takes longer than a get.
   ///
   /// @return the arguments in the order that picocli needs
   private String[] prepareFor(List<String> arguments) {
@@ -190,7 +190,7 @@ public final class Cli {
     return LeadingOptions.moved(arguments, commands.getCommandSpec()).toArray(String[]::new);
   }
 
-  /// Returns the shell's default for an option. Its keyspace does not apply to `kv role`.
+  /// Returns the value that `kv shell` sets for an option, or null. `kv role` gets no `--keyspace`.
   private @Nullable String defaultOf(ArgSpec argument) {
     return argument instanceof OptionSpec option
             && !(option.longestName().equals("--keyspace")

@@ -24,14 +24,14 @@ final class LeadingOptions {
 
   private LeadingOptions() {}
 
-  /// The first word that is none of these options; empty if there is none.
+  /// Returns the command's name: the first word after options such as `--endpoints`; empty if none.
   static String verb(List<String> words) {
     int at = skip(words, 0);
     return at < words.size() ? words.get(at) : "";
   }
 
-  /// Moves leading options behind the command's last word, where picocli expects them. Options
-  /// without a command belong to the shell.
+  /// Reorders arguments so that options typed before the command follow it, as picocli expects. If
+  /// there are only options, `shell` becomes the command.
   static List<String> moved(List<String> words, CommandSpec root) {
     if (skip(words, 0) == words.size() && !words.contains("--help") && !words.contains("-h")) {
       return Stream.concat(Stream.of("shell"), words.stream()).toList();

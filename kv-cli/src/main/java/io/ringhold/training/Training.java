@@ -78,8 +78,8 @@ final class Training {
     return led.isEmpty() ? KEYS : led;
   }
 
-  /// Runs one short round, since a method must see each kind of request before it is hot and the
-  /// JVM stops profiling it. Callers that run at once share calls and log entries.
+  /// Runs a short mix of puts and gets, so that the JVM profiles each kind of request before the
+  /// code is hot. `led` has the keys that the node leads. Concurrent callers exercise batching.
   private void round(List<byte[]> led) throws InterruptedException, ExecutionException {
     repeat(1, 20, () -> put(led));
     repeat(1, 20, () -> put(KEYS));

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 final class AdaptiveTimeout {
   private static final int TIMES_AS_LONG = 3;
 
-  /// A timeout is forgotten after this many times the usual attempt timeout.
+  /// Timeouts go back to normal once none has occurred for this many times the usual timeout.
   private static final int ATTEMPTS_REMEMBERED = 10;
 
   private final Duration usual;

@@ -25,8 +25,8 @@ record AnyNodeCaller(
     return run(method, request, Effect.NONE);
   }
 
-  /// Sends a change that is safe to retry, because it is idempotent or names the epoch that it was
-  /// decided on, and so is applied at most once.
+  /// Sends a change, and retries it even if an attempt may have been applied. The change must be
+  /// idempotent, or name the cluster epoch that it expects, so that it takes effect only once.
   <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
     return run(method, request, Effect.REPEATABLE);
   }

@@ -28,7 +28,7 @@ public final class AvailableKeyspace {
     this.w = w;
   }
 
-  /// Returns this keyspace with other quorums, each from 1 to N, or 0 for the keyspace's own.
+  /// Returns a view with other read and write quorums, each 1 to N, or 0 for the keyspace's own.
   public AvailableKeyspace withQuorums(int r, int w) {
     return new AvailableKeyspace(calls, name, r, w);
   }
@@ -39,8 +39,8 @@ public final class AvailableKeyspace {
     return siblings(calls.read(KvGrpc.getGetSiblingsMethod(), request.build()));
   }
 
-  /// @param context from the last answer for this key; if it is empty, the value becomes a sibling
-  ///   of the existing values
+  /// @param context the causal context of the last response for this key, whose values this put
+  ///   replaces; if it is empty, the value is stored beside the existing ones as a sibling
   public Siblings put(byte[] key, byte[] value, String context) {
     return send(update(key).setPut(ProtoMapper.bytes(value)).setContext(context));
   }
@@ -50,7 +50,7 @@ public final class AvailableKeyspace {
     return send(update(key).setPut(ProtoMapper.bytes(value)).setReplace(true));
   }
 
-  /// @param context the context of the values to delete; if it is empty, they are read first
+  /// @param context the causal context of the values to delete; if empty, the node reads them first
   public Siblings delete(byte[] key, String context) {
     return send(update(key).setDelete(true).setContext(context));
   }

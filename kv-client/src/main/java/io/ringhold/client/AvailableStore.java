@@ -30,7 +30,8 @@ public final class AvailableStore<V> {
     this.replicas = replicas;
   }
 
-  /// Returns this store with other single-key quorums, from 1 to N, or 0 for the keyspace's own.
+  /// Returns a view with other read and write quorums, each from 1 to N, or 0 for the keyspace's
+  /// default. Scans do not use them.
   public AvailableStore<V> withQuorums(int r, int w) {
     return new AvailableStore<>(calls, keyspace, encoding, replicas.withQuorums(r, w));
   }
@@ -55,12 +56,12 @@ public final class AvailableStore<V> {
     call("replace", () -> replicas.replace(encoding.key(key), encoding.encode(key, value)));
   }
 
-  /// Deletes all values that the node finds.
+  /// Deletes a key: the node reads its current values, and deletes those.
   public void delete(String key) {
     delete(key, "");
   }
 
-  /// Deletes the values that came with the context.
+  /// Deletes the values that were read with this causal context. Concurrent writes survive.
   public void delete(String key, String context) {
     call("delete", () -> replicas.delete(encoding.key(key), context));
   }
@@ -75,7 +76,7 @@ public final class AvailableStore<V> {
     call("add", () -> replicas.add(encoding.key(key), encoding.encode(key, element)));
   }
 
-  /// Removes the additions of an element that the node finds, under the policy `ADD_WINS_SET`.
+  /// Removes an element from an `ADD_WINS_SET`. An add that the node has not seen yet survives.
   public void remove(String key, V element) {
     remove(key, element, "");
   }

@@ -27,7 +27,7 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
   private static final ExecutorService THREADS =
       Executors.newCachedThreadPool(DaemonThreads.named("ringhold-batch"));
 
-  /// Sends the whole batch to the shard that [AnchorRouting] picks, whose leader coordinates it.
+  /// Sends the batch as one all-or-nothing request, to the shard whose leader will coordinate it.
   BatchResult atomic(String keyspace, List<Mutation> operations) {
     return batch(keyspace, operations, BatchRequest.Scope.ATOMIC);
   }
@@ -166,7 +166,8 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
         worst);
   }
 
-  /// Returns why a part failed. A node that divided the part after a split sends `part_reason`.
+  /// Returns the reason code with which one shard's part of a batch failed. If the node divided
+  /// that part again after a shard split, the real reason is in the metadata `part_reason`.
   private static String partReason(KvException failure) {
     return failure.metadata().getOrDefault("part_reason", failure.reason());
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class BatchingBarrier {
   private final Set<Object> awaited = new HashSet<>();
 
-  /// The latch closes when the first of several nodes responds, and opens when the last one does.
+  /// Batches wait on this latch from the first node's response until all nodes have responded.
   private volatile CountDownLatch latch = new CountDownLatch(0);
 
   synchronized void enter(Object node) {

@@ -54,7 +54,7 @@ final class ChannelPool implements AutoCloseable {
     return verifier;
   }
 
-  /// Whether the endpoints lead to another cluster. Once true, this stays true.
+  /// Whether the endpoints have come to lead to a new cluster, which ends this pool for good.
   boolean isReplaced() {
     return links.isReplaced();
   }
@@ -98,8 +98,8 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /// Converts a failed cluster id check into a failure of the request that was never sent. A
-  /// refusal at a learned address may come from another cluster, so it does not refuse the request.
+  /// Returns the failure of a request that was not sent because its node's cluster id check failed.
+  /// Only a configured endpoint's refusal is final, as other addresses may be another cluster's.
   private AttemptException unconfirmed(String address, AttemptFailure failure)
       throws AttemptException {
     links.requireOpen();
@@ -183,7 +183,6 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /// A stream of answers from one node.
   final class Answers<R> {
     private final Link link;
     private final StreamPlace place;

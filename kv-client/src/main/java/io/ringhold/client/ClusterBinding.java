@@ -16,10 +16,10 @@ final class ClusterBinding {
 
   private final SharedClientState shared;
 
-  /// The operation's cluster, unset until its first response. The field is null for single calls.
+  /// The cluster that a multi-call operation is pinned to by its first response; null for one call.
   private final @Nullable AtomicReference<@Nullable ClusterConnection> bound;
 
-  /// The ids of the clusters that issued what the calls rely on. With two ids, every call fails.
+  /// The cluster ids that calls insist on, such as that of a fence. Any mismatch fails the call.
   private final Set<String> requiredIds;
 
   ClusterBinding(SharedClientState shared) {
@@ -43,7 +43,7 @@ final class ClusterBinding {
     return requiredIds;
   }
 
-  /// Returns a binding for an operation of several calls. A nested operation shares the outer one.
+  /// Returns a binding that pins its calls to the first cluster that answers. Nested ones share it.
   ClusterBinding forOperation() {
     return bound != null ? this : new ClusterBinding(shared, new AtomicReference<>(), requiredIds);
   }
@@ -64,7 +64,7 @@ final class ClusterBinding {
     return run(deadline, () -> true, call);
   }
 
-  /// @param mayFollow whether the call would mean the same in a new cluster
+  /// @param mayFollow whether the call may be repeated in a new cluster that has replaced this one
   <R> R run(Deadline deadline, BooleanSupplier mayFollow, Call<R> call) {
     ClusterConnection connection = connection();
     try {

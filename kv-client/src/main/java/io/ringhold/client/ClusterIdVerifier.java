@@ -32,7 +32,7 @@ final class ClusterIdVerifier implements ClientInterceptor {
   private static final Duration ENDPOINT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration FIRST_ID_TIMEOUT = Duration.ofSeconds(1);
 
-  /// Makes one call without asking first where its address leads.
+  /// Sends one RPC without first checking the cluster id of its address.
   interface Transport {
     <Q, R> R send(RpcTarget target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
         throws AttemptException;
@@ -64,15 +64,15 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return endpoints.contains(address);
   }
 
-  /// Whether an address must show its map before it gets a request. Older nodes ignore the cluster
-  /// id header, and a retry must know which cluster the first endpoint's attempt went to.
+  /// Whether an address's cluster id must be checked before it gets a request. Older nodes ignore
+  /// the id header, and a retry must know which cluster the very first attempt went to.
   boolean needsConfirmation(String address) {
     return origin.get() == null
         ? isEndpoint(address)
         : !isEndpoint(address) && !confirmed.contains(address);
   }
 
-  /// Notes a lost connection, after which the address may lead to another node.
+  /// Forgets that an address passed the cluster id check, as a reconnect may reach another node.
   void disconnected(String address) {
     confirmed.remove(address);
   }
@@ -179,8 +179,8 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return new AttemptException(GrpcErrorClassifier.otherCluster(address, Map.of()));
   }
 
-  /// Asks the endpoints whether they lead to a new cluster. An endpoint that has never led to ours
-  /// does not decide that alone, or a stray endpoint would take the client away during an outage.
+  /// Asks the endpoints, and returns whether a new cluster has replaced ours: none leads to ours,
+  /// and either all lead to another, or one that led to ours does. A stray endpoint is not enough.
   boolean haveEndpointsLeft() {
     Set<String> refusing = new HashSet<>();
     boolean isStillThere = false;

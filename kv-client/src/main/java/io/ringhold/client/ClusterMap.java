@@ -39,7 +39,6 @@ public record ClusterMap(
     }
   }
 
-  /// The number of the shard that a key belongs to.
   public int shardOf(byte[] key) {
     return sharding.shardOf(key);
   }
@@ -53,7 +52,8 @@ public record ClusterMap(
     return Optional.ofNullable(shards.get(shard).leader()).flatMap(this::node);
   }
 
-  /// Guesses a leader until a replica names one: the given node, or else the preferred leader.
+  /// Guesses a shard's leader: `guess` if it has a replica, or else the first replica. The result
+  /// is empty once a node has reported a Raft term for the shard.
   Optional<Node> guessedLeaderOf(int shard, String guess) {
     Shard known = shards.get(shard);
     if (known.term() != 0 || known.replicas().isEmpty()) {

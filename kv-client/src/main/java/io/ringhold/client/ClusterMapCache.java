@@ -97,8 +97,8 @@ final class ClusterMapCache {
     }
   }
 
-  /// Whether to stop retrying after this failure: its verdict is `UNABLE`, or no node has ever
-  /// responded and none is at any endpoint. A cluster that has responded before is waited for.
+  /// Whether to stop retrying: the failure cannot be cured by a retry, or this client has never
+  /// reached a node and finds none at any endpoint. A cluster that has responded is waited for.
   boolean shouldGiveUp(String address, AttemptFailure failure) {
     if (failure.isNobodyThere()) {
       withoutNode.add(address);
@@ -136,8 +136,8 @@ final class ClusterMapCache {
     return adopted;
   }
 
-  /// Drops the nodes that have left the map. An endpoint that is no node's own address is kept,
-  /// because it may be the only way in.
+  /// Closes the connections to nodes that have left the cluster, and forgets their failures. A
+  /// configured endpoint that is no node's own address, such as a load balancer, is kept.
   private void forgetNodesThatLeft(ClusterMap old, ClusterMap map) {
     old.nodes().forEach(node -> formerMembers.add(node.address()));
     map.nodes().forEach(node -> formerMembers.remove(node.address()));
@@ -193,7 +193,7 @@ final class ClusterMapCache {
     }
   }
 
-  /// Whether an address is usable at once. If it is not, this probes it in the background.
+  /// Whether an address can get requests. A failed or untried one is probed in the background.
   private boolean useOrProbe(String address) {
     if (reachability.isUsable(address)) {
       return true;
@@ -268,7 +268,6 @@ final class ClusterMapCache {
     return addresses;
   }
 
-  /// Picks any node that responds.
   RpcTarget anyone(@Nullable String avoid) {
     return new RpcTarget(pick(List.of(), avoid), false);
   }
@@ -288,8 +287,8 @@ final class ClusterMapCache {
     return chosen != null && useOrProbe(chosen) ? new RpcTarget(chosen, false) : anyone(avoid);
   }
 
-  /// Picks the best address. While any address works, it probes only the first choice, so that a
-  /// short program does not connect to every node.
+  /// Picks the address most likely to respond, `preferred` ones first. While that one works, it
+  /// probes at most one address, so that a short program does not connect to every node.
   private String pick(List<String> preferred, @Nullable String avoid) {
     List<String> candidates = candidates(preferred, shuffled(endpoints));
     String best = reachability.bestFirst(candidates, avoid).get(0);
@@ -308,7 +307,7 @@ final class ClusterMapCache {
     return reachability.bestFirst(candidates(List.of(), endpoints), null);
   }
 
-  /// The preferred addresses and then the other nodes, each in random order, and then `last`.
+  /// Lists the addresses to try: `preferred` and the other nodes, each shuffled, and then `last`.
   private List<String> candidates(List<String> preferred, List<String> last) {
     var addresses = new LinkedHashSet<>(shuffled(preferred));
     ClusterMap map = known;
@@ -377,7 +376,7 @@ final class ClusterMapCache {
             .orElse(null);
   }
 
-  /// Notes that a node has served a request for a shard.
+  /// Marks a node as reachable. Unless it was asked as the known leader, its map is fetched too.
   void answered(RpcTarget target) {
     heardFrom(target.address());
     if (!target.direct()) {

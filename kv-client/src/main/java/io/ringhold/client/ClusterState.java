@@ -65,7 +65,7 @@ public record ClusterState(
       int featureLevel,
       MemberState state,
       int replicas) {
-    /// Whether this disk is a current member of the cluster.
+    /// Whether this member is part of the cluster: active, draining or in maintenance.
     public boolean isIn() {
       return switch (state) {
         case ACTIVE, DRAINING, MAINTENANCE -> true;
@@ -83,7 +83,7 @@ public record ClusterState(
     }
   }
 
-  /// The member of this name that is part of the cluster.
+  /// Returns the member with this node name, ignoring removed disks and those not yet admitted.
   public Optional<Member> member(String node) {
     return members.stream().filter(m -> m.node().equals(node) && m.isIn()).findFirst();
   }

@@ -34,14 +34,14 @@ final class ConflictRetryTimer {
     return !lastRound.remaining().isZero();
   }
 
-  /// Throws if there is no time for another round.
+  /// Throws if too little of the deadline is left to read and write once more.
   void requireTime() {
     if (!hasTime()) {
       throw outOfTime();
     }
   }
 
-  /// Waits for the next round, or throws if there is no time for one.
+  /// Backs off before the retry after a conflict, or throws if too little time is left for one.
   void pause() {
     try {
       if (!lastRound.sleep(backoff.next(Duration.ZERO))) {

@@ -14,7 +14,7 @@ public record Contents(Amount total, Map<String, Amount> keyspaces) {
   public enum Accuracy {
     /// No shard has changed since it was counted.
     EXACT,
-    /// There may have been changes since the count began.
+    /// The figures may be out of date, because a shard may have been written since its count began.
     ESTIMATE,
     /// A shard is missing: its first count has not ended, or its node does not answer.
     PARTIAL

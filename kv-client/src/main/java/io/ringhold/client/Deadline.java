@@ -14,7 +14,6 @@ record Deadline(long nanoTime) {
     return Duration.ofNanos(Math.max(0, nanoTime - System.nanoTime()));
   }
 
-  /// The remaining time, but at most this long.
   Duration remaining(Duration most) {
     return shorter(remaining(), most);
   }

@@ -35,12 +35,12 @@ public final class Environment {
     this.naming = naming;
   }
 
-  /// The text of `RINGHOLD_ENDPOINTS`.
+  /// Returns the comma-separated node addresses in `RINGHOLD_ENDPOINTS`, if that is set.
   public Optional<String> endpoints() {
     return variable("RINGHOLD_ENDPOINTS");
   }
 
-  /// The options for [#endpoints], or else for `127.0.0.1:7400`.
+  /// Returns client options from the variables. The default endpoint is `127.0.0.1:7400`.
   public KvClientOptions options() {
     return options(endpoints().orElse("127.0.0.1:7400"));
   }
@@ -69,7 +69,7 @@ public final class Environment {
     return login == null ? secured : secured.withLogin(login);
   }
 
-  /// Returns the address replacements that tools set after making port-forwards to the nodes.
+  /// Parses `RINGHOLD_CONNECT_TO`: for a node's address, the one to dial, such as a port-forward.
   private Map<String, String> connectTo() {
     var connectTo = new HashMap<String, String>();
     String deprecated = variables.getOrDefault("RINGHOLD_DETOURS", "");

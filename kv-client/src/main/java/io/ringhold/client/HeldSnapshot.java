@@ -15,7 +15,6 @@ final class HeldSnapshot implements AutoCloseable {
   private volatile String text = Scan.NEW_SNAPSHOT;
   private volatile HeldResources.@Nullable Resource resource;
 
-  /// @param binding the cluster binding of the scan or count that reads the snapshot
   HeldSnapshot(ClusterBinding binding) {
     this.binding = binding;
   }
@@ -24,7 +23,7 @@ final class HeldSnapshot implements AutoCloseable {
     return text;
   }
 
-  /// Notes that a page of the snapshot has come.
+  /// Records the snapshot id that came with a page. Until the last page, closing releases it.
   ///
   /// @param start the first key of the reader's range, which the reader is permitted to read
   void received(String snapshot, String keyspace, ByteString start, boolean isLastPage) {

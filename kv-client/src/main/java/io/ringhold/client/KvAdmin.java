@@ -63,12 +63,11 @@ public final class KvAdmin {
     caller = new AnyNodeCaller(binding, options.deadline(), META_ATTEMPT);
   }
 
-  /// Returns the API for managing users and roles.
   public KvAccess access() {
     return new KvAccess(caller);
   }
 
-  /// The cluster as its meta group has confirmed it.
+  /// Returns the members, shards, keyspaces and moves, as the metadata Raft group confirms them.
   public Answer<ClusterState> cluster() {
     return answer(() ->
         AdminProtoMapper.cluster(
@@ -161,7 +160,7 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getReplaceNodeMethod(), request.build()).getEpoch();
   }
 
-  /// Returns the fewest moves that would even out the load, without changing anything.
+  /// Returns the fewest replica moves that would even out the load, without changing anything.
   public Move.Plan planRebalance(long epoch) {
     return rebalanceWithReport(epoch, true).plan();
   }
@@ -171,7 +170,7 @@ public final class KvAdmin {
     return rebalanceWithReport(epoch, false).plan();
   }
 
-  /// Like [#rebalance], or like [#planRebalance] for a dry run.
+  /// Plans a rebalance, begins it unless `dryRun`, and reports its moves and leader changes.
   public RebalanceReport rebalanceWithReport(long epoch, boolean dryRun) {
     var request = RebalanceRequest.newBuilder().setEpoch(epoch).setDryRun(dryRun).build();
     var method = AdminGrpc.getRebalanceMethod();
@@ -224,7 +223,7 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getLimitMovesMethod(), request.build()).getEpoch();
   }
 
-  /// Moves one replica by hand.
+  /// Begins to move a shard's replica from the node `from` to the node `to`.
   public Move.Plan moveShard(int shard, String from, String to, long epoch) {
     var request =
         MoveShardRequest.newBuilder()
@@ -336,17 +335,17 @@ public final class KvAdmin {
         recoveryCaller().read(AdminGrpc.getRecoverMethod(), RecoverRequest.getDefaultInstance()));
   }
 
-  /// Confirms a plan of [#planRecovery], which can lose acknowledged writes. It does not wait; call
-  /// it again for the progress. The cluster gets a new id, so one call may fail with
-  /// `WRONG_CLUSTER`. After the confirmation has expired or ended otherwise, the reason is
-  /// `PLAN_ENDED`.
+  /// Starts the recovery from a lost majority that [#planRecovery] has planned. It can lose
+  /// acknowledged writes. It does not wait; call it again for the progress. The cluster gets a new
+  /// id, so one call may fail with `WRONG_CLUSTER`. It fails with `PLAN_ENDED` if the recovery has
+  /// timed out, was cancelled, or has ended because a lost node came back.
   public Recovery recover(String planId) {
     var request = RecoverRequest.newBuilder().setConfirmPlanId(planId).build();
     return Recovery.of(recoveryCaller().change(AdminGrpc.getRecoverMethod(), request));
   }
 
-  /// Ends the confirmation of a plan for good, so that its survivors serve in the old cluster
-  /// again. It fails with `ALREADY_DECIDED` if it comes too late.
+  /// Cancels for good a recovery that [#recover] has started, so that the surviving nodes serve in
+  /// the old cluster again. It fails with `ALREADY_DECIDED` if they have committed to the recovery.
   ///
   /// @return empty if the plan will never be carried out. Otherwise these nodes may have decided it
   ///   before: start them, and call this again
@@ -358,7 +357,7 @@ public final class KvAdmin {
             .getNodesInDoubtList());
   }
 
-  /// Returns a caller that gives one attempt most of the deadline, as nodes replay logs for it.
+  /// Returns a caller whose attempts get 3/4 of the deadline, as nodes replay logs for a recovery.
   private AnyNodeCaller recoveryCaller() {
     return new AnyNodeCaller(
         binding, options.deadline(), options.deadline().multipliedBy(3).dividedBy(4));
@@ -378,7 +377,7 @@ public final class KvAdmin {
         once(node, AdminGrpc.getContentsMethod(), request, options.deadline()));
   }
 
-  /// Puts a digest mark into the log of a shard, through its leader.
+  /// Appends an entry to a shard's Raft log at which every replica hashes its state.
   ///
   /// @return the log index of the mark
   public long markDigest(int shard) {
@@ -387,8 +386,8 @@ public final class KvAdmin {
     return calls.read(AdminGrpc.getMarkDigestMethod(), toShard, request).getIndex();
   }
 
-  /// The digest of one replica at a mark. Waits until the replica has got there, inside the
-  /// client's deadline.
+  /// Returns the hash of a replica's state at the log index that [#markDigest] has returned. It
+  /// waits, within the client's deadline, until the replica has applied that entry.
   public Digest readDigest(String node, int shard, long index) {
     var request = ReadDigestRequest.newBuilder().setShard(shard).setIndex(index).build();
     var answer = once(node, AdminGrpc.getReadDigestMethod(), request, options.deadline());

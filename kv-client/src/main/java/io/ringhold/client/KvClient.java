@@ -54,7 +54,7 @@ public final class KvClient implements AutoCloseable {
   private final ClusterBinding binding;
   private final ShardCaller calls;
 
-  /// The caller for lease requests. Its limits are separate, so leases and writes never compete.
+  /// Sends lease requests. It has its own concurrency limit, so other calls cannot starve them.
   private final ShardCaller leaseCalls;
 
   private final boolean ownsChannels;
@@ -295,7 +295,7 @@ public final class KvClient implements AutoCloseable {
     return count(keyspace, CountRequest.newBuilder(), range, progress);
   }
 
-  /// Like [#count], in one snapshot. It fails like [#scanSnapshot].
+  /// Counts a range's keys in one snapshot of the cluster. It fails like [#scanSnapshot].
   public long countSnapshot(String keyspace, ScanRange range, LongConsumer progress) {
     return count(
         keyspace, CountRequest.newBuilder().setSnapshot(Scan.NEW_SNAPSHOT), range, progress);
@@ -322,8 +322,8 @@ public final class KvClient implements AutoCloseable {
     return batch(keyspace, Collections.<Mutation>unmodifiableList(operations), scope);
   }
 
-  /// Like [#batch(String, List, Scope)], with [Edit]s among the changes. A batch with an edit is a
-  /// transaction, and so is each such part of a [Scope#PER_SHARD] batch.
+  /// Applies a batch that may also have [Edit]s: increments and changes of a time to live. A batch
+  /// with an edit is a transaction, and so is each such part of a [Scope#PER_SHARD] batch.
   public BatchResult batch(String keyspace, Collection<? extends Mutation> mutations, Scope scope) {
     List<Mutation> operations = List.copyOf(mutations);
     return switch (scope) {
@@ -381,7 +381,7 @@ public final class KvClient implements AutoCloseable {
     return openScan(scanOf(keyspace, range).setKeysOnly(true).build());
   }
 
-  /// A scan of one state that the whole cluster had. Taking it pauses all writes for a moment.
+  /// Scans a range in a consistent snapshot of all shards. Taking that pauses all writes briefly.
   ///
   /// Reading is refused with `SNAPSHOT_ENDED` after a pause of 5 minutes, or when a node has lost
   /// its part: then discard what you have read, and scan again. An older node causes
@@ -454,7 +454,7 @@ public final class KvClient implements AutoCloseable {
     return SqlResult.of(sqlResponse(statement, cursor), false);
   }
 
-  /// Like [#sql], but every number is a Long or a BigDecimal.
+  /// Runs or continues SQL like [#sql], but returns numbers exactly: as Long or BigDecimal.
   public SqlResult sqlExact(String statement, String cursor) {
     return SqlResult.of(sqlResponse(statement, cursor), true);
   }
@@ -486,7 +486,7 @@ public final class KvClient implements AutoCloseable {
     return watch(keyspace, range, oldValues, WatchRequest.newBuilder().setPosition(position));
   }
 
-  /// Like [#watch], but it begins after the write with a version, which a put or a get has
+  /// Watches the changes that come after the write with this version, which a put or a get has
   /// returned. Reading throws `HISTORY_GONE` if the shard has not kept the changes since then.
   ///
   /// @param range one key, or a prefix with a whole `{tag}`
@@ -504,8 +504,8 @@ public final class KvClient implements AutoCloseable {
     return new Watch(binding, options.deadline(), request);
   }
 
-  /// Waits until the key `name` is free, and makes it a lease. Others can get or watch that key to
-  /// see who holds it.
+  /// Takes a lock: waits until the key `name` does not exist, and creates it as a lease with the
+  /// value `holder`. Others can get or watch that key to see who holds it.
   ///
   /// @param ttl from 1 s to 1 day: how long others wait if this process dies
   public Lease acquire(String keyspace, String name, byte[] holder, Duration ttl) {
@@ -526,8 +526,8 @@ public final class KvClient implements AutoCloseable {
     return Lease.acquire(unfenced, leaseCalls.with(operation), request, Deadline.in(wait));
   }
 
-  /// Returns a client like that of [Lease#fenced] or [Lease#attached], for a lease that another
-  /// process renews. Closing the result does nothing.
+  /// Returns a client whose writes fail once the fence's lease has ended. With `attach`, the keys
+  /// that it puts are deleted then. It does not renew the lease, and closing it does nothing.
   public KvClient fenced(Fence fence, boolean attach) {
     return new KvClient(this, ProtoMapper.Guard.of(fence, attach), options)
         .inCluster(FenceOrigins.clusterIdOf(fence));
@@ -548,7 +548,7 @@ public final class KvClient implements AutoCloseable {
     return requiring(Set.of(clusterId));
   }
 
-  /// Like [#inCluster], for the cluster that answers the first call of the result.
+  /// Returns a view that is pinned to the first cluster that answers it, and fails in any other.
   public KvClient inOneCluster() {
     return new KvClient(this, guard, options, binding.forOperation(), ownsChannels);
   }

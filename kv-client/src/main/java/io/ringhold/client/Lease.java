@@ -101,7 +101,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Renews a new lease until enough of its time is left, because waiting for it used some up.
+  /// Renews a new lease at once if waiting to acquire it used over a quarter of its time to live.
   private void makeUpForTheWait() {
     try {
       for (int i = 0; i < FIRST_RENEWALS_MAX && untilRenewal().isNegative(); i++) {
@@ -121,7 +121,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Returns the caller for acquiring. Its deadline is long enough for the wait on the server.
+  /// Returns a caller with the longer of two deadlines: this client's or the one for lease calls.
   private ShardCaller acquiring() {
     KvClientOptions view = client.options();
     return view.deadline().compareTo(calls.deadline()) > 0
@@ -142,8 +142,8 @@ public final class Lease implements AutoCloseable {
     return client.fenced(fence, false);
   }
 
-  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lease ends. They need
-  /// its `{tag}`.
+  /// Returns a client like [#fenced] whose puts are also deleted when the lease ends. Their keys
+  /// need the lease's hash tag, as `{jobs}/1` has for the lease `jobs`.
   public KvClient attached() {
     return client.fenced(fence, true);
   }
@@ -161,7 +161,7 @@ public final class Lease implements AutoCloseable {
     return isHeld() ? validUntil.remaining() : Duration.ZERO;
   }
 
-  /// Returns when the lease is closed, or may be lost.
+  /// Blocks until the lease is closed, or may have been lost.
   public void awaitEnd() throws InterruptedException {
     while (isHeld()) {
       ended.await(validUntil.remaining().toNanos(), TimeUnit.NANOSECONDS);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One connection to a node, with its reference count and what the client has observed on it.
 final class Link {
-  /// @param number 0 for the connection that takes all calls but the surplus streams
+  /// @param number 0 for a node's main connection; higher for extra ones that carry only streams
   record Slot(String address, int number) {}
 
   private final Slot slot;
@@ -18,7 +18,7 @@ final class Link {
   private final NodePipeline forwarding;
   private final NodePipeline direct;
 
-  /// The deadline by which the connection must send a request; null while it is known to work.
+  /// When a connection that cannot send requests is given up; null while it is known to work.
   private final AtomicReference<@Nullable Deadline> toSend;
 
   private final AtomicLong heardAtNanos = new AtomicLong(System.nanoTime());
@@ -27,7 +27,7 @@ final class Link {
   /// The reference count: one for [OpenLinks] while it offers the link, and one for each attempt.
   private final AtomicInteger references = new AtomicInteger(1);
 
-  /// @param direct sends with the header that forbids the node to forward
+  /// @param direct the pipeline whose requests the node must not forward to another node
   Link(
       Slot slot,
       ManagedChannel connection,

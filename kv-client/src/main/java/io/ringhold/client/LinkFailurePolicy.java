@@ -13,7 +13,7 @@ final class LinkFailurePolicy {
   private final Duration connectTimeout;
   private final AtomicBoolean asksEndpoints = new AtomicBoolean();
 
-  /// The nodes' own addresses. It is empty until a node has told its map.
+  /// The addresses of all nodes in the cluster map; empty until the first map has been fetched.
   private volatile Set<String> members = Set.of();
 
   LinkFailurePolicy(OpenLinks links, ClusterIdVerifier verifier, Duration connectTimeout) {

@@ -29,7 +29,7 @@ public final class Listing<T> implements Iterable<T> {
   private final Supplier<Function<ScanRange, Step>> loops;
   private final Function<Entry, T> convert;
 
-  /// @param loops gives each loop the function that fetches its steps
+  /// @param loops supplies each iterator with the function that fetches one page of a range
   Listing(
       StoreEncoding<?> encoding,
       ScanRange range,
@@ -56,7 +56,6 @@ public final class Listing<T> implements Iterable<T> {
     return endsAfter(range, to) ? of(new ScanRange(range.from(), to, range.reverse(), 0)) : this;
   }
 
-  /// Returns this listing in the opposite order.
   public Listing<T> reversed() {
     return of(range.reversed());
   }
@@ -111,7 +110,7 @@ public final class Listing<T> implements Iterable<T> {
     return range.to().length == 0 || Arrays.compareUnsigned(key, range.to()) < 0;
   }
 
-  /// @param rest the range that is still to be fetched; null after the last step
+  /// @param rest the range that is still to be fetched; null if `entries` is the last page
   record Step(Queue<Entry> entries, @Nullable ScanRange rest) {
     static Step of(Scan scan, ScanRange range) {
       var entries = new ArrayDeque<Entry>();
@@ -129,7 +128,7 @@ public final class Listing<T> implements Iterable<T> {
       return new Step(entries, null);
     }
 
-    /// Returns a step that is not the last, and limits the next one to the entries likely to fit.
+    /// Returns a page that has a successor, whose entry limit is chosen to give about 4 MiB.
     static Step before(Deque<Entry> entries, long bytes, ScanRange range) {
       long fitting = Math.max(1, entries.size() * (long) BYTES_PER_STEP / bytes);
       return new Step(

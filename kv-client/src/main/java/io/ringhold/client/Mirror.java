@@ -70,9 +70,9 @@ public final class Mirror<V> implements AutoCloseable {
     return map;
   }
 
-  /// Why the mirror misses changes now. It keeps trying. A cluster or a shard that does not answer
-  /// shows here after the deadline of the store. A used-up quota does not show, nor does the outage
-  /// of one shard while the others send changes without a pause. `CLOSED` is final.
+  /// Returns the error that keeps the mirror from following changes, if any. It keeps retrying,
+  /// except after `CLOSED`. An outage shows only after the store's deadline. A used-up quota does
+  /// not show, nor does the outage of one shard while the others send changes without a pause.
   public Optional<KvException> failure() {
     if (closed) {
       return Optional.of(new UnavailableException("CLOSED", ENDED));

@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String keyspace) {
   private static final int KEYS_PER_CALL = 1_000;
 
-  /// The size of a call. With one more key and framing, it stays below nginx's default of 1 MiB.
+  /// The key bytes per RPC. With one more key and framing, it stays below nginx's 1 MiB default.
   private static final int BYTES_PER_CALL = 1_000_000;
 
   List<Read> get(List<byte[]> keys, ReadLevel level) {
@@ -81,7 +81,7 @@ record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String key
     }
   }
 
-  /// Restates a call's failure for the whole deletion, for which "nothing was changed" is wrong.
+  /// Turns a failure into `PARTIALLY_APPLIED` if earlier calls have deleted keys already.
   private static KvException after(long deleted, KvException failure) {
     return deleted == 0
         ? failure

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends requests to one node. Small concurrent requests are batched into one RPC, whose overhead
 /// costs both sides more than they do. A request goes alone if no other is in flight.
 final class NodePipeline {
-  /// The method `Get`, for a read that [TxnPacer] may hold.
+  /// A copy of the `Get` descriptor. It marks a transaction's read that may wait to be batched.
   static final MethodDescriptor<GetRequest, GetResponse> PACED_GET =
       KvGrpc.getGetMethod().toBuilder().build();
 
@@ -48,15 +48,15 @@ final class NodePipeline {
   /// The size limit of a batched RPC. Proxies such as nginx often refuse calls above 1 MiB.
   private static final int CALL_BYTES_MAX = 512 * 1024;
 
-  /// The longest time that a request waits for earlier calls to be answered.
+  /// The longest time that a batch is held back while earlier RPCs to the node are unanswered.
   private static final long TURN_NANOS_MAX = 5_000_000;
 
-  /// The longest wait for earlier calls to a busy node, which more calls would not speed up.
+  /// The longest time that a batch is held back for a busy node, which more RPCs would not help.
   private static final long BUSY_TURN_NANOS_MAX = 50_000_000;
 
-  /// With more open calls than this the node is behind, and each further call waits longer for
-  /// requests to join it. Otherwise requests that come one by one, as retries do, cost the node so
-  /// much that it never catches up.
+  /// With more batched RPCs than this in flight, the node is behind, and each further RPC waits
+  /// longer for requests to join it. Otherwise requests that come one by one, as retries do, cost
+  /// the node so much that it never catches up.
   private static final int CALLS_WITHOUT_LINGER = 16;
 
   private static final long LINGER_NANOS_PER_CALL = 500_000;
@@ -111,7 +111,7 @@ final class NodePipeline {
     return channel;
   }
 
-  /// Blocks until the request is answered.
+  /// Sends a request, in one RPC with other small ones if possible, and waits for its response.
   <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws AttemptException {
     CallerContext.requireActive();
@@ -184,7 +184,7 @@ final class NodePipeline {
     return small.getSerializedSize() <= REQUEST_BYTES_MAX ? small : null;
   }
 
-  /// Sends a request in a batched call. Returns null if the node supports none, and did nothing.
+  /// Sends a request in a batched RPC. Returns its response, or null if the node lacks that RPC.
   @SuppressWarnings(
       "ThreadPriorityCheck") // whatever yield does, only the groups are of other sizes
   private @Nullable Object together(PipelineRequest.One request, Duration timeout, boolean isPaced)
@@ -245,7 +245,6 @@ final class NodePipeline {
     return waiting.request().hasGet() || waiting.request().hasGetSiblings() ? reads : writes;
   }
 
-  /// Sends each request to its node.
   static void sendAll(List<Waiting> requests) {
     var byNode = requests.stream().collect(Collectors.groupingBy(Waiting::node));
     byNode.forEach((node, its) -> node.sendInCalls(its, () -> {}));

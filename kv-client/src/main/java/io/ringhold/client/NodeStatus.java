@@ -120,7 +120,7 @@ public record NodeStatus(
   /// @param failure why the last attempt failed; empty if none did
   public record Copy(
       int shard, String source, long bytesDone, long bytesTotal, long bytesReused, String failure) {
-    /// A copy of which no attempt has failed.
+    /// Creates the status of a replica copy with an empty `failure`.
     public Copy(int shard, String source, long bytesDone, long bytesTotal, long bytesReused) {
       this(shard, source, bytesDone, bytesTotal, bytesReused, "");
     }

@@ -33,7 +33,7 @@ record ObservedClient(KvClient client, List<CallObserver> observers) {
     return answer;
   }
 
-  /// Returns the function that fetches the steps of one loop over a listing from one cluster.
+  /// Returns a function that fetches pages for one iterator of a listing, all from one cluster.
   Function<ScanRange, Listing.Step> steps(
       String verb, String keyspace, BiFunction<KvClient, ScanRange, Scan> scanning) {
     ObservedClient loop = with(KvClient::inOneCluster);
@@ -41,7 +41,7 @@ record ObservedClient(KvClient client, List<CallObserver> observers) {
         loop.call(verb, keyspace, kv -> Listing.Step.of(scanning.apply(kv, range), range));
   }
 
-  /// Runs an observer and only logs its failure, or the caller would repeat an applied write.
+  /// Runs an observer and only logs its exception, which would make an applied write look failed.
   private static void tell(Runnable observer) {
     try {
       observer.run();

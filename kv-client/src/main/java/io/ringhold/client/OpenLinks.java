@@ -55,7 +55,7 @@ final class OpenLinks {
     }
   }
 
-  /// Returns the link of a slot, and opens it if necessary. The caller must release it.
+  /// Returns a connection to a node, and opens it if necessary. The caller must release it.
   Link acquire(Slot slot) throws AttemptException {
     while (true) {
       requireOpen();

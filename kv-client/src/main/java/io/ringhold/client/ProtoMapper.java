@@ -39,7 +39,7 @@ final class ProtoMapper {
       return new Guard(wire.build());
     }
 
-    /// Returns the fence in the form that a transaction's check takes.
+    /// Returns the lease and token for a transaction to check. Throws if the fence attaches keys.
     io.ringhold.api.v1.Fence inTransaction() {
       if (wire.getFence().getAttach()) {
         throw new IllegalArgumentException(
@@ -84,7 +84,7 @@ final class ProtoMapper {
     return wire.build();
   }
 
-  /// Converts a time to live to milliseconds. It rounds away from 0, which means no expiry.
+  /// Converts a time to live to milliseconds. It rounds away from 0, since 0 means no expiry.
   static long ttlMs(Duration ttl) {
     long whole = ttl.toMillis();
     return whole + Integer.signum(ttl.compareTo(Duration.ofMillis(whole)));

@@ -21,7 +21,6 @@ final class QuietDnsResolver extends NameResolverProvider {
 
   private QuietDnsResolver() {}
 
-  /// Returns the gRPC target string for a `host:port` address.
   static String target(String address) {
     return SCHEME + ":///" + address.replace("[", "%5B").replace("]", "%5D");
   }

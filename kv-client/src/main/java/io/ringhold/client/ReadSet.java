@@ -55,7 +55,7 @@ final class ReadSet {
         .entry();
   }
 
-  /// Reads a range up to its limit, and returns the part of it in which all keys are now known.
+  /// Scans a range into this read set. Returns the part covered, which the limit may cut short.
   Span scan(String keyspace, ScanRange range) {
     QualifiedKey queue = Span.of(keyspace, range).from();
     if (!KeyHash.shareTag(range.from(), range.to())) {
@@ -92,7 +92,8 @@ final class ReadSet {
     return span;
   }
 
-  /// Returns the queues that a commit of these keys writes. Any key in a range writes its queue.
+  /// Returns the keys whose wait queues are told that this commit wrote them: the written keys and,
+  /// if there are any, the start key of each scanned range.
   Set<QualifiedKey> queuesWrittenBy(Set<QualifiedKey> written) {
     Set<QualifiedKey> queues = new HashSet<>(written);
     if (!written.isEmpty()) {
@@ -101,7 +102,8 @@ final class ReadSet {
     return queues;
   }
 
-  /// Adds the checks of all reads to `txn`, and returns the key to queue at if each check fails.
+  /// Adds checks to `txn` that nothing read has changed. Returns, for each check, the key in whose
+  /// wait queue the transaction lines up if that check fails.
   List<QualifiedKey> addChecksTo(Txn txn) {
     List<QualifiedKey> queues = new ArrayList<>();
     keys.forEach((qualified, seen) -> {

@@ -25,7 +25,7 @@ final class ReplicaSelector {
   /// nor a read index request, so they cost the leader more than they spare it.
   private static final double FOLLOWER_HANDICAP = Math.log(1.5);
 
-  /// The time scale on which a measured latency loses its weight.
+  /// The age, in nanoseconds, at which a replica's mean latency weighs as much as one new sample.
   private static final double MEMORY_NANOS = 1e9;
 
   private record Key(int shard, String address) {}
@@ -38,7 +38,6 @@ final class ReplicaSelector {
     this.random = random;
   }
 
-  /// The latency statistics of one replica.
   final class Replica {
     private final String address;
 
@@ -72,7 +71,6 @@ final class ReplicaSelector {
       return due;
     }
 
-    /// Records the latency of a read that went to this replica.
     synchronized void took(long nanos, long now) {
       double pause = Math.max(0, now - heardAt);
       // The first read of a client that was idle is slow at any replica. So time makes the earlier

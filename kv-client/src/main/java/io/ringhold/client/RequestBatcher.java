@@ -17,7 +17,7 @@ final class RequestBatcher<T> {
   private long newestAnswered;
   private final BatchingBarrier barrier;
 
-  /// @param barrier is shared with the batchers of the other nodes
+  /// @param barrier lines up this node's batches with those of the other nodes' batchers
   RequestBatcher(BatchingBarrier barrier) {
     this.barrier = barrier;
   }
@@ -26,7 +26,6 @@ final class RequestBatcher<T> {
     return barrier;
   }
 
-  /// @param number identifies the batch in [#answered]
   record Numbered<T>(long number, List<T> requests) {}
 
   /// Adds a request. Returns whether it begins a batch, which the caller must then [#take].

@@ -33,7 +33,7 @@ final class RequestIds {
     clientId = ByteString.copyFrom(random);
   }
 
-  /// Issues a new request id, and waits for that while the window is full.
+  /// Issues a new request id. It waits while that would be [#WINDOW] ahead of the oldest open one.
   ///
   /// @return null if the window was still full at the deadline
   @Nullable RequestIdentity open(Deadline deadline) throws InterruptedException {

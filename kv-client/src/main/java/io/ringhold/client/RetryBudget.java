@@ -10,7 +10,7 @@ final class RetryBudget {
 
   static final int ANSWERS_PER_RETRY = 5;
 
-  /// The steady rate of retries, by which a client finds out that the cluster has recovered.
+  /// The retries per second that are allowed even if nothing succeeds, to notice a recovery.
   static final int PER_SECOND = 100;
 
   private final LongSupplier nanos;
@@ -29,7 +29,7 @@ final class RetryBudget {
     }
   }
 
-  /// Whether one more retry may be sent now.
+  /// Takes one token from the budget for a retry. Returns false if none is left.
   synchronized boolean take() {
     long now = nanos.getAsLong();
     add((now - filledAtNanos) * (PER_SECOND / 1e9));

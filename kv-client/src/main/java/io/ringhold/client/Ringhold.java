@@ -34,12 +34,12 @@ public final class Ringhold implements AutoCloseable {
     this.calls = calls;
   }
 
-  /// Takes the endpoints, TLS and the login from the [Environment], as a pod gets them.
+  /// Connects with the endpoints, TLS files and login of the `RINGHOLD_*` environment variables.
   public static Ringhold connect() {
     return connect(new Environment(System.getenv()).options());
   }
 
-  /// Connects without TLS. It reads no variable, so no secret goes to another cluster by accident.
+  /// Connects without TLS. It ignores the environment, so no secret reaches a wrong cluster.
   ///
   /// @param endpoints `host:port` of one or more nodes
   public static Ringhold connect(String... endpoints) {
@@ -47,7 +47,7 @@ public final class Ringhold implements AutoCloseable {
     return connect(none.options(String.join(",", endpoints)));
   }
 
-  /// Connects with exactly these options, and reads no variable.
+  /// Connects with exactly these options, and reads no environment variable.
   public static Ringhold connect(KvClientOptions options) {
     return new Ringhold(KvClient.connect(options));
   }
@@ -59,7 +59,7 @@ public final class Ringhold implements AutoCloseable {
     return new Ringhold(KvClient.connect(options, traceparent));
   }
 
-  /// All keys of a keyspace. The first read or write finds out whether it exists.
+  /// Returns a handle to all keys of a keyspace. Only a read or write checks that it exists.
   public Prefix keyspace(String name) {
     return new Prefix(calls, name, "");
   }

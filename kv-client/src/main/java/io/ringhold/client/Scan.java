@@ -42,7 +42,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   /// The route to the node that is asked first. It is set only while the first page is fetched.
   private ScanRouter.@Nullable Route firstRoute;
 
-  /// The request that opened the stream.
+  /// The request that opened the current stream, kept to tell whether any page has come since.
   private @Nullable ScanRequest opening;
 
   /// The request for the remaining entries; null once the scan has ended.
@@ -93,7 +93,6 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     return leased.contains(ByteString.copyFrom(entry.key()));
   }
 
-  /// Whether all pages have come.
   boolean isOver() {
     return rest == null;
   }

@@ -11,8 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// other nodes have to forward the scan or ask for a read index. Any node is as good for a scan of
 /// several shards, for a snapshot, which can involve all shards, and for a stale scan.
 final class ScanRouter {
-  /// @param afterFirstFetch must be run once the first page has come or the scan has failed, even
-  ///   if other nodes had to be asked
+  /// @param afterFirstFetch must run after the first page or a failure, whichever node was asked
   record Route(String address, Runnable afterFirstFetch) {}
 
   private final ClusterMapCache mapCache;

@@ -14,7 +14,7 @@ final class SecretFile {
 
   private SecretFile() {}
 
-  /// @param secret what messages call the content
+  /// @param secret the word for the content in error messages, such as `password` or `token`
   /// @throws IOException with a message that names the file and the cause
   static String read(Path file, String secret) throws IOException {
     byte[] bytes = head(file);

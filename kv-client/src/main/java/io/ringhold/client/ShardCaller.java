@@ -34,7 +34,7 @@ final class ShardCaller {
     this.requestIds = new ConcurrentHashMap<>();
   }
 
-  /// Creates a view that shares the limits and request ids, as a shard remembers only so many ids.
+  /// Creates a caller with the limits and request ids of `shared`, as shards track only so many.
   ShardCaller(ShardCaller shared, ClusterBinding binding, KvClientOptions options) {
     this.options = options;
     this.binding = binding;
@@ -57,7 +57,6 @@ final class ShardCaller {
     return options.deadline();
   }
 
-  /// Which shard a call is for.
   interface Routing {
     int shard(ClusterMap map);
   }
@@ -113,8 +112,8 @@ final class ShardCaller {
 
   /// Runs a write. Every attempt has the same request id, so the shard applies it only once.
   ///
-  /// A shard forgets its clients when its time jumps ahead. If no attempt can have been applied,
-  /// the call begins once more with a new identity, which is not dated before the shard's time.
+  /// When its clock jumps ahead, a shard drops its deduplication state. If no attempt can have been
+  /// applied, the write is sent once more, under a new id dated no earlier than the shard's time.
   <Q, R> R write(
       MethodDescriptor<Q, R> method, Routing routing, Function<RequestIdentity, Q> request) {
     return withPermit(
@@ -190,7 +189,7 @@ final class ShardCaller {
     }
   }
 
-  /// Returns the error for a call that was interrupted before anything was sent.
+  /// Restores the thread's interrupt flag, and returns an `INTERRUPTED` error for the caller.
   static KvException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
     return new UnavailableException("INTERRUPTED", "the caller was interrupted", Map.of(), e);

@@ -166,8 +166,8 @@ final class ShardRetryLoop {
     } while (addsToTheLoad && !budget.take());
   }
 
-  /// Converts a refusal into the call's error. Only a failed condition proves that no earlier
-  /// attempt was applied, because other refusals come before the shard looks up the request id.
+  /// Converts a refusal into the call's error. After an attempt of unknown outcome it is
+  /// indeterminate, unless the shard looked up the request id first, as for a failed condition.
   private KvException refused(AttemptFailure failure) {
     return doubt != null && !JUDGED.contains(failure.reason())
         ? indeterminate(failure)

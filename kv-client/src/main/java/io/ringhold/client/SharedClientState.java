@@ -29,7 +29,7 @@ final class SharedClientState implements AutoCloseable {
     return hasChangedCluster;
   }
 
-  /// Returns the connection that succeeds a replaced one. All callers get the same successor.
+  /// Returns the connection to the new cluster at the endpoints. Only the first caller opens it.
   synchronized ClusterConnection successorOf(ClusterConnection replaced) {
     if (!closed && connection.equals(replaced)) {
       hasChangedCluster = true;

@@ -17,7 +17,7 @@ final class SnapshotPager implements Function<ScanRange, Listing.Step> {
   private final String keyspace;
   private final HeldSnapshot snapshot;
 
-  /// The open scan whose entries were too large for one step, and which the next step continues.
+  /// The scan that was left open because a page reached its size limit; the next page continues it.
   private final AtomicReference<@Nullable Scan> unfinished = new AtomicReference<>();
 
   SnapshotPager(ObservedClient calls, String keyspace) {

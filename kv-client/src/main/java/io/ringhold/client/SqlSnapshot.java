@@ -23,7 +23,7 @@ final class SqlSnapshot implements AutoCloseable {
         });
   }
 
-  /// Notes the cursor of a page, and returns the page.
+  /// Keeps the page's cursor, with which [#close] can release the snapshot, and returns the page.
   SqlResponse received(SqlRequest request, SqlResponse page) {
     ending =
         page.getSnapshot() && !page.getCursor().isEmpty()

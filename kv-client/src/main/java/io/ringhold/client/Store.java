@@ -224,7 +224,7 @@ public final class Store<V> {
     return call("mirror", kv -> Mirror.start(kv, keyspace, encoding, kv.options().deadline()));
   }
 
-  /// Waits until the key is free, however long that takes, and holds it until you close the lease.
+  /// Takes a lock: waits without limit for the key to be free, and holds it until you close it.
   ///
   /// The lock is a key of this store with an empty value, which scans, watches and mirrors try to
   /// decode. So give locks a prefix of their own.
@@ -253,16 +253,15 @@ public final class Store<V> {
     return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, encoding, level);
   }
 
-  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lock ends. They need
-  /// its `{tag}`, and a [Transaction] cannot write them.
+  /// Returns a store like [#fenced] whose puts are also deleted when the lock ends. Their keys need
+  /// the lock's hash tag (`{jobs}/1` for the lock `jobs`), and a [Transaction] cannot write them.
   public Store<V> attached(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, true)), keyspace, encoding, level);
   }
 
   /// Returns this store with another deadline for each call, retries included. A call on many keys
-  /// gets that time for each request that it sends. The wait for a lock or for a change ends only
-  /// after an outage of that length. For a lock, a limit below that of the connection has no
-  /// effect.
+  /// gets that time for each request. Waiting for a lock or a change fails only after an outage of
+  /// that length, and for a lock never sooner than the connection's own deadline.
   public Store<V> withDeadline(Duration deadline) {
     return new Store<>(calls.with(kv -> kv.withDeadline(deadline)), keyspace, encoding, level);
   }

@@ -45,7 +45,7 @@ final class TracePropagator {
     }
   }
 
-  /// Gives the trace of this thread to work that will run on another one.
+  /// Wraps work for another thread, so that its requests carry this thread's `traceparent`.
   <R> Supplier<R> wrap(Supplier<R> work) {
     if (application == null) {
       return work;

@@ -94,7 +94,7 @@ public final class Transaction {
     return scan(store, store.keys(prefix), limit);
   }
 
-  /// Like [#scan(Store, String, int)], with bounds or in reverse.
+  /// Returns the first `limit` entries in the range of `keys`, which may be bounded or reversed.
   ///
   /// @param keys such as `store.keys("{jobs}/").reversed()`
   public <V> Map<String, V> scan(Store<V> store, Listing<String> keys, int limit) {
@@ -256,7 +256,8 @@ public final class Transaction {
     return own.hasPut() ? Optional.of(own.getPut()) : Optional.empty();
   }
 
-  /// Whether the reads are unchanged. If not, inconsistent reads may have caused the exception.
+  /// Drops the writes after the function threw, and returns whether its reads are still current. If
+  /// they are not, inconsistent reads may have caused the exception, and the function runs again.
   private boolean readsHoldAfter(Throwable thrown) {
     writes.clear();
     leases.clear();

@@ -19,10 +19,10 @@ final class TxnPacer<R extends TxnPacer.Request> {
   /// The longest time that the pacer holds a request.
   static final Duration DELAY_MAX = Duration.ofMillis(100);
 
-  /// When no caller has come back for this long, the others are no longer expected.
+  /// After a round is answered, a pause this long in new requests ends the wait for its callers.
   static final Duration QUIET = Duration.ofMillis(2);
 
-  /// The most read rounds in a row. Without it, reads could hold every commit for [#DELAY_MAX].
+  /// The most batches of reads that are sent in a row while commits wait, so commits do not starve.
   static final int READ_ROUNDS_MAX = 4;
 
   private static final Duration BUSY_FOR = Duration.ofSeconds(1);
@@ -66,7 +66,6 @@ final class TxnPacer<R extends TxnPacer.Request> {
     busyUntilNanos = nanos.getAsLong();
   }
 
-  /// Returns a pacer that goes by the system's clock.
   static <R extends Request> TxnPacer<R> of(Consumer<List<R>> sender) {
     return new TxnPacer<>(
         System::nanoTime,
@@ -76,12 +75,12 @@ final class TxnPacer<R extends TxnPacer.Request> {
         round -> SENDERS.execute(() -> sender.accept(round)));
   }
 
-  /// Notes that a node has reported a shortage of processor time.
+  /// Turns pacing on for the next second, because a node has reported that it is short of CPU.
   void noteBusy() {
     busyUntilNanos = nanos.getAsLong() + BUSY_FOR.toNanos();
   }
 
-  /// Whether a request with this timeout should be given to [#submit].
+  /// Whether to batch a request through [#submit]: a node is busy, and the timeout allows a delay.
   boolean paces(Duration timeout) {
     return busyUntilNanos - nanos.getAsLong() > 0 && timeout.toNanos() >= 8 * DELAY_MAX.toNanos();
   }
@@ -101,7 +100,7 @@ final class TxnPacer<R extends TxnPacer.Request> {
     return !awaitsAnswers && expectedCallers <= 0;
   }
 
-  /// Changes the state, and sends the next round if that has made it due.
+  /// Runs `change` under the lock, and then sends the next batch of reads or commits if it is due.
   private void update(Runnable change) {
     Round next;
     synchronized (this) {
@@ -124,7 +123,7 @@ final class TxnPacer<R extends TxnPacer.Request> {
     }
   }
 
-  /// Returns false if the round is empty, or has begun already.
+  /// Closes a batch of requests for sending. Returns false if it is empty or was closed already.
   private synchronized boolean begin(Round round) {
     if (round.requests.isEmpty() || (round != reads && round != commits)) {
       return false;

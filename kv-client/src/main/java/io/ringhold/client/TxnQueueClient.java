@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// Makes one [Ringhold#transact] wait in the leaders' queues for contended keys. The transaction
 /// keeps its queue positions and its age from one retry to the next (ADR 45).
 final class TxnQueueClient {
-  /// The time allowed for leaving a queue. After it, the queue position expires by itself.
+  /// The timeout for leaving a contended key's wait queue. If that fails, the position expires.
   private static final Duration LEAVE_WITHIN = Duration.ofMillis(500);
 
-  /// The time allowed for asking whose turn it is. A node responds within 500 ms, so longer retries
-  /// would only use up the deadline.
+  /// The timeout of one poll of a contended key's wait queue. A node responds within 500 ms, so
+  /// longer retries would only use up the deadline.
   private static final Duration ASK_WITHIN = Duration.ofSeconds(3);
 
   private final KvClient client;
@@ -69,7 +69,7 @@ final class TxnQueueClient {
     return read(key);
   }
 
-  /// Whether the transaction must still wait at a key. An interrupt is left to the next get.
+  /// Polls a key's wait queue, and returns whether to keep waiting. Any failure returns false.
   private boolean isWaiting(QualifiedKey key, TurnRequest.Step step) {
     Duration half = timer.client().options().deadline().dividedBy(2);
     try {
@@ -80,7 +80,7 @@ final class TxnQueueClient {
     }
   }
 
-  /// Gets ready for the next run after a conflict. Older nodes have no queues, and give no ticket.
+  /// After a failed commit, joins the changed key's wait queue, or backs off if the node has none.
   ///
   /// @param checked for each check of the commit, the key at which the transaction queues if that
   ///   check fails

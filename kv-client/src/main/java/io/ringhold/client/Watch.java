@@ -35,7 +35,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   private final WatchRequest.Builder request;
   private final WatchOutageTracker outage;
 
-  /// The transaction id of each change, kept here as the released record cannot get a new field.
+  /// The id of the transaction that made each change. The public [Change] cannot get a new field.
   private final Map<Change, String> transactions = Collections.synchronizedMap(new WeakHashMap<>());
 
   private Iterator<Change> changes = Collections.emptyIterator();
@@ -54,8 +54,8 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     }
   }
 
-  /// Where a new watch can continue. After [#nextPage] it is exact. After [#next] the new watch can
-  /// repeat changes of the current page.
+  /// Returns the position from which a new watch can resume. After [#nextPage] it is exact. After
+  /// [#next] the new watch can repeat changes of the current page.
   public String position() {
     return changes.hasNext() ? beforeChanges : request.getPosition();
   }
@@ -78,8 +78,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     return changes.next();
   }
 
-  /// The changes that arrive next. Empty after about a second without any. Do not mix it with
-  /// [#next].
+  /// Waits for the next changes; empty after about a second without any. Do not mix with [#next].
   public List<Change> nextPage() {
     var deadline = Deadline.in(timeout);
     return binding.run(

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /// How far a watch has come: a version for each arc of the ring, by the start of the arc.
 record WatchPosition(NavigableMap<Long, Long> versions) {
-  /// Parses a position: Base64 of pairs of an arc's start and its version, and then a checksum.
+  /// Parses Base64 of pairs (start of a hash range, version reached in it), followed by a checksum.
   static WatchPosition parse(String text) {
     NavigableMap<Long, Long> versions = new TreeMap<>(Long::compareUnsigned);
     var bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
@@ -18,7 +18,7 @@ record WatchPosition(NavigableMap<Long, Long> versions) {
     return new WatchPosition(versions);
   }
 
-  /// Whether no arc is behind `other`. After a split, both halves continue from the same version.
+  /// Whether every hash range has at least its version in `other`, even if shards have split since.
   boolean hasReached(WatchPosition other) {
     return Stream.concat(versions.keySet().stream(), other.versions.keySet().stream())
         .allMatch(hash -> versionAt(hash) >= other.versionAt(hash));

@@ -27,7 +27,7 @@ public final class WriteOption {
     return new WriteOption(Condition.NONE, ttl, false);
   }
 
-  /// The key expires when it would have without this write.
+  /// The write keeps the key's current expiry, instead of removing it.
   public static WriteOption keepTtl() {
     return new WriteOption(Condition.NONE, Duration.ZERO, true);
   }

@@ -14,7 +14,7 @@ final class Features {
 
   private Features() {}
 
-  /// Waits until the new cluster of one node allows all that the node can do.
+  /// Waits until a new one-node cluster has raised its feature level, which watches and locks need.
   static void await(String endpoint) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     try (var client = KvClient.connect(KvClientOptions.to(endpoint))) {

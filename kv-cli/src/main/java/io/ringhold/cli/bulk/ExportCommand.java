@@ -113,8 +113,8 @@ public final class ExportCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// An upper limit for the progress bar: every write has a sequence number, but some writes were
-  /// overwritten later.
+  /// Returns an upper bound on the number of keys, for the progress bar: the sum of the shards'
+  /// last sequence numbers, which also counts overwritten writes.
   private static long entriesAtMost(KvClient client) throws InterruptedException {
     ClusterView view = ClusterView.ask(client);
     return view.map().shards().stream()

@@ -128,8 +128,7 @@ public final class LoadCommand extends ClientCommand {
     summarize(reader, stored);
   }
 
-  /// How much of the file is stored. Like [InputFile#fractionRead], but without the records that
-  /// still wait in a queue.
+  /// Estimates the share of the file that is stored: the share read, less the records still queued.
   private static double fractionStored(InputFile in, RecordReader reader, Meter stored) {
     return in.fractionRead() * stored.done() / Math.max(1, reader.records());
   }

@@ -31,10 +31,9 @@ final class Loader {
   /// The batch limits. With its framing, a batch stays below nginx's default limit of 1 MiB.
   private static final BulkWriter.Limits LIMITS = new BulkWriter.Limits(1, 2, 250, 1_000_000);
 
-  /// The fewest queues. With fewer, a shard is idle between two batches, and more are no faster.
+  /// The fewest parallel write queues. With fewer, shards idle between batches; more gain nothing.
   private static final int QUEUES_MIN = 8;
 
-  /// A record and the line of the file that it stands in.
   private record Numbered(long line, RecordForm.Parsed record) {}
 
   /// Why the load ended early.
@@ -62,8 +61,7 @@ final class Loader {
     queues = new BulkWriter<>(shards * queuesOfShard, LIMITS, this::store, this::giveUp);
   }
 
-  /// Waits for a place in the queue. Returns false when there is an [#error] and no further record
-  /// will be taken.
+  /// Queues a record, and blocks while its queue is full. Returns false once the load has failed.
   boolean add(long line, RecordForm.Parsed record) throws InterruptedException {
     byte[] key = record.key();
     int queue =
@@ -72,7 +70,7 @@ final class Loader {
         && queues.add(queue, new Numbered(line, record), (long) key.length + record.value().length);
   }
 
-  /// Waits until all that was added is stored, or given up.
+  /// Waits until all queued records are stored or given up. Returns the error, or null if none.
   @Nullable LoadError finish() throws InterruptedException {
     queues.finish();
     return error;

@@ -77,7 +77,7 @@ final class RecordReader {
         .with("notices", Json.texts(notices()));
   }
 
-  /// Returns the end of the summary line, which counts the expired and leased records skipped.
+  /// Returns the suffix of the summary line that counts the expired and leased records skipped.
   String skipped() {
     return (expired == 0 ? "" : "; expired and skipped: " + Units.count(expired))
         + (notices.leased() == 0

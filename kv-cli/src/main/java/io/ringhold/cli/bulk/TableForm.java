@@ -23,7 +23,7 @@ final class TableForm {
   private final List<String> members;
   private final Set<String> leftOut = new TreeSet<>();
 
-  /// @param columns the members of the values that get a column; none for the value as a whole
+  /// @param columns the values' JSON fields that each get a column; if none, values stay whole
   TableForm(List<String> columns) {
     members =
         columns.stream().map(String::strip).filter(name -> !name.equals("key")).distinct().toList();
@@ -60,7 +60,7 @@ final class TableForm {
     return cells;
   }
 
-  /// Returns some of the member names that were left out because they have no column.
+  /// Returns some names of the JSON fields that were not exported because they have no column.
   List<String> leftOut() {
     return List.copyOf(leftOut);
   }

@@ -20,7 +20,7 @@ public final class Cell {
 
   private Cell() {}
 
-  /// Converts a cell to a JSON member. A number keeps its digits, and `007` is not a number.
+  /// Converts a CSV cell to a JSON value of the type that it looks like. `007` stays text.
   public static Json member(String cell) {
     return typed(cell) instanceof Json typed && !isHash(cell) ? typed : new Json.Text(text(cell));
   }

@@ -40,7 +40,7 @@ public final class CsvOutput {
     write(header.stream().map(name -> Cell.ofBytes(Utf8.bytes(name))).toList());
   }
 
-  /// @param cells made by [Cell]
+  /// @param cells the cells of one row, already escaped by [Cell]
   public void write(List<String> cells) throws IOException {
     writer.writeRecord(cells);
     out.write(Utf8.bytes(row.toString()));

@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
 final class KeyspaceModes {
   private KeyspaceModes() {}
 
-  /// Tries a STRONG keyspace first, so that those cost no extra request.
+  /// Runs `strong`, or `available` if the keyspace is AVAILABLE, and returns the exit code.
   ///
   /// @param needsStrong the user has given an option that only STRONG keyspaces have
   /// @param needsAvailable the user has given an option that only AVAILABLE keyspaces have
@@ -61,7 +61,7 @@ final class KeyspaceModes {
     return Json.array(values, value -> RecordForm.withValue(Json.object(), value));
   }
 
-  /// @param line what a person is told
+  /// Prints a write's result: the siblings with `--json`, or else `line`. Returns exit code 0.
   static int written(Console console, Connection connection, Siblings siblings, String line) {
     console.line(connection.json() ? json(Json.object(), siblings).toString() : line);
     return ExitCode.OK;

@@ -30,7 +30,7 @@ enum DecimalMark {
     };
   }
 
-  /// Returns null if the cell is not a number in this notation.
+  /// Parses a cell as a number with this decimal mark, or returns null if it is not one.
   Json.@Nullable Numeral read(String cell) {
     Matcher parts = number.matcher(cell);
     return parts.matches()

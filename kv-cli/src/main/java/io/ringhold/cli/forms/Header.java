@@ -62,7 +62,7 @@ record Header(char separator, long line, List<String> names) {
         .checked();
   }
 
-  /// The first rows that are not empty, as each separator would split them.
+  /// Returns header candidates: the file's first non-empty rows, split by each possible separator.
   private static List<Header> rows(String head, String separators) {
     var rows = new ArrayList<Header>();
     separators

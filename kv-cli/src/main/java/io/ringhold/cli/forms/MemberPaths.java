@@ -23,7 +23,7 @@ final class MemberPaths {
     return null;
   }
 
-  /// Returns advice to append to an error if the object may only wrap the rows; otherwise empty.
+  /// Returns a hint to use `--rows` if the object contains an array of objects; otherwise "".
   static String adviceOnRows(Json.Struct object) {
     return firstArrayOfObjects(object)
         .map(path -> "; if the rows are in %s, name it in --rows".formatted(Names.quoted(path)))

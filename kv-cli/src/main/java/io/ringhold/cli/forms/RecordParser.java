@@ -55,7 +55,8 @@ final class RecordParser {
     return records;
   }
 
-  /// Drops the members that Ringhold's own output adds. A user's `context` member must stay.
+  /// Returns a copy without the fields that `kv get`, `scan` and `watch` add, such as `version`. A
+  /// field such as `context` stays in an object that is not such output.
   private static Json.Struct bare(Json.Struct object) {
     var members = new LinkedHashMap<>(object.members());
     if (isOfGet(object)) {

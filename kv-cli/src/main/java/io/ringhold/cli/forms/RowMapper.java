@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns a CSV row or JSON object with any field names into a record, by `--key` and `--value`.
 final class RowMapper {
-  /// How many bytes of keys are compared. That is enough to notice a column that is not unique.
+  /// Only this many bytes of keys are checked for duplicates, enough to notice a bad key column.
   private static final int KEYS_COMPARED_BYTES_MAX = 1 << 18;
 
   private static final Set<String> TIMES = Set.of("ttl", "ttl_ms", "expires_at", "expires_at_ms");
@@ -46,7 +46,7 @@ final class RowMapper {
     return key.columns();
   }
 
-  /// Whether the options also fit a file of keys and values.
+  /// Whether `--key` and `--value` allow a file that has plain `key` and `value` columns.
   boolean fitsRecords() {
     return key.usesOnlyKey() && value == null;
   }
@@ -57,7 +57,7 @@ final class RowMapper {
         : record;
   }
 
-  /// Whether a column becomes a member of the value. As in SQL, a column named `key` does not.
+  /// Whether a column becomes a field of the stored JSON value. A plain `key` or expiry does not.
   boolean isMember(String name) {
     return value == null && !isExpiry(name) && !(key.usesOnlyKey() && name.equalsIgnoreCase("key"));
   }
@@ -68,7 +68,7 @@ final class RowMapper {
   }
 
   /// @param names all column names, including those of empty cells, which `row` lacks
-  /// @param bytes gives a column as it was written
+  /// @param bytes returns a column's raw bytes by its name, without conversion to a JSON type
   Parsed parse(long line, Collection<String> names, Json.Struct row, KeyTemplate.Columns bytes)
       throws MalformedException {
     byte[] made =

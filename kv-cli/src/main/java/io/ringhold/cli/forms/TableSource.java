@@ -103,8 +103,8 @@ final class TableSource implements Source {
     return rows.renamed(RecordParser.parse(record, clock.instant()).getFirst());
   }
 
-  /// Whether a cell is a quoted text in a text column. In other columns `""` is no value, because
-  /// some programs quote every cell.
+  /// Whether an empty cell is an empty string: it must be quoted and in a `--text` column.
+  /// Elsewhere `""` is a missing value, because some programs quote every cell.
   private boolean isEmptyText(String column) {
     return types.isText(column) && table.isQuoted(header.names().indexOf(column));
   }

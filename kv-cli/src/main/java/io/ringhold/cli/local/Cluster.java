@@ -81,7 +81,6 @@ record Cluster(int basePort, int founders, List<Node> nodes) {
     return find(number).orElseThrow(() -> Failure.refused("there is no node-" + number));
   }
 
-  /// Returns this cluster with the given node replaced or added.
   Cluster with(Node changed) {
     var others = new ArrayList<>(without(changed.number()).nodes);
     others.add(changed);
@@ -125,12 +124,12 @@ record Cluster(int basePort, int founders, List<Node> nodes) {
     return nodes.stream().map(node -> HOST + ":" + grpcPort(node)).toList();
   }
 
-  /// The `ringhold.members` of a node that may found the cluster: all founders.
+  /// Returns the `ringhold.members` setting that bootstraps the cluster: all its initial nodes.
   String founderMembers() {
     return members(IntStream.range(0, founders).mapToObj(Node::fresh));
   }
 
-  /// The `ringhold.members` of a node that joins the cluster: all other nodes.
+  /// Returns the `ringhold.members` setting of a node that joins later: all other nodes, as seeds.
   String seedMembers(Node of) {
     return members(nodes.stream().filter(node -> node.number() != of.number()));
   }

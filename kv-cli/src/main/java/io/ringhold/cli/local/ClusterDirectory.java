@@ -43,8 +43,8 @@ record ClusterDirectory(Path path) {
     return dataOf(node).resolve("log").resolve("server.log");
   }
 
-  /// Whether the node starts as a founder. Founders ask only each other, so on empty disks they
-  /// would found a second cluster beside the nodes that came later. They join those instead.
+  /// Whether a node starts with the bootstrap member list. An initial node with an empty disk does
+  /// not if later nodes have joined: it joins them, or it could bootstrap a second cluster.
   boolean startsAsFounder(Cluster cluster, Cluster.Node node) {
     return cluster.isFounder(node)
         && (hasJoined(node)
@@ -52,16 +52,15 @@ record ClusterDirectory(Path path) {
                 .noneMatch(other -> !cluster.isFounder(other) && hasJoined(other)));
   }
 
-  /// Whether a node's directory has the files `identity` and `cluster`. A node whose directory is
-  /// emptied while it runs may write `cluster` again, but never `identity`.
+  /// Whether a node has joined the cluster: its directory has the files `identity` and `cluster`. A
+  /// node whose directory is emptied while it runs may write `cluster` again, but never `identity`.
   private boolean hasJoined(Cluster.Node node) {
     Path data = dataOf(node);
     return Files.exists(data.resolve("identity")) && Files.exists(data.resolve("cluster"));
   }
 
-  /// A number that no node of this cluster has, and of which no data is left. The number of a
-  /// founder is never used again: the others would take the new node for the founder with a lost
-  /// disk.
+  /// Returns a number for a new node that no node has, and of which no data is left. It is never
+  /// that of an initial node: the others would take the new node for that one with a lost disk.
   int unusedNumber(Cluster cluster) {
     return IntStream.range(cluster.founders(), Cluster.NUMBERS)
         .filter(number -> cluster.find(number).isEmpty())
@@ -102,7 +101,7 @@ record ClusterDirectory(Path path) {
     }
   }
 
-  /// Writes the description of a cluster that is about to be started.
+  /// Creates the directory and writes `cluster.json`, for a cluster that is about to be started.
   void found(Cluster cluster) {
     try {
       Files.createDirectories(path);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /// The state of a local node, from the readiness and liveness probes at its management port.
 enum Health {
   READY,
-  /// The node's disk is empty or was rolled back, and waits to be admitted under a member's name.
+  /// The node's disk is empty or was rolled back, so it waits for `kv node replace` to admit it.
   WAITING,
   /// The node serves, but must copy shards before it is ready, which can take hours.
   COPYING,
@@ -40,7 +40,7 @@ enum Health {
     return probe(base + "live").isUp() ? LIVE : SILENT;
   }
 
-  /// Whether a node in this state has come as far as it can by itself.
+  /// Whether to stop waiting for a started node: it is ready, or cannot soon become ready alone.
   ///
   /// @param majority whether a majority of the nodes is running
   boolean endsStart(boolean majority) {
@@ -51,7 +51,7 @@ enum Health {
     };
   }
 
-  /// Says what has become of a node that was started.
+  /// Describes this state for the user, as the text after the name of a node that was just started.
   ///
   /// @param kv how the user calls this program
   String describe(Cluster.Node node, String kv) {

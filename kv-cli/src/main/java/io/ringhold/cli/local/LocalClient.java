@@ -19,7 +19,7 @@ final class LocalClient {
     return open(cluster, DEADLINE);
   }
 
-  /// Whether the others know of an empty disk that waits under the name of this node.
+  /// Whether the other nodes list a new disk under this node's name that waits to be admitted.
   static boolean hasWaiting(Cluster cluster, Cluster.Node node) {
     try (var client = open(cluster.without(node.number()), PROBE_TIMEOUT)) {
       return client.admin().cluster() instanceof Answer.Known<ClusterState>(var state)

@@ -18,7 +18,7 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  /// Where `/proc/PID/stat` has the state and the time of the start, behind the program's name.
+  /// The index of the process state among the fields of `/proc/PID/stat` after the program's name.
   private static final int STATE = 0;
 
   private static final int START_TICKS = 19;
@@ -82,7 +82,6 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
     handle().ifPresent(ProcessHandle::destroyForcibly);
   }
 
-  /// Waits for the process to exit, and returns whether it did so in time.
   boolean awaitEnd(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (isAlive()) {

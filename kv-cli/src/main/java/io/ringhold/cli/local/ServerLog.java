@@ -23,7 +23,7 @@ record ServerLog(Path file) {
 
   private static final String START = "--- kv local starts the node ---\n";
 
-  /// Notes a start in the file, so that no `kv` takes an earlier reason for that of this run.
+  /// Appends a start marker to the log, so that an earlier run's exit reason is not reported again.
   static ServerLog markStart(Path file) {
     try {
       Files.writeString(file, START, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

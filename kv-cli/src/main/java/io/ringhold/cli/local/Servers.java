@@ -45,7 +45,6 @@ final class Servers {
     home = console.home();
   }
 
-  /// Fails when some other program already has one of the ports.
   void requireFreePorts(Cluster cluster, List<Cluster.Node> nodes) {
     for (Cluster.Node node : nodes) {
       for (int port : cluster.ports(node)) {
@@ -169,7 +168,7 @@ final class Servers {
         : health;
   }
 
-  /// How a dead node ended, as far as this process can know.
+  /// Describes why a node exited: the reason in its log, the log's path, and any known exit code.
   String exitReason(Cluster.Node node) throws InterruptedException {
     Child child = children.get(node.number());
     if (child == null || !child.process().waitFor(1, TimeUnit.SECONDS)) {
@@ -232,7 +231,7 @@ final class Servers {
     }
   }
 
-  /// Kills a server that does not react to SIGTERM. Its data survives that.
+  /// Sends SIGTERM and waits, and sends SIGKILL if the server is still alive after the timeout.
   private static void end(Cluster.Node node) throws InterruptedException {
     NodeProcess process = node.process();
     if (process != null) {

@@ -50,7 +50,7 @@ public final class Keeper implements AutoCloseable {
     this.channel = channel;
   }
 
-  /// Starts the keeper. Call this before taking the lock, so that nobody waits for a JVM to start.
+  /// Starts the supervisor JVM. Call this before taking the lock, so nobody waits for its start.
   public static Keeper start() throws IOException {
     Path socket = Files.createTempDirectory(temporary(), "kv-lock-").resolve("socket");
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -146,7 +146,7 @@ public final class Keeper implements AutoCloseable {
     }
   }
 
-  /// Sends SIGTERM to all processes of the command, without a time limit. Any thread may call it.
+  /// Asks for SIGTERM to all the command's processes, with no SIGKILL deadline. It is thread-safe.
   public void terminate() {
     terminating = true;
   }

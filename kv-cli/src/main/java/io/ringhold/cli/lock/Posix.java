@@ -28,7 +28,7 @@ final class Posix {
   private static final int ENOEXEC = 8;
   private static final short POSIX_SPAWN_SETSIGMASK = 8;
 
-  /// The descriptors below this number are closed for a command. A new JVM has fewer open.
+  /// File descriptors from 3 up to this number are set close-on-exec. A new JVM has fewer open.
   private static final int DESCRIPTORS = 64;
 
   /// A buffer size that holds a `posix_spawnattr_t` or a `sigset_t` on every platform.
@@ -47,7 +47,6 @@ final class Posix {
       link("waitpid", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
   private final MethodHandle setsid = link("setsid", FunctionDescriptor.of(JAVA_INT));
 
-  /// What became of the children of this process.
   sealed interface Children {
     record OneEnded(int pid, int exitCode) implements Children {}
 
@@ -56,7 +55,7 @@ final class Posix {
     record None() implements Children {}
   }
 
-  /// A command gets neither the files of this JVM, nor the signals that it has blocked.
+  /// Sets things up so that spawned commands inherit neither this JVM's files nor its signal mask.
   Posix() {
     var fcntl =
         link(

@@ -15,7 +15,7 @@ final class ProcessTree {
     this.root = root;
   }
 
-  /// Reads the table of all processes, which takes some milliseconds.
+  /// Adds new descendants and drops dead ones. Reading the process table takes some milliseconds.
   void refresh() {
     members.removeIf(member -> !member.isAlive());
     signalled.retainAll(members);

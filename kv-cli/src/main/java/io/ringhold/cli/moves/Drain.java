@@ -31,7 +31,7 @@ public record Drain(Console console, KvAdmin admin, String node) {
     }
   }
 
-  /// A line for each node that drains: what it waits for.
+  /// Returns one line for each draining node, which tells the user what that drain waits for.
   public static List<String> waits(ClusterState state, String command) {
     return state.members().stream()
         .filter(member -> member.state() == MemberState.DRAINING)

@@ -27,8 +27,8 @@ record Amount(BigDecimal number, String unit) {
     return Optional.of(new Amount(new BigDecimal(digits), form.group(3).toLowerCase(Locale.ROOT)));
   }
 
-  /// Multiplies by a unit and rounds up, because 0 often means "no limit". The result is empty if
-  /// it is too large, or a fraction of the smallest unit: `1.000` may mean a thousand.
+  /// Returns the number times `factor`, rounded up because 0 often means "no limit". It is empty on
+  /// overflow, and for decimals with the factor 1, since `1.000` may mean a thousand.
   ///
   /// @param factor 0 for a unit that is not known
   Optional<Long> times(long factor) {

@@ -104,7 +104,7 @@ public final class InputFile implements AutoCloseable {
     }
   }
 
-  /// Appends to what remains in `bytes`. Returns false at the end of the file.
+  /// Reads more of the file into `bytes`, after its unread bytes. Returns false at the file's end.
   boolean refill(ByteBuffer bytes, long line) {
     try {
       bytes.compact();
@@ -117,7 +117,7 @@ public final class InputFile implements AutoCloseable {
   }
 
   /// @param line 0 for the file as a whole
-  /// @param why can quote the file, whose control characters must not reach a terminal
+  /// @param why the error text; its control characters are escaped, as it may quote the file
   public Failure malformed(long line, String why) {
     return Failure.usage(
         name + (line > 0 ? " line " + line : "") + ": " + Utf8.visible(Utf8.bytes(why)));

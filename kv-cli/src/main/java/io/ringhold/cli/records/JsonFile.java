@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// {"user/1":...,"user/2":...}      pairs of a map
 /// ```
 public final class JsonFile {
-  /// The members that etcd and the HTTP API write beside their lists of entries.
+  /// The JSON fields that etcd and the HTTP API write beside the list of entries in a response.
   private static final List<String> ENVELOPE =
       List.of("header", "count", "more", "cursor", "scope");
 
   private static final Pattern LIKE_A_KEY = Pattern.compile("[/:.]|^\\d");
 
-  /// An object that is this long, and has only names like keys, is a map whatever follows.
+  /// If the first object's field names all look like keys for this many characters, it is read as a
+  /// map of keys to values, without checking that it is the file's only object.
   private static final int LOOK_AHEAD_CHARS = 1 << 20;
 
   public sealed interface Item {}
@@ -70,7 +71,7 @@ public final class JsonFile {
   private At at = At.END;
   private long line;
 
-  /// @param lists the names under which an envelope has its list
+  /// @param lists the fields, such as `kvs`, in which a wrapping object may have its array of items
   public JsonFile(InputText text, Set<String> lists, Maps maps) {
     this(text, lists, maps, null);
   }

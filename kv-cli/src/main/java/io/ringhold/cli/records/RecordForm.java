@@ -37,7 +37,7 @@ public final class RecordForm {
           "ttl",
           "ttl_ms");
 
-  /// The lowest valid expiry. A lower one is in another unit, and would be skipped as expired.
+  /// The lowest accepted expiry, in 1973. A lower one is probably in seconds, so it is refused.
   private static final long EXPIRY_MS_MIN = 100_000_000_000L;
 
   /// What `TTL` and `PTTL` of Redis answer for a key that never expires.
@@ -65,7 +65,7 @@ public final class RecordForm {
 
   private RecordForm() {}
 
-  /// Whether a table with these columns, in lower case, has a record in each row.
+  /// Whether these lower-case CSV columns have a value column, and only names such as `key`, `ttl`.
   public static boolean isHeader(List<String> names) {
     return hasValue(names) && hasOnlyOurs(names);
   }
@@ -79,7 +79,7 @@ public final class RecordForm {
         && names.stream().allMatch(name -> MEMBERS.contains(name) || name.equals("version"));
   }
 
-  /// @param now when a time to live begins
+  /// @param now the time from which a relative `ttl` or `ttl_ms` in the record counts
   public static Parsed parse(Json.Struct record, Instant now) throws MalformedException {
     refuseOthers(record, MEMBERS.toArray(String[]::new));
     return new Parsed(key(record), value(record), expiry(record, now));

@@ -14,7 +14,7 @@ final class RowsPath {
     this.path = path;
   }
 
-  /// Goes from the start of an outermost value into the array.
+  /// Advances the stream from the start of a top-level object into the array at the `--rows` path.
   void enter(JsonStream json, At outermost) throws Json.SyntaxException, MalformedException {
     String rest = path;
     openObjects = 1;
@@ -34,7 +34,7 @@ final class RowsPath {
         "it is not an object with an array in \"%s\"; check --rows".formatted(path));
   }
 
-  /// Goes from the end of the array to the end of the outermost object.
+  /// Advances the stream from the end of the array of rows to the end of the top-level object.
   void leave(JsonStream json) throws Json.SyntaxException {
     for (; openObjects > 0; openObjects--) {
       while (json.next() != At.END) {

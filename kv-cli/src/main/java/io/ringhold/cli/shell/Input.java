@@ -19,9 +19,9 @@ final class Input {
 
   /// When a word in double quotes is read as a JSON string.
   enum Escapes {
-    /// A word is JSON only if it cannot be read literally, so `"C:\temp\"` keeps its backslashes.
+    /// A quoted word is unescaped as JSON only if it has no literal reading, so paths stay intact.
     IF_NEEDED,
-    /// Always, except for the key, which `get` and `del` must find by the same word.
+    /// Quoted words after the key are unescaped as JSON. The key is read as `get` would read it.
     AFTER_THE_KEY
   }
 

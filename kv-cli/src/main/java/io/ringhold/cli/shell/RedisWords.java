@@ -49,7 +49,7 @@ final class RedisWords {
     return form.split(" ", 2)[0].toLowerCase(Locale.ROOT);
   }
 
-  /// @param verb one that has a [#form]
+  /// Translates a Redis command, which must have a [#form], into the arguments of a `kv` command.
   static List<String> translate(String verb, List<String> rest) {
     if (verb.equals("set") && rest.size() >= 2) {
       return set(rest);

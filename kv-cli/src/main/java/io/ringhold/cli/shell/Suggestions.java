@@ -98,7 +98,8 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
     }
   }
 
-  /// Returns the first keys with a prefix and the last, so Tab inserts only what all keys share.
+  /// Returns keys for Tab completion: the first ones with the prefix, and also the very last one,
+  /// so that Tab inserts only what all matching keys share.
   private Stream<String> keys(String prefix) {
     ScanRange range = ScanRange.prefix(Utf8.bytes(prefix));
     List<String> keys = new ArrayList<>();

@@ -42,7 +42,7 @@ public record ClusterView(ClusterMap map, List<Answer> answers) {
     R ask(T of) throws Exception;
   }
 
-  /// Returns the responses in the order of `all`. The request must not throw.
+  /// Runs `request`, which must not throw, for all items at once. Returns the results in order.
   static <T, R> List<R> inParallel(List<T> all, Request<T, R> request) throws InterruptedException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Callable<R>> calls =

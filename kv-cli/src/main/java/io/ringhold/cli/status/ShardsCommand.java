@@ -51,8 +51,8 @@ public final class ShardsCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Returns the shards' loads, or none unless all nodes are ready: the figures would be too low,
-  /// and the command would wait for a silent node a second time.
+  /// Returns each shard's load, or an empty map unless all nodes are ready: the figures would be
+  /// too low, and the command would wait a second time for a node that does not respond.
   private static Map<Integer, ShardLoad> loads(KvClient client, ClusterView view) {
     var loads = new TreeMap<Integer, ShardLoad>();
     if (view.statuses().stream().filter(NodeStatus::ready).count() == view.answers().size()

@@ -22,7 +22,7 @@ final class StoreShell {
   enum End {
     DONE,
 
-    /// The line is not a command.
+    /// The line is not a command, or has invalid arguments.
     MISUSED,
 
     /// The disk was full or a file was damaged. The next line may work.
