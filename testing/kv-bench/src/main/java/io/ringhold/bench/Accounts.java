@@ -33,7 +33,7 @@ final class Accounts {
     return Long.toString(amount).getBytes(US_ASCII);
   }
 
-  /// Moves 1 between two different accounts, and returns when that is committed.
+  /// Moves one unit of money between two random accounts, and returns when that is committed.
   static void transfer(Store store, RandomGenerator random) {
     int number = random.nextInt(COUNT);
     byte[] from = key(number);

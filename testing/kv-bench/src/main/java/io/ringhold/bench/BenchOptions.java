@@ -159,14 +159,13 @@ final class BenchOptions {
     return List.copyOf(EnumSet.range(Part.THROUGHPUT, last));
   }
 
-  /// Makes this the only part, unless `--only` names others.
+  /// Selects this part of the benchmark as the only one to run, unless `--only` was given.
   void chooseByDefault(Part part) {
     if (only == null) {
       only = List.of(part);
     }
   }
 
-  /// Whether any of these parts is to run.
   boolean runs(Part... any) {
     return Stream.of(any).anyMatch(parts()::contains);
   }
@@ -204,7 +203,7 @@ final class BenchOptions {
     return duration(prime == null ? usual : prime);
   }
 
-  /// Returns the priming time for new workloads on servers that are warm already.
+  /// Returns the warm-up limit for new workloads on warm servers: `--prime`, but at most 24 s.
   Duration shortPrime() {
     return Collections.min(List.of(prime(), duration(SHORT_PRIME_SECONDS)));
   }
@@ -217,7 +216,7 @@ final class BenchOptions {
     return duration(seconds);
   }
 
-  /// Validates the options before a run spends minutes on its clusters.
+  /// Throws on invalid option combinations, before a run spends minutes on starting clusters.
   void check() {
     refuseIf(
         rounds < 1 || Collections.min(outstanding) < 1, "--rounds and --outstanding are 1 or more");

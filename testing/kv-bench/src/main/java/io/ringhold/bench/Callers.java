@@ -8,9 +8,9 @@ import java.util.concurrent.ExecutionException;
 /// open from round to round.
 sealed interface Callers extends AutoCloseable permits JavaCallers, GoCallers {
   enum Client {
-    /// One Java client for each cluster.
+    /// The load of each cluster goes through one Java client.
     JAVA,
-    /// Two Go clients for each node.
+    /// The load goes through clients of the Go library, two for each node.
     GO,
     /// A unary gRPC call to a random node for each request.
     GRPC;
@@ -23,10 +23,10 @@ sealed interface Callers extends AutoCloseable permits JavaCallers, GoCallers {
 
   void start(Workload workload);
 
-  /// Counts the responses from this call on.
+  /// Begins the measured interval: only the responses from this call on are counted.
   void measure();
 
-  /// Stops the callers, and returns a tally for each cluster.
+  /// Stops sending requests, and returns each cluster's latencies and error counts.
   List<Tally> stop() throws InterruptedException, ExecutionException;
 
   @Override

@@ -18,7 +18,7 @@ record Cell(Requests workload, int outstanding, int goClients) {
     return all(workloads, outstanding, List.of(JAVA));
   }
 
-  /// Returns each combination once, without the workloads that its client cannot run.
+  /// Returns each distinct combination of the three lists, except workloads that Go cannot run.
   static List<Cell> all(
       List<? extends Requests> workloads, List<Integer> outstanding, List<Integer> goClients) {
     var cells = new LinkedHashSet<Cell>();

@@ -14,7 +14,7 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
   /// The address of each node for clients.
   List<String> endpoints();
 
-  /// Connects a new client. Clients are numbered from 0.
+  /// Connects a new client for the lock benchmark. `client` is its number, from 0.
   Locker locker(int client);
 
   /// Returns the leader's number if all nodes are healthy and one of them leads.
@@ -23,10 +23,9 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
   /// Kills a node with SIGKILL, without waiting for it to exit.
   void kill(int node);
 
-  /// Starts a node that was killed.
   void restart(int node) throws IOException, InterruptedException;
 
-  /// Restarts each node with SIGTERM, the next one when all are healthy again.
+  /// Stops with SIGTERM and restarts one node after another, each when all are healthy again.
   void roll() throws IOException, InterruptedException;
 
   /// Waits until all nodes are healthy, and returns the leader's number.

@@ -41,7 +41,7 @@ final class ClusterFiles {
     }
   }
 
-  /// The size of a node's data while it runs. A file with several hard links counts once.
+  /// Returns the size of a running node's files, without `log/`. Hard links to a file count once.
   static long bytes(Path cluster, int node) throws IOException {
     Path data = cluster.resolve(nodeName(node));
     Map<Object, Long> sizes = new HashMap<>();
@@ -67,7 +67,7 @@ final class ClusterFiles {
     return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Makes hard links to the servers' logs, which can be read at once and outlive the cluster.
+  /// Hard-links each node's `server.log` into `logs`, so that it outlives the cluster's directory.
   static void keepLogs(Path cluster, int nodes, Path logs) throws IOException {
     for (int node = 0; node < nodes; node++) {
       Path log = cluster.resolve(nodeName(node), LOG_DIRECTORY, "server.log");

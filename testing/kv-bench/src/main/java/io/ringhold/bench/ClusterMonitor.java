@@ -85,7 +85,7 @@ final class ClusterMonitor implements AutoCloseable {
     thread = Thread.ofPlatform().name("bench-monitor").daemon().start(this::watch);
   }
 
-  /// Reads a node's counters for the last time, and no longer treats its exit as a failure.
+  /// Announces a planned stop: scrapes the node's metrics once more, and accepts its exit.
   void expectStop(int node) {
     scrape(node);
     running.remove(node);
@@ -95,12 +95,12 @@ final class ClusterMonitor implements AutoCloseable {
     running.add(node);
   }
 
-  /// Begins to compare the size of this node's directory with those of the others.
+  /// Begins to track the highest ratio of this node's data size to the mean of the other nodes'.
   void compareDisk(int node) {
     comparedDisk = OptionalInt.of(node);
   }
 
-  /// Collects the garbage of all running nodes, and notes what is left.
+  /// Forces a garbage collection on each running node, and records the largest heap in use.
   void measureHeaps() throws IOException, InterruptedException {
     for (int node : running) {
       recordHeap(cluster.heapMibAfterGc(node));
@@ -117,7 +117,8 @@ final class ClusterMonitor implements AutoCloseable {
         longestPause);
   }
 
-  /// Reads all counters once more, and returns the figures since the monitor began.
+  /// Scrapes all nodes, and returns the table bytes that they have sent and received since the
+  /// monitor began, with the peaks of heap and disk use.
   LargeResult.Nodes nodes() {
     scrapeAll();
     synchronized (this) {
@@ -126,7 +127,7 @@ final class ClusterMonitor implements AutoCloseable {
     }
   }
 
-  /// Waits for this time, and throws as soon as a node has exited.
+  /// Sleeps, but throws within a second if a node exits unexpectedly or the monitoring fails.
   void sleep(Duration duration) throws IOException, InterruptedException {
     long end = System.nanoTime() + duration.toNanos();
     for (long left = duration.toNanos(); left > 0; left = end - System.nanoTime()) {
@@ -138,9 +139,9 @@ final class ClusterMonitor implements AutoCloseable {
     }
   }
 
-  /// Waits for a condition, and throws when the time is over or a node has exited.
+  /// Polls a condition each second, and throws after `limit` or if a node exits unexpectedly.
   ///
-  /// @param goal completes the sentence "waited for"
+  /// @param goal names the condition in the error message
   void await(String goal, Duration limit, BooleanSupplier isReached)
       throws IOException, InterruptedException {
     long giveUp = System.nanoTime() + limit.toNanos();
@@ -153,7 +154,7 @@ final class ClusterMonitor implements AutoCloseable {
     }
   }
 
-  /// Says which node has exited, or why the monitor has stopped.
+  /// Returns a message if a node has exited unexpectedly or the monitoring has failed.
   Optional<String> failure() {
     return Optional.ofNullable(failure);
   }
@@ -243,7 +244,7 @@ final class ClusterMonitor implements AutoCloseable {
             state()));
   }
 
-  /// What `kv health` and `kv moves` say, in one line.
+  /// Describes the cluster's health, leaders, replica lags and unfinished moves in one line.
   private String state() {
     var parts = new ArrayList<String>();
     switch (cluster.admin().health()) {

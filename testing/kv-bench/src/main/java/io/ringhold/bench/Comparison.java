@@ -72,7 +72,8 @@ record Comparison(
     System.out.println(options.json ? Report.idleJson(idle) : Report.idleLine(idle));
   }
 
-  /// Overload and roll compare with a warm rate, so they come before anything has been restarted.
+  /// Runs the chosen overload, rolling restart and failover benchmarks, in this order. The first
+  /// two compare with the throughput of warm JVMs, so they precede any restart.
   private void stress(Cluster cluster)
       throws IOException, InterruptedException, ExecutionException {
     if (options.runs(Part.OVERLOAD) && cluster instanceof RingholdCluster ringhold) {

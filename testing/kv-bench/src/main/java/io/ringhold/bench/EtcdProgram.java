@@ -9,9 +9,7 @@ import java.util.Optional;
 
 /// Provides the etcd executable that the benchmark compares Ringhold with.
 record EtcdProgram(Path path, String version) {
-  /// Returns etcd, which is built on first use; empty if neither Go nor etcd is installed.
-  ///
-  /// @param home the root of the checkout
+  /// Finds etcd, or builds it in the checkout `home`; empty if neither Go nor etcd is installed.
   static Optional<EtcdProgram> find(Path home) throws IOException, InterruptedException {
     String path = firstLineOf(home.resolve("testing/kv-bench/etcd/build").toString());
     if (path.isEmpty()) {

@@ -29,8 +29,8 @@ record Failover(String store, List<Long> pausesMillis) implements Finding {
     return new Failover(cluster.subject().name(), pauses);
   }
 
-  /// Returns the longest pause. No write waits for the one before it: in a closed loop all clients
-  /// would hang in requests that went to the dead leader, and we would measure their timeout.
+  /// Starts a put every 5 ms until 400 have succeeded, and returns the longest time without a
+  /// success. A closed loop would hang in requests to the dead leader, and measure their timeout.
   private static Duration write(Store store, Records records) throws InterruptedException {
     long begun = System.nanoTime();
     var pause = new Pause(begun);

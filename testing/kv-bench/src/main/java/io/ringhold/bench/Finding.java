@@ -10,9 +10,7 @@ sealed interface Finding
         WarmUp,
         ScalingRow,
         LargeResult {
-  /// Formats the result as a line of text.
   String line();
 
-  /// Formats the result as one JSON object.
   String json();
 }

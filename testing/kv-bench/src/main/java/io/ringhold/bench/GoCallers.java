@@ -22,7 +22,7 @@ final class GoCallers implements Callers {
   private final Process process;
   private final int clusters;
 
-  /// @param home the root of the checkout
+  /// Compiles the Go load generator of the checkout `home`, and throws if Go is missing or fails.
   static void build(Path home) throws IOException, InterruptedException {
     var go =
         new ProcessBuilder(
@@ -47,7 +47,7 @@ final class GoCallers implements Callers {
     }
   }
 
-  /// Connects two clients for each node. `callers` is the number of callers for each node.
+  /// Starts the Go load generator with two clients and `callers` concurrent callers for each node.
   static GoCallers perNode(Path home, List<RingholdCluster> clusters, Records records, int callers)
       throws IOException {
     List<String> arguments =
@@ -61,14 +61,14 @@ final class GoCallers implements Callers {
         arguments);
   }
 
-  /// Connects clients to the one store that the [#arguments] describe, for [#startLoad].
+  /// Starts the Go load generator with `clients` clients of the store that `arguments` select.
   static GoCallers withClients(Path home, Records records, int clients, List<String> arguments)
       throws IOException {
     return new GoCallers(
         home, 1, records.count(), Records.VALUE_BYTES, "-clients=" + clients, arguments);
   }
 
-  /// Connects one client, whose records have scattered keys.
+  /// Starts the Go load generator with one client. Consecutive records get keys far apart.
   static GoCallers scattered(Path home, List<String> endpoints, int records, int valueBytes)
       throws IOException {
     return new GoCallers(
@@ -111,7 +111,7 @@ final class GoCallers implements Callers {
     return Stream.generate(this::readTally).limit(clusters).toList();
   }
 
-  /// Writes every record once, with the callers and clients of the cell.
+  /// Writes every benchmark record once, at the cell's concurrency, and waits until that is done.
   void fill(Cell cell) {
     send("fill " + cell.outstanding() + " " + cell.goClients());
     var _ = stop();
@@ -144,7 +144,7 @@ final class GoCallers implements Callers {
     };
   }
 
-  /// Begins to write every record once. [#progress] tells when that is done.
+  /// Begins to write every benchmark record once, `callers` at a time, and returns at once.
   void startFill(int callers) {
     send("fill " + callers + " 0");
   }

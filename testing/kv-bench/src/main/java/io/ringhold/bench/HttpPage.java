@@ -21,7 +21,7 @@ record HttpPage(String text) {
     }
   }
 
-  /// The sum of the Prometheus series that begin like this; 0 when there is none.
+  /// Sums the values of the Prometheus series whose lines begin with `prefix`; 0 if there is none.
   long sum(String prefix) {
     return (long)
         text.lines()

@@ -66,7 +66,7 @@ final class HttpStore implements Store {
     return new Connection(socket, new BufferedInputStream(socket.getInputStream()));
   }
 
-  /// Reads a response and returns its status line. The node sends the whole head in one packet.
+  /// Consumes an HTTP response and returns its status line. The headers must arrive in one read.
   private static String readReply(InputStream in) throws IOException {
     byte[] first = new byte[1024];
     String text = new String(first, 0, Math.max(0, in.read(first)), ISO_8859_1);

@@ -12,7 +12,7 @@ final class JavaCallers implements Callers {
   private final int perNode;
   private List<ClosedLoop> loops = List.of();
 
-  /// @param connect makes a client for some endpoints
+  /// Connects one client to each cluster, by calling `connect` with the cluster's endpoints.
   JavaCallers(
       Function<List<String>, Store> connect,
       List<RingholdCluster> clusters,

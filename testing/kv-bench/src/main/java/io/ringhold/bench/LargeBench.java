@@ -16,10 +16,10 @@ final class LargeBench {
   private static final int SMALL_RECORDS = 20_000;
   private static final int SMALL_VALUE_BYTES = 16;
 
-  /// The load gives up if it writes fewer records a second than this.
+  /// The lowest expected write rate of the initial data load, from which its timeout follows.
   private static final int RECORDS_PER_SECOND_MIN = 1_000;
 
-  /// The file that marks a load as complete. It is written last, so an interrupted load lacks it.
+  /// The file with the number of preloaded records. It is written last, to mark a complete load.
   private static final String RECORD_COUNT_FILE = "bench-records";
 
   private final BenchOptions general;
@@ -39,7 +39,7 @@ final class LargeBench {
     loaded = options.loaded == null ? servers.directory().resolve("loaded") : options.loaded;
   }
 
-  /// Runs the scenarios, and returns whether all gates were passed.
+  /// Runs the large-data scenarios, and returns whether each of them stayed within its limits.
   boolean run() throws IOException, InterruptedException {
     GoCallers.build(general.home);
     Files.createDirectories(logs);
@@ -91,7 +91,7 @@ final class LargeBench {
     ClusterFiles.delete(cluster.directory());
   }
 
-  /// Runs and removes the first scenario, and the following ones that can use the same cluster.
+  /// Starts a cluster, and takes scenarios from `left` and runs them while it remains reusable.
   private void runOnOneCluster(String name, Deque<LargeScenario> left)
       throws IOException, InterruptedException {
     boolean isSmall = left.getFirst() == LargeScenario.ENTRIES;

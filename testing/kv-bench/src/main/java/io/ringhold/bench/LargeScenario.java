@@ -12,7 +12,7 @@ enum LargeScenario {
   GROW_LIMITED,
   ENTRIES;
 
-  /// Whether the cluster has three nodes with the loaded records afterwards.
+  /// Whether the next scenario can use the same cluster, as it still has three nodes and the data.
   boolean leavesClusterReusable() {
     return switch (this) {
       case ABSENCE, ROLL, REBUILD, REBUILD_LIMITED -> true;

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 final class LargeTrial {
   private static final String LIMITED_RATE = "16MiB";
 
-  /// The scenario `entries` gives up below this many puts a second.
+  /// The lowest expected put rate in the scenario `entries`, from which its timeout follows.
   private static final int ENTRIES_PER_SECOND_MIN = 100;
 
   private interface Step {
@@ -90,7 +90,7 @@ final class LargeTrial {
     }
   }
 
-  /// Runs the scenario `entries`. It has one writer, so each put is a log entry of its own.
+  /// Restarts a follower after it has missed a set number of log entries, and measures the heaps.
   private void entries() throws IOException, InterruptedException {
     restart(
         follower(),
@@ -144,12 +144,12 @@ final class LargeTrial {
     shardBytes = allShards * moved / state.shards().size();
   }
 
-  /// The node of each replica of each shard.
+  /// Returns the node name of every shard replica, so a node appears once for each that it holds.
   private static List<String> holders(ClusterState state) {
     return state.shards().stream().flatMap(shard -> shard.nodes().stream()).toList();
   }
 
-  /// Runs a step under the copy rate limit. A failure leaves the limit, as the cluster is dropped.
+  /// Runs a step with replica copies limited to 16 MiB/s. Only a success restores the old limit.
   private void limited(Step step) throws IOException, InterruptedException {
     long usual = cluster.admin().cluster().known().bytesPerSecond();
     cluster.administer("move", "limit", "--rate", LIMITED_RATE);
@@ -162,8 +162,8 @@ final class LargeTrial {
     monitor.expectRunning(node);
   }
 
-  /// Measures from the beginning of the step until the condition holds, nothing moves, and the
-  /// cluster is whole.
+  /// Runs `begin`, waits until the condition holds, no replica moves and all nodes are healthy, and
+  /// adds the elapsed time and its writes to the recovery figures.
   private void recover(Step begin, BooleanSupplier condition)
       throws IOException, InterruptedException {
     ClusterMonitor.Writes first = monitor.writes();

@@ -26,7 +26,7 @@ final class LoadedClusters implements AutoCloseable {
     return clusters.stream().flatMap(cluster -> cluster.subject().pids().stream()).toList();
   }
 
-  /// Runs a workload unmeasured, and returns whether the compilers had little to do meanwhile.
+  /// Runs a workload as a warm-up, and returns whether the JIT compilers were nearly idle in it.
   boolean prime(Workload workload, Duration time)
       throws IOException, InterruptedException, ExecutionException {
     long before = CpuTime.ofCompilers(pids(clusters));

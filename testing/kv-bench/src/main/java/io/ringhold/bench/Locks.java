@@ -48,7 +48,7 @@ record Locks(String store, double handovers, double acquisitions) implements Fin
     }
   }
 
-  /// @param holders the clients, in the order in which they had the lock
+  /// Computes the lock's acquisitions and changes of owner per second from its successive holders.
   static Locks counted(String store, List<Integer> holders) {
     long handovers =
         IntStream.range(1, holders.size())

@@ -77,7 +77,7 @@ record Overload(
     return Math.round(figures.operationsPerSecond());
   }
 
-  /// The fewest clients that get nine tenths of the best throughput.
+  /// Returns the lowest client count (the map's key) that reaches 90 % of the best throughput.
   static int saturating(SortedMap<Integer, Long> throughputs) {
     long best = Collections.max(throughputs.values());
     return throughputs.entrySet().stream()

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /// @param low the lower end of the median's 95 % confidence interval, which ends at `high`
 record PairedRatio(Cell cell, String other, double median, double low, double high)
     implements Finding {
-  /// The fewest rounds for which any interval of the ratios reaches 95 % confidence.
+  /// The fewest rounds that give a 95 % confidence interval for the median throughput ratio.
   static final int ROUNDS_MIN = 6;
 
   private static final double Z_95 = 1.96;

@@ -11,7 +11,6 @@ final class Pause {
     lastNanos = begunNanos;
   }
 
-  /// Records an acknowledged write. Threads may report out of order.
   synchronized void acknowledged(long atNanos) {
     long gap = atNanos - lastNanos;
     if (gap > 0) {
@@ -20,7 +19,7 @@ final class Pause {
     }
   }
 
-  /// Returns the longest pause so far, including one that has not ended yet.
+  /// Returns the longest time without an acknowledged write, counting the time since the last one.
   synchronized Duration longest(long nowNanos) {
     return Duration.ofNanos(Math.max(longestNanos, nowNanos - lastNanos));
   }

@@ -8,6 +8,6 @@ interface Requests {
   /// Performs one operation, and throws if it fails. Many threads call this at once.
   void request(Store store, Records records, RandomGenerator random);
 
-  /// Returns our goal as a multiple of etcd's throughput, if there is one.
+  /// Returns Ringhold's target throughput at this concurrency as a multiple of etcd's, if any.
   OptionalDouble timesEtcd(int outstanding);
 }

@@ -89,12 +89,12 @@ final class RingholdCluster implements Cluster {
     }
   }
 
-  /// Adds the missing nodes, and rebalances once, after the last of them.
+  /// Adds nodes up to the planned cluster size, and waits for one rebalance after the last.
   void grow() throws IOException, InterruptedException {
     grow("add");
   }
 
-  /// Like [#grow], but returns as soon as the rebalance has begun.
+  /// Adds nodes up to the planned cluster size, and starts a rebalance without waiting for it.
   void beginToGrow() throws IOException, InterruptedException {
     grow("add", "--no-wait");
   }
@@ -138,7 +138,7 @@ final class RingholdCluster implements Cluster {
     return store.shards();
   }
 
-  /// Ends the client and kills the nodes, which is quicker than their handovers.
+  /// Closes the client and kills the nodes, which is quicker than a graceful shutdown.
   void discard() {
     store.close();
     nodes.forEach(ProcessHandle::destroyForcibly);
@@ -157,7 +157,6 @@ final class RingholdCluster implements Cluster {
     var _ = runLocal("stop", Integer.toString(node));
   }
 
-  /// Kills a node and empties its disk.
   void wipe(int node) throws IOException, InterruptedException {
     var _ = runLocal("wipe", Integer.toString(node));
   }
@@ -168,7 +167,7 @@ final class RingholdCluster implements Cluster {
     var _ = runLocal("down");
   }
 
-  /// Starts a node that may need longer to catch up than `kv local start` waits.
+  /// Starts a node, and tolerates that `kv local start` times out while the node catches up.
   void startLagging(int node) throws IOException, InterruptedException {
     try {
       restart(node);
@@ -183,7 +182,7 @@ final class RingholdCluster implements Cluster {
     var _ = kv(List.of(arguments), "--endpoints", String.join(",", endpoints()));
   }
 
-  /// Runs a command of `kv local` after which all nodes run.
+  /// Runs a `kv local` command, records the nodes' processes, and throws unless all nodes run.
   private void local(String... arguments) throws IOException, InterruptedException {
     nodes =
         PID.matcher(runLocal(arguments))
@@ -266,7 +265,6 @@ final class RingholdCluster implements Cluster {
     local("roll");
   }
 
-  /// Returns the metrics page of each node.
   List<HttpPage> metrics() throws IOException {
     List<HttpPage> pages = new ArrayList<>();
     for (int node = 0; node < size; node++) {

@@ -103,7 +103,7 @@ final class RingholdStore implements ValueStore {
     ringhold.close();
   }
 
-  /// The node that leads the last shard; empty unless all shards are whole.
+  /// Returns the name of the last shard's leader if the cluster is fully healthy, or else "".
   String leaderIfWhole() {
     return client.admin().health() instanceof Answer.Known<ClusterHealth>(var health)
             && health.level() == ClusterHealth.Level.WHOLE
@@ -111,7 +111,7 @@ final class RingholdStore implements ValueStore {
         : "";
   }
 
-  /// Whether nothing moves, and each shard is whole and led by its preferred leader.
+  /// Whether no move or split runs, and each shard is healthy and led by its preferred leader.
   boolean isBalanced() {
     return client.admin().isSettled() instanceof Answer.Known<Boolean>(var isSettled)
         && isSettled
@@ -135,12 +135,12 @@ final class RingholdStore implements ValueStore {
     return client.admin().cluster().known().shards().size();
   }
 
-  /// An AVAILABLE keyspace of the same cluster.
+  /// Creates a leaderless (AVAILABLE) keyspace in the same cluster, and returns a store for it.
   Store available() throws InterruptedException {
     return new AvailableStore(client.options());
   }
 
-  /// Returns a store that uses the HTTP port of the node that leads the first shard.
+  /// Returns a store that sends its requests over HTTP to the first shard's preferred leader.
   Store overHttp() {
     ClusterMap map = client.clusterMap();
     String preferredLeader = map.shards().getFirst().replicas().getFirst();

@@ -22,8 +22,8 @@ record Rounds(
     List<Subject> subjects, Records records, int rounds, Duration warmUp, Duration measured) {
   private static final int FILLING_AT_ONCE = 128;
 
-  /// The concurrencies that the warm-up alternates. Some code runs only once for each log entry,
-  /// and one request at a time makes the most entries.
+  /// The numbers of outstanding requests that the JIT warm-up alternates. Some code runs only once
+  /// for each log entry, and one request at a time makes the most entries.
   static final List<Integer> PRIMING_AT_ONCE = List.of(64, 1);
 
   private static final Duration PRIMING_RUN_MAX = Duration.ofSeconds(3);
@@ -31,7 +31,6 @@ record Rounds(
   /// The JVMs count as warm when compiling takes less than this share of a processor.
   static final double COMPILING_MAX = 0.1;
 
-  /// Writes every record once.
   static void fill(Subject subject, Records records)
       throws InterruptedException, ExecutionException {
     forEach(
@@ -59,7 +58,7 @@ record Rounds(
     }
   }
 
-  /// Lets servers and clients run until their compilers have little left to do.
+  /// Runs the workloads unmeasured until the JIT compilers of servers and clients are nearly idle.
   ///
   /// @param atMost the longest time of load on each store
   void prime(List<Cell> cells, Duration atMost) throws InterruptedException, ExecutionException {
@@ -89,7 +88,7 @@ record Rounds(
     System.err.println("bench: the compilers are still busy; the first cells may be too slow");
   }
 
-  /// Measures each cell, and prints a row as soon as it is known.
+  /// Measures each workload and concurrency on all stores, and prints each row when it is known.
   ///
   /// @param shape describes a record in the table's title
   void printTable(String shape, List<Cell> cells, boolean json)
@@ -138,8 +137,8 @@ record Rounds(
         .toList();
   }
 
-  /// The processors that the servers of each store use together while nobody asks them; without
-  /// those whose processes are not known.
+  /// Sleeps without sending load, and returns how many processors each store's servers used
+  /// meanwhile. Stores whose process ids are unknown are left out.
   Map<String, Double> idle(Duration time) throws InterruptedException {
     List<OptionalLong> before = cpuMicros();
     Thread.sleep(time);

@@ -15,8 +15,8 @@ record ScalingFigures(
     long errors,
     List<Double> cpuMicros,
     Batching batching) {
-  /// Sums the capacities of independent clusters, which is valid even if the machine gave one of
-  /// them more time than another.
+  /// Combines the measurements of independent clusters. It sums their capacities (operations per
+  /// processor second of the busiest node), which do not depend on each one's share of the machine.
   static ScalingFigures of(int shards, List<Usage> clusters, Batching batching) {
     var all = new Tally();
     clusters.forEach(cluster -> all.add(cluster.tally()));

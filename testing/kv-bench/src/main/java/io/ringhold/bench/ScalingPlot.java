@@ -31,7 +31,7 @@ final class ScalingPlot {
     gridStep = Math.ceil(highest / GRID_LINES / magnitude) * magnitude;
   }
 
-  /// @param rows in the order of their numbers of nodes
+  /// Returns the SVG document for benchmark results that are sorted by their number of nodes.
   static String of(List<ScalingRow> rows) {
     var panels = new StringBuilder();
     int width = 0;
@@ -94,7 +94,7 @@ final class ScalingPlot {
     return rows.stream().anyMatch(row -> row.control().isPresent());
   }
 
-  /// Returns the capacity under linear scaling: the control's, or the cluster's if it has none.
+  /// Returns the capacity that linear scaling would give; without a control, the measured one.
   private static double linear(ScalingRow row) {
     return row.linearCapacity().orElse(row.cluster().capacity());
   }

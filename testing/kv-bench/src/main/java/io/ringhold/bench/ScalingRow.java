@@ -30,7 +30,8 @@ record ScalingRow(
               "forwarded",
               "CPU µs/op: all, each node");
 
-  /// The capacity of the control, scaled to the cluster's nodes if those are no multiple of three.
+  /// Returns the capacity that linear scaling would give: that of the independent 3-node clusters
+  /// (the control), scaled to this cluster's node count. It is empty without a control.
   Optional<Double> linearCapacity() {
     return control.map(figures -> figures.capacity() * cluster.nodes() / figures.nodes());
   }

@@ -22,7 +22,7 @@ final class Servers implements AutoCloseable {
   private final Set<ProcessHandle> processes = new CopyOnWriteArraySet<>();
   private final AtomicBoolean cleaned = new AtomicBoolean();
 
-  /// Makes a new directory below the given one.
+  /// Creates a data directory under `parent`, and a shutdown hook that cleans up after the run.
   Servers(Path parent) throws IOException {
     Files.createDirectories(parent);
     directory = Files.createTempDirectory(parent, "run-");
@@ -37,7 +37,7 @@ final class Servers implements AutoCloseable {
     processes.add(process);
   }
 
-  /// Waits until the JVMs have compiled what the last load has left in their queues.
+  /// Waits, for at most 60 s, until the JIT compilers of the servers and of this JVM are idle.
   void awaitIdleCompilers() throws InterruptedException {
     List<Long> pids =
         processes.stream().filter(ProcessHandle::isAlive).map(ProcessHandle::pid).toList();

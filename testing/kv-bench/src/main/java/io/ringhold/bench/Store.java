@@ -16,17 +16,17 @@ interface Store extends AutoCloseable {
     throw new UnsupportedOperationException("INCREMENT measures only a STRONG keyspace over gRPC");
   }
 
-  /// Moves 1 between two accounts, with two reads and one commit.
+  /// Moves one unit of money between two accounts atomically, and retries after a conflict.
   default void transfer(byte[] from, byte[] to) {
     Accounts.transferByVersions(this, from, to);
   }
 
-  /// Reads an account with the store's strongest guarantee.
+  /// Reads an account's balance and version with the store's strongest guarantee.
   default Accounts.Balance balance(byte[] account) {
     throw noTransfers();
   }
 
-  /// Writes all new balances atomically. Returns false if an account has another version.
+  /// Writes all new balances atomically, or none and returns false if a version has changed.
   default boolean book(List<Accounts.Booking> bookings) {
     throw noTransfers();
   }

@@ -13,7 +13,7 @@ final class Subject implements AutoCloseable {
   private final AtomicBoolean failureLogged = new AtomicBoolean();
   private @Nullable GoCallers goCallers;
 
-  /// A store with the processes that serve it; without any when they are not known.
+  /// Creates a store to measure. `pids` are its server processes, or empty if they are unknown.
   Subject(String name, Store store, List<Long> pids) {
     this.name = name;
     this.store = store;

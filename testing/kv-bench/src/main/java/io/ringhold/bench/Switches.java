@@ -23,7 +23,7 @@ record Switches(Map<Path, Long> byThread) {
     return COUNT.matcher(status).results().mapToLong(count -> Long.parseLong(count.group(1))).sum();
   }
 
-  /// Counts the switches since `before`, without ended threads; empty if no thread is known.
+  /// Sums the context switches since `before` over the live threads; empty if none is known.
   OptionalLong since(Switches before) {
     return byThread.entrySet().stream()
         .mapToLong(now -> now.getValue() - before.byThread.getOrDefault(now.getKey(), 0L))

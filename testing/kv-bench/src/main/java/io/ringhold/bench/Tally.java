@@ -8,7 +8,7 @@ final class Tally {
 
   final Histogram nanos = new Histogram(DIGITS);
 
-  /// Failures in the measured time.
+  /// The number of requests that failed in the measured interval, which excludes the warm-up.
   long errors;
 
   /// Failures from the start of the callers until the last of them has ended. A request that runs

@@ -10,7 +10,7 @@ import java.util.Map;
 final class ThreadFiles {
   private ThreadFiles() {}
 
-  /// The text of the file with this name, by the directory of its thread.
+  /// Returns the text of `/proc/PID/task/TID/name` for each thread, by the thread's directory.
   static Map<Path, String> read(long pid, String name) {
     Map<Path, String> texts = new HashMap<>();
     try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {

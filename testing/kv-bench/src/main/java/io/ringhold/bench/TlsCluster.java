@@ -34,7 +34,7 @@ record TlsCluster(Subject subject, List<String> goArguments) {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final Duration START = Duration.ofSeconds(60);
 
-  /// @param plain the cluster without TLS, whose command line, directory and AOT cache are reused
+  /// Starts three TLS nodes with the command line of `plain`, the running cluster without TLS.
   static TlsCluster start(Subject plain, RingholdCluster.Setup setup, Servers servers)
       throws IOException, InterruptedException {
     Path files = Files.createDirectory(servers.directory().resolve(NAME)).toAbsolutePath();

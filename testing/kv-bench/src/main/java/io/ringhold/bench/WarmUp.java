@@ -23,8 +23,8 @@ record WarmUp(String store, Cell cell, long operations, double initial, double e
     }
   }
 
-  /// Fills and loads a store. Must follow its start at once: in a pause the compilers would catch
-  /// up.
+  /// Writes the records, loads the store until 30 s have passed, and measures its throughput. Call
+  /// it right after the servers start, because in a pause their JIT compilers would catch up.
   static Early begin(Subject subject, Records records, int goClients)
       throws InterruptedException, ExecutionException {
     var cell = new Cell(Workload.MIX, AT_ONCE, goClients);

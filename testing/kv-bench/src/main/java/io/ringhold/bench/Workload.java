@@ -10,11 +10,11 @@ import java.util.random.RandomGenerator;
 enum Workload implements Requests {
   PUT,
   GET,
-  /// The next 100 entries from a key.
+  /// A scan of 100 entries from a random key.
   SCAN,
   /// Puts and gets in equal numbers.
   MIX,
-  /// Adds 1 to the same key. Only for a STRONG keyspace over gRPC.
+  /// An increment of one key that all callers share. It needs a STRONG keyspace over gRPC.
   INCREMENT,
   /// Reads two accounts and writes both in a transaction, until that meets no conflict.
   TRANSFER;

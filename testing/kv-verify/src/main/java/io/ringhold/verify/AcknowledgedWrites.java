@@ -56,9 +56,8 @@ public final class AcknowledgedWrites {
   private long refused;
   private long unknown;
 
-  /// Records a write that was acknowledged as applied.
-  ///
-  /// @param value null for a deletion
+  /// Records an acknowledged write (a deletion if `value` is null), and notes a contradiction if
+  /// its version is not above the key's last one, or was already given out by its shard.
   public synchronized void acknowledged(
       String key, @Nullable String value, Receipt receipt, long version) {
     History history = history(key);
@@ -81,7 +80,6 @@ public final class AcknowledgedWrites {
     refused++;
   }
 
-  /// Records a write whose outcome is unknown.
   public synchronized void unknown(String key, @Nullable String value) {
     History history = history(key);
     note(history, value, new WriteOutcome.Unknown());
@@ -104,7 +102,7 @@ public final class AcknowledgedWrites {
     }
   }
 
-  /// What a key holds, as far as its writer was told.
+  /// Returns the value and version of the key's last acknowledged write; absent if there is none.
   public synchronized State newest(String key) {
     History history = histories.get(key);
     return history == null ? State.NEVER_WRITTEN : history.newest;

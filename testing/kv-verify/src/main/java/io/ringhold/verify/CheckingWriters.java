@@ -36,9 +36,7 @@ public final class CheckingWriters implements AutoCloseable {
     this.log = log;
   }
 
-  /// Starts the writers, spread evenly over the shards.
-  ///
-  /// @param operations how many each of them carries out
+  /// Starts the writers, spread evenly over the shards. Each performs `operations` operations.
   public void start(int writers, int operations, long seed) {
     ClusterMap map = client.clusterMap();
     for (int i = 0; i < writers; i++) {
@@ -70,7 +68,7 @@ public final class CheckingWriters implements AutoCloseable {
     }
   }
 
-  /// Returns all entries that the cluster holds.
+  /// Scans the default keyspace linearizably, and returns each key with its value and version.
   public List<AcknowledgedWrites.Found> everything() {
     var all = new ArrayList<AcknowledgedWrites.Found>();
     try (var scan = client.scan("", ScanRange.all(), ReadLevel.LINEARIZABLE)) {

@@ -19,7 +19,7 @@ public interface NodeEnvironment {
       launcher = List.copyOf(launcher);
     }
 
-    /// Returns this place with more words at the end of its command prefix.
+    /// Returns a copy whose launch command prefix ends with `words`, such as `setsid`.
     public Place through(List<String> words) {
       return new Place(host, ports, Stream.concat(launcher.stream(), words.stream()).toList());
     }
@@ -30,7 +30,7 @@ public interface NodeEnvironment {
     }
   }
 
-  /// Allocates the place for one more node.
+  /// Allocates the address, ports and launch command prefix for one more node.
   Place next() throws IOException;
 
   /// Returns an environment in which all nodes use the loopback address, and can always connect.

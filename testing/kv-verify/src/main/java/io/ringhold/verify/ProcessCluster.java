@@ -37,16 +37,13 @@ public final class ProcessCluster implements AutoCloseable {
   private final Map<String, String> settings = new ConcurrentHashMap<>();
   private final Thread killer = new Thread(this::killAll, "kill-servers");
 
-  /// A cluster on loopback that is not started yet.
-  ///
-  /// @param root directory for its data and logs
+  /// Configures a cluster on loopback with its data and logs under `root`, without starting it.
   public ProcessCluster(Path root, int nodes, int shards) throws IOException {
     this(root, nodes, shards, NodeEnvironment.loopback());
   }
 
-  /// A cluster that is not started yet.
-  ///
-  /// @param root directory for its data and logs
+  /// Configures a cluster with its data and logs under `root`, without starting it. `places` gives
+  /// each node its address and ports.
   public ProcessCluster(Path root, int nodes, int shards, NodeEnvironment places)
       throws IOException {
     this.root = Files.createDirectories(root).toAbsolutePath();
@@ -74,8 +71,8 @@ public final class ProcessCluster implements AutoCloseable {
     return node;
   }
 
-  /// Makes a node ask the current nodes for admission when it starts with an empty disk, because
-  /// the founding nodes may have left.
+  /// Points a node's `RINGHOLD_MEMBERS` at all other current nodes, so that it can join through
+  /// them when it starts with an empty disk, even if the founding nodes have left.
   public void joinsOthers(ServerProcess node) {
     node.set("RINGHOLD_MEMBERS", members(nodes.stream().filter(other -> other != node).toList()));
   }
@@ -86,7 +83,7 @@ public final class ProcessCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /// Kills a node that is part of the cluster no more, and forgets it.
+  /// Kills a node that has left the cluster, and takes it off the list of [#nodes].
   public void removeNode(ServerProcess node) throws InterruptedException {
     nodes.remove(node);
     strays.add(node);
@@ -142,10 +139,8 @@ public final class ProcessCluster implements AutoCloseable {
     return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
   }
 
-  /// A further server, configured like a node on other ports except for what is changed. It is
-  /// killed with the cluster.
-  ///
-  /// @param name the name of its log file
+  /// Configures an extra server like the node `of`, but on free ports and with `change` applied to
+  /// its environment. It is not started, logs to `<name>.log`, and is killed with the cluster.
   public ServerProcess variant(String name, ServerProcess of, Consumer<Map<String, String>> change)
       throws IOException {
     var environment = new HashMap<>(of.environment());
@@ -173,7 +168,6 @@ public final class ProcessCluster implements AutoCloseable {
     return KvClient.connect(options());
   }
 
-  /// A client whose calls may take this long.
   public KvClient client(Duration deadline) {
     return KvClient.connect(options().withDeadline(deadline));
   }
@@ -182,7 +176,7 @@ public final class ProcessCluster implements AutoCloseable {
     return KvClientOptions.to(endpoints().toArray(String[]::new));
   }
 
-  /// The node that leads most shards.
+  /// Returns the node that leads the most shards, according to the client's cluster map.
   public ServerProcess busiestLeader(KvClient client) {
     Map<String, Long> led =
         client.clusterMap().shards().stream()
@@ -203,7 +197,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /// Stops all nodes at the same time, in order.
+  /// Stops all nodes gracefully with SIGTERM, in parallel, and waits until they have exited.
   public void stop() throws InterruptedException {
     try (var stopping = Executors.newVirtualThreadPerTaskExecutor()) {
       stopping.invokeAll(nodes.stream().<Callable<Integer>>map(node -> node::stop).toList());

@@ -42,7 +42,7 @@ public record ReplicaComparison(
     }
   }
 
-  /// @param client a client whose deadline lets a restarted replica catch up
+  /// Compares the hashes of each shard's replicas. The client's deadline must allow for catch-up.
   public static ReplicaComparison of(KvClient client) {
     KvAdmin admin = client.admin();
     ClusterState state = retry("the state of the cluster", () -> state(admin), _ -> true);
@@ -84,7 +84,8 @@ public record ReplicaComparison(
 
   private record Marked(long index, Map<String, Digest> digests) {}
 
-  /// @throws KvException also when a replica has gone elsewhere since its place was asked for
+  /// Has all replicas of a shard hash their state at one log index, and returns index and hashes.
+  /// It throws a [KvException] if a replica has moved away meanwhile.
   private static Marked digests(KvAdmin admin, int shard) {
     long index = admin.markDigest(shard);
     Map<String, Digest> digests = new LinkedHashMap<>();

@@ -49,7 +49,7 @@ public final class ServerProcess {
   private @Nullable Process process;
   private boolean retired;
 
-  /// The last process that was deliberately stopped or killed.
+  /// The last process that was deliberately stopped or killed, so that its exit is no crash.
   private @Nullable Process ending;
 
   private final List<String> deaths = new CopyOnWriteArrayList<>();
@@ -92,7 +92,7 @@ public final class ServerProcess {
     return Path.of(environment.getOrDefault("RINGHOLD_DATA_DIR", ""));
   }
 
-  /// The build of the server in this checkout.
+  /// Returns the directory `quarkus-app` with the server that was built in this checkout.
   static Path packaged() {
     return Path.of(System.getProperty("ringhold.home", "../.."))
         .resolve("kv-server/target/quarkus-app")
@@ -100,9 +100,7 @@ public final class ServerProcess {
         .normalize();
   }
 
-  /// Selects the build of the server that later starts use.
-  ///
-  /// @param app a directory like [#packaged]
+  /// Makes later starts run the server build in `app`, a directory like [#packaged].
   public synchronized void use(Path app) {
     build = app;
   }
@@ -151,8 +149,8 @@ public final class ServerProcess {
     }
   }
 
-  /// Restarts the server if it has exited by itself with this message. That exit is then not one of
-  /// its [#deaths].
+  /// Restarts the server if it has exited by itself and its last `ringhold:` output line contains
+  /// `words`. That exit is then no longer reported as unexpected by [#deaths].
   public synchronized void restartIfItSaid(String words) {
     if (!isRunning()
         && !deaths.isEmpty()
@@ -186,7 +184,7 @@ public final class ServerProcess {
     return process;
   }
 
-  /// Blocks until the server calls itself ready; fails at once when it ends instead.
+  /// Waits until the server's readiness probe succeeds, and fails at once if the process exits.
   public void awaitReady() {
     await("ready", this::isReady);
   }
@@ -272,12 +270,12 @@ public final class ServerProcess {
     awaitEnd();
   }
 
-  /// Blocks until the server that was killed is gone, also when interrupted.
+  /// Blocks until the server's process has exited, without a timeout and ignoring interrupts.
   public void awaitGone() {
     started().onExit().join();
   }
 
-  /// Asks the server to end, by SIGTERM; returns its exit code.
+  /// Sends SIGTERM, waits until the server has exited, and returns its exit code.
   public int stop() throws InterruptedException {
     synchronized (this) {
       ending = started();
@@ -286,7 +284,7 @@ public final class ServerProcess {
     return awaitEnd();
   }
 
-  /// Blocks until the server has ended by itself; returns its exit code.
+  /// Waits for the server's process to exit, and returns its exit code. It throws after 45 s.
   public int awaitEnd() throws InterruptedException {
     Process ending = started();
     if (!ending.waitFor(END_TIMEOUT)) {
@@ -296,7 +294,7 @@ public final class ServerProcess {
     return ending.exitValue();
   }
 
-  /// All that the server has written since it was made, over all its starts.
+  /// Returns all lines that the server has printed, over all its starts.
   public List<String> output() {
     try {
       return Files.exists(log) ? Files.readAllLines(log) : List.of();

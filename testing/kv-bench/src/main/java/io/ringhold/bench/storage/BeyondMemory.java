@@ -15,12 +15,12 @@ public final class BeyondMemory {
   private static final int RECORD_BYTES = 16 + 100;
   private static final double GOAL = 1;
 
-  /// The extra warm-up of the second JVM, for whose compiler that of [Turns] can be too short.
+  /// How long each engine runs each workload unmeasured, to warm up the small-heap JVM's compiler.
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private BeyondMemory() {}
 
-  /// @return the exit code of the second JVM
+  /// Loads both engines, measures reads in a small-heap child JVM, and returns its exit code.
   static int report(Path directory, int rounds, long nanos)
       throws IOException, InterruptedException {
     Data data = data();

@@ -4,25 +4,19 @@ package io.ringhold.bench.storage;
 interface Contender extends AutoCloseable {
   String name();
 
-  /// Writes records without a log of the engine's own.
+  /// Writes the records numbered `from` to `to` (exclusive), without a write-ahead log.
   void apply(Data data, int from, int to);
 
-  /// Writes what is in memory to disk, and waits until nothing is left to be merged.
+  /// Flushes the memtables, and waits for the pending compactions.
   void settle();
 
-  /// Reads into a buffer of the caller's.
-  ///
-  /// @return bytes of the value, -1 when there is none
+  /// Looks up a key, copies its value into a buffer, and returns its length, or -1 if it is absent.
   int get(byte[] key);
 
-  /// Walks up to `rows` records from a key on.
-  ///
-  /// @return bytes of the keys and values looked at
+  /// Reads up to `rows` records from a key on, and returns the size of their keys and values.
   long seek(byte[] from, int rows);
 
-  /// Walks all records.
-  ///
-  /// @return bytes of the keys and values looked at
+  /// Reads all records in key order or in reverse, and returns the size of their keys and values.
   long scan(boolean reverse);
 
   long diskBytes();

@@ -8,11 +8,11 @@ import java.util.SplittableRandom;
 final class Data {
   /// What keys and values look like.
   enum Shape {
-    /// 16 random bytes, values of 100.
+    /// Keys of 16 random bytes, with values of 100 bytes.
     RANDOM(100),
-    /// Keys of 36 bytes that share long prefixes, `tenant:entity:id`; values of 100.
+    /// Keys of 36 bytes that share long prefixes, `tenant:entity:id`, with values of 100 bytes.
     PREFIXED(100),
-    /// 16 random bytes, values of 8 KiB.
+    /// Keys of 16 random bytes, with values of 8 KiB.
     LARGE(8 << 10);
 
     private final int valueBytes;
@@ -35,7 +35,7 @@ final class Data {
     this(shape, count, count);
   }
 
-  /// @param kept how many keys stay in memory; the others are generated on each use
+  /// Defines `count` records. The first `kept` keys stay in memory; others are computed on use.
   Data(Shape shape, int count, int kept) {
     this.shape = shape;
     this.count = count;
@@ -61,7 +61,7 @@ final class Data {
     return i < keys.length ? keys[i] : keyOf(i);
   }
 
-  /// A key like the others that nobody has written.
+  /// Returns a key that has the shape of the records' keys but is never written, for lookup misses.
   byte[] absent(int i) {
     return absent[i % ABSENT_KEYS];
   }
@@ -100,7 +100,7 @@ final class Data {
     };
   }
 
-  /// SplitMix64's finalizer (Steele, Lea and Flood 2014).
+  /// Scrambles a number with SplitMix64's finalizer (Steele, Lea and Flood 2014).
   private static long mix(long z) {
     z = (z + 0x9e3779b97f4a7c15L);
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -4,7 +4,7 @@ package io.ringhold.bench.storage;
 interface Logged extends AutoCloseable {
   String name();
 
-  /// @param sync whether it is on the disk when this returns
+  /// Writes a record through the write-ahead log. With `sync` it is on disk when this returns.
   void put(byte[] key, byte[] value, boolean sync);
 
   @Override

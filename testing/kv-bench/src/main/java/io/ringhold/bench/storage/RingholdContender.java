@@ -83,7 +83,7 @@ final class RingholdContender implements Contender {
     } while (shard.pressure() > 0 || shard.stats().compactions() != before.compactions());
   }
 
-  /// Waits until no level is too large. [#settle] does not notice a long merge of deeper levels.
+  /// Waits until compaction has brought every LSM level below its limit, which [#settle] may miss.
   void awaitLevels() {
     while (isOverfull(shard.stats())) {
       LockSupport.parkNanos(POLL.toNanos());

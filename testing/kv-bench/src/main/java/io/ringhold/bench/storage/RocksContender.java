@@ -103,7 +103,7 @@ final class RocksContender implements Contender {
     iterator = db.newIterator(reads);
   }
 
-  /// Opens RocksDB with partitioned indexes and filters: see [Tuned#partitioned].
+  /// Opens RocksDB with partitioned indexes and filters, which are kept in its block cache.
   static RocksContender partitioned(Path directory, long cacheBytes, long memtableBytes) {
     return new RocksContender(directory, new Tuned(cacheBytes, memtableBytes).partitioned());
   }

@@ -29,7 +29,7 @@ public final class StorageBench implements Callable<Integer> {
   static final long MEMTABLE_BYTES = 64 << 20;
   private static final List<Opener> ENGINES = List.of(Opener.RINGHOLD, Opener.ROCKSDB);
 
-  /// The most rounds of a bulk load. Each loads all records, whatever the time for a round is.
+  /// The most rounds of the bulk-load benchmark, as each writes all records, however long it takes.
   private static final int LOADS_MAX = 7;
 
   enum Part {

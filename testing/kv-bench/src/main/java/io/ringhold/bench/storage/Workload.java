@@ -65,15 +65,15 @@ enum Workload {
     return goal;
   }
 
-  /// How many operations one call of [#run] counts as.
+  /// Returns how many operations one [#run] counts as: every record for a full scan, or else 1.
   int operations(Data data) {
     return rowsOfOne == 0 ? data.count() : rowsOfOne;
   }
 
-  /// @return something that depends on all that was read
+  /// Performs one read for record `i`. The caller uses the result, so the JIT cannot drop the read.
   abstract long run(Contender engine, Data data, int i);
 
-  /// Runs the workload on random records for the given time, and returns its cost.
+  /// Runs the workload on random records for the given time, and returns its latency figures.
   Figures measure(Contender engine, Data data, long nanos, long seed) {
     var random = new SplittableRandom(seed);
     var stopwatch = new Stopwatch();

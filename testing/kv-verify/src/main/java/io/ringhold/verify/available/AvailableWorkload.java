@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 public final class AvailableWorkload {
   private static final int RIVALS = 4;
 
-  /// The fewest clients, which make one group for each quorum size.
+  /// The fewest clients: one group of four that uses quorums of 1, and one that uses quorums of 2.
   public static final int MIN = 2 * RIVALS;
 
   private static final int KEYS_AT_ONCE = 8;
@@ -40,7 +40,7 @@ public final class AvailableWorkload {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
-  /// @param keyspaces one keyspace over several connections, so that a group uses different nodes
+  /// Spreads the clients over `keyspaces`, which are separate connections to the same keyspace.
   public AvailableWorkload(
       List<AvailableKeyspace> keyspaces, Consumer<AvailableOperation> history) {
     this.keyspaces = keyspaces;
@@ -125,7 +125,7 @@ public final class AvailableWorkload {
     }
   }
 
-  /// Reads a key from all its replicas; false if they do not answer.
+  /// Reads a key with R = 3, adds the read to the history, and returns whether it succeeded.
   public boolean readAll(AvailableKeyspace keyspace, String key) {
     return step(keyspace, 0, key, Kind.GET, Known.NOTHING, SiblingChecker.N).isPresent();
   }

@@ -37,9 +37,9 @@ public final class SiblingChecker {
     }
   }
 
-  /// The first contradiction, if there is one.
+  /// Describes the first response in one key's history that shows wrong or missing values, if any.
   ///
-  /// @param mayBeLost acknowledged writes that were on a lost disk alone
+  /// @param mayBeLost accepts the acknowledged writes whose only copy may have been on a lost disk
   public static Optional<String> violation(
       List<AvailableOperation> history, Predicate<AvailableOperation> mayBeLost) {
     var check = new SiblingChecker(history, mayBeLost);

@@ -53,8 +53,8 @@ final class BankChecker {
     return violations;
   }
 
-  /// Returns the total of each bank that a scan has certainly read atomically: the bank lies wholly
-  /// in the first page, for which its shard was read once.
+  /// Sums the account balances of each bank that a scan has certainly read atomically: all its
+  /// accounts are in the first page, for which their shard was read once.
   private Map<String, Long> seen(String prefix, Outcome.Ok scan) {
     List<Outcome.Found> entries = scan.entries();
     Map<String, Long> seen = new HashMap<>();

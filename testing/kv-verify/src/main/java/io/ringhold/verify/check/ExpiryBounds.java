@@ -6,8 +6,8 @@ import java.time.Duration;
 ///
 /// A shard goes by the clock of whichever node leads it, as long as that is about right.
 final class ExpiryBounds {
-  /// The clocks of two leaders differ by no more than this, if they are on one machine or kept
-  /// right: over a slow network, leaders know each other's clocks only roughly.
+  /// The margin on both sides of a value's expiry time, for clock differences between leaders. Over
+  /// a slow network, leaders know each other's clocks only roughly.
   private static final long SLACK_NANOS = Duration.ofSeconds(2).toNanos();
 
   private ExpiryBounds() {}

@@ -38,7 +38,7 @@ final class HistoryByKey {
     return keys;
   }
 
-  /// All writes that took place or may have done so.
+  /// Returns all writes of the history that were or may have been applied, with their versions.
   List<VersionedWrite> changes() {
     return changes;
   }
@@ -66,7 +66,7 @@ final class HistoryByKey {
     }
   }
 
-  /// Records the version that a [Verb] took. It stays unknown for a deletion of several keys.
+  /// Records the shard version that an increment, TTL or multi-key write got, or 0 if unknown.
   private void addVersions(Operation operation) {
     switch (operation.outcome()) {
       case Outcome.Ok ok when !ok.versions().isEmpty() ->

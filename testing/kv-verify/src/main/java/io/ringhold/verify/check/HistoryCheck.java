@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///   checkers say
 /// @param keys how many keys were searched
 public record HistoryCheck(List<Violation> violations, List<String> undecided, long keys) {
-  /// The search limit for one key. It is enough for a thousand operations with a few dozen unknown
-  /// outcomes, and takes about 1 GB at worst.
+  /// The most states that the linearizability search tries for one key before it gives up. They
+  /// suffice for 1,000 operations with a few dozen unknown outcomes, and take up to about 1 GB.
   private static final long CONFIGURATIONS_MAX = 3_000_000;
 
   private static final int EVIDENCE_MAX = 12;
@@ -28,24 +28,24 @@ public record HistoryCheck(List<Violation> violations, List<String> undecided, l
     undecided = List.copyOf(undecided);
   }
 
-  /// Checks a history that has all writes to its shards. A version that none of them took then
-  /// shows that the store applied something that it must not have.
+  /// Runs all consistency checkers on a history that contains every write to its shards. A version
+  /// that no recorded write explains is then a violation too.
   ///
   /// @throws IllegalArgumentException when the history writes a value twice
   public static HistoryCheck of(List<Operation> history) {
     return of(history, Extent.ALL_WRITES);
   }
 
-  /// Checks a history whose shards other clients have written to as well.
+  /// Checks a history that lacks other clients' writes, so gaps in a shard's versions are allowed.
   ///
   /// @throws IllegalArgumentException when the history writes a value twice
   public static HistoryCheck amongOthers(List<Operation> history) {
     return of(history, Extent.SOME_WRITES);
   }
 
-  /// Checks a history during which shards were split. A shard's versions then continue in two logs,
-  /// and either may have taken a write of unknown outcome. So nothing is concluded from a shard's
-  /// other keys, and a batch is one operation only if its keys stay together.
+  /// Checks a history during which shards were split. It skips the checks of whole shards, because
+  /// a shard's versions continue in two logs, and either may have taken a write of unknown outcome.
+  /// A batch counts as atomic only if its keys have one hash tag.
   ///
   /// @throws IllegalArgumentException when the history writes a value twice
   public static HistoryCheck acrossSplits(List<Operation> history) {
@@ -122,7 +122,6 @@ public record HistoryCheck(List<Violation> violations, List<String> undecided, l
         "linearizability", key, "no order of its operations explains " + at.source(), around);
   }
 
-  /// How many violations each checker found.
   public Map<String, Long> byChecker() {
     return violations.stream()
         .collect(Collectors.groupingBy(Violation::checker, TreeMap::new, Collectors.counting()));

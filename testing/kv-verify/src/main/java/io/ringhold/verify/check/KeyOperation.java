@@ -30,7 +30,7 @@ sealed interface KeyOperation {
     return start();
   }
 
-  /// Returns the receipt; null if the outcome is unknown, and for a part of a scan.
+  /// Returns the response's shard and log position; null for scans, refusals and unknown outcomes.
   default @Nullable Receipt receipt() {
     return null;
   }

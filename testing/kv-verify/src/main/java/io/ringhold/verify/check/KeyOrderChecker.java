@@ -40,7 +40,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// @param log the versions of the key's shard; null if the shard is unknown
+  /// Returns the operations on a key that contradict its version order. `log` may be null.
   static List<Violation> check(
       KeyHistory key, @Nullable ShardVersions log, UnknownWrites unknownWrites) {
     var replay = new KeyOrderChecker(key, log, unknownWrites);
@@ -69,7 +69,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// @param other an operation whose version `access` must have seen, unless it saw a newer one
+  /// Reports a violation if `access` has an older version than `other`, which it must have seen.
   private void checkNotOlder(KeyOperation access, @Nullable KeyOperation other, String why) {
     if (other == null) {
       return;
@@ -84,7 +84,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// Whether the key may have been deleted or have expired between this version and the access.
+  /// Whether the key may have been deleted or have expired after `version` and before `access`.
   private boolean mayBeGone(long version, KeyOperation access) {
     long below =
         access instanceof KeyOperation.Write
@@ -130,7 +130,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// Checks that the version that a refusal names was written, and does violate the condition.
+  /// Checks that the current version named by a failed condition was written, and does fail it.
   private void checkRefusal(KeyOperation.Refused refused) {
     long version = refused.version();
     boolean holds =

@@ -88,7 +88,7 @@ final class LinearizabilitySearch {
     link();
   }
 
-  /// @param configurationsMax the most search states that may be tried
+  /// Searches for a linearization of the steps, and gives up after `configurationsMax` states.
   static Result of(List<RegisterModel.Step> steps, long configurationsMax) {
     return new LinearizabilitySearch(steps, configurationsMax).search();
   }
@@ -176,7 +176,7 @@ final class LinearizabilitySearch {
     }
   }
 
-  /// Undoes the last choice, and returns the event to try next.
+  /// Backtracks over the last linearized write and its reads, and returns the event to try next.
   private @Nullable Moment takeBack() {
     Choice choice = choices.removeLast();
     while (taken.size() > choice.takenBefore) {

@@ -22,7 +22,7 @@ final class ProvenanceChecker {
 
   private ProvenanceChecker() {}
 
-  /// @throws IllegalArgumentException when the history writes a value twice
+  /// Traces each value read to its write. It throws if the history writes the same value twice.
   static ProvenanceChecker of(List<Operation> history) {
     var provenance = new ProvenanceChecker();
     history.forEach(provenance::noteWrites);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RegisterModel {
   static final int ABSENT = 0;
 
-  /// The expected state that never holds, for a version that no value is known to have.
+  /// A register state that never occurs, so a step that expects it can never be linearized.
   private static final int NOBODY = -1;
 
   /// The wildcard state: a step expects any state, or leaves the state unchanged.
@@ -44,8 +44,8 @@ final class RegisterModel {
   private final Map<Integer, Long> firstSeen = new HashMap<>();
   private long lastSeenAbsent = Long.MIN_VALUE;
 
-  /// Converts a key's operations to steps. To keep the search feasible, a write of unknown outcome
-  /// is dropped if nobody can have seen it, and must have taken place by the time it was read.
+  /// Converts a key's operations to register steps. To keep the search small, a write of unknown
+  /// outcome is dropped if no operation saw it, and otherwise must precede the first that did.
   static List<Step> steps(List<KeyOperation> accesses) {
     var model = new RegisterModel();
     accesses.forEach(model::noteVersion);
@@ -80,8 +80,8 @@ final class RegisterModel {
     };
   }
 
-  /// Models an expiry as a deletion of unknown outcome. A value that nobody has read may have
-  /// expired too.
+  /// Returns an optional deletion step for a write with a TTL, from its earliest expiry time on. It
+  /// is empty for other operations.
   private Optional<Step> expiry(KeyOperation access) {
     if (!(access instanceof KeyOperation.Write write) || write.ttlNanos() == 0) {
       return Optional.empty();
@@ -91,8 +91,8 @@ final class RegisterModel {
         new Step(ExpiryBounds.earliestEnd(write), Operation.NEVER, before, ABSENT, write));
   }
 
-  /// Models a refusal as a read of the version that it names. If nobody has read that value, the
-  /// refusal shows only that some write of unknown outcome was applied.
+  /// Models a write whose condition failed as a read of the version that the error names. It is
+  /// empty if no value is known to have that version.
   private Optional<Step> refused(KeyOperation.Refused refused) {
     long current = refused.version();
     Integer state = current == 0 ? Integer.valueOf(ABSENT) : byVersion.get(current);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunningMaximum<T> {
   private final ToLongFunction<T> height;
 
-  /// The items by position. Only an item that is higher than all before it is kept.
+  /// The items by position. An item is kept only if it is higher than all at lower positions.
   private final NavigableMap<Long, T> marks = new TreeMap<>();
 
   public RunningMaximum(ToLongFunction<T> height) {

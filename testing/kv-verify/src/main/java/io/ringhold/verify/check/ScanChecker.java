@@ -67,7 +67,7 @@ final class ScanChecker {
     final List<Receipt> reads = new ArrayList<>();
     int next;
 
-    /// The shard states that explain all keys attributed to the current read.
+    /// The range of shard versions that fit all keys attributed to the current read of the shard.
     VersionRange states = new VersionRange(0, 0);
 
     boolean canShow(KeyHistory key, Outcome.@Nullable Found found, ShardVersions log) {

@@ -34,7 +34,7 @@ final class ShardVersions {
       new RunningMaximum<>(change -> -change.first());
   private final RunningMaximum<VersionedWrite> byIndex = new RunningMaximum<>(VersionedWrite::last);
 
-  /// @param changes the shard's writes whose versions are known
+  /// Sorts a shard's writes of known version, and finds the gaps between their versions.
   private ShardVersions(int shard, List<VersionedWrite> changes) {
     this.shard = shard;
     this.changes =
@@ -50,7 +50,7 @@ final class ShardVersions {
     gaps.put(next, new Gap(next, Long.MAX_VALUE - 1, null));
   }
 
-  /// Reconstructs the versions of each shard that has responded, by shard number.
+  /// Groups the writes of known version by shard, and returns each shard's sequence by its number.
   static Map<Integer, ShardVersions> of(
       Collection<VersionedWrite> changes, Map<String, KeyHistory> keys) {
     Map<Integer, List<VersionedWrite>> known = new HashMap<>();
@@ -87,31 +87,31 @@ final class ShardVersions {
     return gaps.values();
   }
 
-  /// The newest version that is missing although later ones are not.
+  /// Returns the highest version that no known write took, below the last known one; 0 if none.
   long lastMissing() {
     var last = gaps.lowerEntry(gaps.lastKey());
     return last == null ? 0 : last.getValue().last();
   }
 
-  /// Whether some version between these two belongs to no known write.
+  /// Whether some version strictly between `above` and `below` belongs to no known write.
   boolean hasGap(long above, long below) {
     var gap = gaps.lowerEntry(below);
     return above + 1 < below && gap != null && gap.getValue().last() > above;
   }
 
-  /// The newest version that was written at or before a position in the log.
+  /// Returns the highest version that a known write took up to the receipt's log index, or 0.
   long versionAt(Receipt receipt) {
     VersionedWrite newest = byIndex.before(receipt.index() + 1);
     return newest == null ? 0 : newest.last();
   }
 
-  /// Returns the newest version that was acknowledged before a time. Every later state has it.
+  /// Returns the shard's highest version whose write was acknowledged before a time, or 0.
   long answeredBefore(long nanos) {
     VersionedWrite newest = answered.before(nanos);
     return newest == null ? 0 : newest.last();
   }
 
-  /// Returns the lowest version whose write began after a time. No earlier state has it.
+  /// Returns the lowest version whose write began after a time, or [Long#MAX_VALUE] if none did.
   long begunAfter(long nanos) {
     VersionedWrite lowest = lowestBegun.before(-nanos);
     return lowest == null ? Long.MAX_VALUE : lowest.first();

@@ -13,9 +13,7 @@ import java.util.stream.Stream;
 public final class SplitHistory {
   private SplitHistory() {}
 
-  /// Whether a shard was split: a response came from a shard that did not exist at first.
-  ///
-  /// @param shards the number of shards at the start
+  /// Whether a shard was split: a response came from a shard beyond the initial count `shards`.
   public static boolean is(List<Operation> history, int shards) {
     return history.stream()
         .anyMatch(operation ->
@@ -24,8 +22,8 @@ public final class SplitHistory {
                 && ok.receipt().shard() >= shards);
   }
 
-  /// Breaks a batch into one operation for each key, unless all its keys have one tag. Its parts
-  /// follow the initial shards, so after a split their receipts may belong to other shards.
+  /// Breaks a batch into one operation for each key, unless all keys have one hash tag, because
+  /// after a split they may be in different shards. Other operations are returned unchanged.
   static Stream<Operation> apart(Operation operation) {
     return operation.action() instanceof Action.Batch(var puts) && !isOfOneTag(puts)
         ? IntStream.range(0, puts.size()).mapToObj(index -> part(operation, puts, index))

@@ -22,11 +22,11 @@ import java.util.stream.LongStream;
 
 /// Works out which shard versions each write of unknown outcome may have taken, if nobody read it.
 final class UnknownWrites {
-  /// The longest that a write can be delayed. No node is frozen, and no packet travels, so long.
+  /// How long after its client gave up a write may still be applied. No fault delays it longer.
   private static final long LATE_NANOS = Duration.ofMinutes(2).toNanos();
 
-  /// A client repeats its last 8 requests. So up to 15 others (7 older, 8 newer) can be answered
-  /// while it still repeats one. Only the 16th proves that it has given that one up.
+  /// How many later acknowledged writes prove that a client has stopped resending a request. It
+  /// resends its last 8, so up to 15 others (7 older, 8 newer) can be answered meanwhile.
   private static final int REPEATED_UNTIL = 16;
 
   /// A group of one client's writes to a shard. Each write tells the shard which earlier ones the
@@ -79,7 +79,7 @@ final class UnknownWrites {
     }
   }
 
-  /// The shards of the keys that verbs have written.
+  /// Maps each key of an acknowledged increment, TTL or other [Verb] write to its shard.
   private static Map<String, Integer> verbShards(Collection<VersionedWrite> changes) {
     Map<String, Integer> shards = new HashMap<>();
     for (VersionedWrite change : changes) {
@@ -99,19 +99,20 @@ final class UnknownWrites {
     return here;
   }
 
-  /// Counts the versions of a gap that were read from keys whose shard is unknown. They may belong
-  /// to another shard.
+  /// Counts the unexplained versions in a gap that a write to a key of unknown shard has. That
+  /// write may explain them, or may belong to another shard.
   int perhapsTaken(Gap gap) {
     return perhaps.subSet(gap.first(), true, gap.last(), true).size();
   }
 
-  /// Whether a write may have taken a version between these two.
+  /// Whether a write of unknown outcome may have got a version strictly between the two bounds.
   boolean mayHaveTaken(VersionedWrite doubt, ShardVersions log, long above, long below) {
     VersionRange before = before(doubt, log);
     return log.hasGap(Math.max(above, before.from()), Math.min(below, before.to()));
   }
 
-  /// Returns the shard states in which a write of unknown outcome may have been applied.
+  /// Returns the range of versions that the shard may have been at when it applied a write of
+  /// unknown outcome, judging by the write's times and conditions.
   VersionRange before(VersionedWrite doubt, ShardVersions log) {
     Operation write = doubt.source();
     long latest = write.endNanos() + (write.isOk() ? 0 : LATE_NANOS);
@@ -134,9 +135,9 @@ final class UnknownWrites {
     return states;
   }
 
-  /// Returns the version from which on a write can no longer be applied: that of its client's first
-  /// later write that acknowledges it. Such a write began after all writes that overlapped this one
-  /// had ended. Not every client acknowledges batches, because nodes may split them.
+  /// Returns the shard version from which on an unanswered write can no longer be applied, because
+  /// a later write of the same client has told the shard to drop it. It is [Long#MAX_VALUE] if no
+  /// such write is known, and for batches, which nodes may split.
   private long givenUp(Operation source, ShardVersions log) {
     Operation last = underWay.before(source.endNanos() + 1);
     if (last == null || !(source.action() instanceof Action.Write write)) {
@@ -155,8 +156,8 @@ final class UnknownWrites {
     return versions.getCount() < needed ? Long.MAX_VALUE : versions.getMax();
   }
 
-  /// Returns the first version that a write cannot have taken, because later reads of its keys
-  /// showed that it had been overwritten or never applied.
+  /// Returns the lowest version that a write of unknown outcome cannot have got, because the last
+  /// read of one of its keys would then have seen it; [Long#MAX_VALUE] if there is no such bound.
   long unseenFrom(VersionedWrite doubt, ShardVersions log) {
     return VersionedWrite.writes(doubt.source().action()).stream()
         .mapToLong(write -> unseenFrom(key(write), log))

@@ -50,7 +50,8 @@ final class VerbChecker {
     return violations;
   }
 
-  /// @param scanned what the folder held afterwards; null if it was not scanned
+  /// Replays the operations on one key prefix, and describes the first wrong response, or a wrong
+  /// final scan (`scanned`, if there was one). It returns null if it finds neither.
   private @Nullable String objection(
       String folder, List<Operation> operations, @Nullable Map<String, String> scanned) {
     for (Operation operation : operations) {

@@ -31,7 +31,7 @@ final class VersionChecker {
     this.unknownWrites = unknownWrites;
   }
 
-  /// @param alone whether the history has all writes to the shard
+  /// Checks a shard's version order and, if the history has all its writes (`alone`), the gaps.
   static List<Violation> check(ShardVersions log, UnknownWrites unknownWrites, boolean alone) {
     var versions = new VersionChecker(log, unknownWrites);
     versions.checkOrder();
@@ -68,8 +68,8 @@ final class VersionChecker {
     }
   }
 
-  /// Checks that writes of unknown outcome explain the gaps. A write of several keys fits only a
-  /// gap of at least its size.
+  /// Reports versions of the shard that neither a known write nor one of unknown outcome can have
+  /// taken. A write of several keys fits only a gap of at least its size.
   private void checkGaps() {
     List<Open> open =
         unknownWrites.in(log).stream()
@@ -91,8 +91,8 @@ final class VersionChecker {
     }
   }
 
-  /// Whether writes of unknown outcome can have taken all missing versions. It fills the gaps in
-  /// order, each with the writes that fit there and must come soonest.
+  /// Whether the writes of unknown outcome (`open`) can fill all gaps of up to `size` versions in
+  /// the shard's version sequence. It reports the first gap that they cannot fill.
   private boolean areExplained(long size, List<Open> open) {
     List<Open> coming = open.stream().filter(write -> write.left <= size).toList();
     var fitting = new PriorityQueue<>(Comparator.<Open>comparingLong(write -> write.before.to()));

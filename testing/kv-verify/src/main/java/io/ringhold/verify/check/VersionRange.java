@@ -18,8 +18,8 @@ record VersionRange(long from, long to) {
     return new VersionRange(Math.max(from, other.from), Math.min(to, other.to));
   }
 
-  /// Returns the states in which a key has this version: from the end of the write that made it
-  /// until the write that replaced it.
+  /// Returns the range of shard versions during which a key had this version: from the write that
+  /// made it until the write that replaced it.
   static VersionRange showing(KeyHistory key, long version) {
     KeyOperation.Write write = key.writes().get(version);
     var next = key.writes().higherEntry(version);
@@ -28,8 +28,8 @@ record VersionRange(long from, long to) {
         next == null ? Long.MAX_VALUE : next.getValue().change().first());
   }
 
-  /// Returns the states from `since` on in which a key has no value. If the key comes and goes, the
-  /// range is too wide, so a checker may miss a violation but reports no false one.
+  /// Returns the range of shard versions in which a key may have had no value, as seen from version
+  /// `since` on. It may be too wide, so a checker may miss a violation but reports no false one.
   static VersionRange without(KeyHistory key, long since) {
     NavigableMap<Long, KeyOperation.Write> writes = key.writes();
     var now = writes.floorEntry(since);

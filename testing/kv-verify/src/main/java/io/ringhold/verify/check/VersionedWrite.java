@@ -35,7 +35,7 @@ record VersionedWrite(Operation source, int size, long first, @Nullable Receipt 
             .orElse(KeyHistory.NOBODY);
   }
 
-  /// The keys that an action writes, each with its value and condition.
+  /// Returns the single-key puts and deletes of a put, delete or batch; empty for other actions.
   static List<? extends Action.Write> writes(Action action) {
     return switch (action) {
       case Action.Write write -> List.of(write);

@@ -18,7 +18,6 @@ public final class HistoryWriter implements AutoCloseable {
     this.file = file;
   }
 
-  /// Creates a new history file.
   public static HistoryWriter create(Path path) throws IOException {
     return new HistoryWriter(new BufferedOutputStream(Files.newOutputStream(path)));
   }

@@ -18,8 +18,8 @@ public record Operation(
   /// The end time of an operation that may still take effect at any later time.
   public static final long NEVER = Long.MAX_VALUE;
 
-  /// The process that sends writes of unknown outcome again, when all clients have stopped. It has
-  /// many under way at a time.
+  /// The client number under which writes of unknown outcome are resent after all clients have
+  /// stopped. Unlike a real client, it has many operations in flight at a time.
   public static final int RESOLVER = Integer.MAX_VALUE;
 
   public Operation {

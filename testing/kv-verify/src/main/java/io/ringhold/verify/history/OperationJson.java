@@ -127,7 +127,7 @@ final class OperationJson {
     return new Json.Array(elements.stream().map(form).toList());
   }
 
-  /// @throws IllegalArgumentException when the line is no operation
+  /// Parses one JSON line of a history, and throws an [IllegalArgumentException] if it is invalid.
   static Operation parse(String line) {
     Json json;
     try {

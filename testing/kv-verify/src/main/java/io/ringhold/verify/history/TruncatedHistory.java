@@ -9,14 +9,13 @@ import java.util.Map;
 /// Trims a history whose recording process was killed. It lacks the writes that were in flight,
 /// though others may have read them, and the checkers would blame the store for that.
 public final class TruncatedHistory {
-  /// Twice the deadline of a write. A client that was silent for longer has no write under way.
+  /// Twice a write's deadline. A client that recorded nothing for longer has no write in flight.
   private static final long WRITE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   private TruncatedHistory() {}
 
-  /// The history as it stood at the last moment before which no missing write can have begun.
-  ///
-  /// @param all the recorded operations, in the order of the file
+  /// Cuts a history, given in file order, at the earliest time at which an unrecorded write may
+  /// have begun. Writes that were in flight at that time get an unknown outcome.
   public static List<Operation> whole(List<Operation> all) {
     // Nothing tells which resolutions are missing, so the history ends before the first.
     List<Operation> recorded = all.stream().takeWhile(one -> !one.isResolution()).toList();
@@ -39,7 +38,8 @@ public final class TruncatedHistory {
     return whole;
   }
 
-  /// Returns the earliest start of a missing write: a client begins one when its last has ended.
+  /// Returns the earliest time at which an unrecorded write may have begun: the earliest end among
+  /// the last operations of the clients that were still active.
   private static long lastWholeMoment(List<Operation> recorded) {
     Map<Integer, Long> lastEnds = new HashMap<>();
     recorded.forEach(done -> lastEnds.merge(done.process(), done.endNanos(), Math::max));

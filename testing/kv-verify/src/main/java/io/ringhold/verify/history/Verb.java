@@ -16,11 +16,11 @@ public record Verb(Name name, String folder, List<String> keys, long number) imp
   /// The prefix of all verbs' keys. It sorts last, so it shifts no other key in a scan's pages.
   public static final String PREFIX = "verbs/";
 
-  /// The prefix of the folders in which all clients increment one key. Others have one client.
+  /// The prefix of the counter keys that all clients increment. Other verb keys have one client.
   public static final String SHARED = PREFIX + "shared/";
 
-  /// The keys that a folder can have. Beside those with the prefix `a_`, they are the key before
-  /// it, a key that a wildcard would match, and the first key after its range.
+  /// The key names that a client uses under its prefix. They test the edges of a range on `a_`:
+  /// keys in it, the key before it, one that `_` as a wildcard would match, and the first after it.
   public static final List<String> KEYS = List.of("a", "aX", "a_", "a_1", "a_2", "a`");
 
   public enum Name {
@@ -74,7 +74,7 @@ public record Verb(Name name, String folder, List<String> keys, long number) imp
     return ok.entries().isEmpty() ? "" : ok.entries().getFirst().value();
   }
 
-  /// Whether a range was empty, or the key for a time to live was missing.
+  /// Whether a write changed nothing: its range was empty, or the key to set a TTL on was absent.
   public static boolean foundNothing(Outcome.Ok ok) {
     return answer(ok).equals("0") || answer(ok).equals("false");
   }

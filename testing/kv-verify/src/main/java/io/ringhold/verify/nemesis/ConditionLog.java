@@ -19,7 +19,7 @@ public final class ConditionLog {
 
   private ConditionLog() {}
 
-  /// Turns on the log category `conditions`. Call this before the cluster starts.
+  /// Makes the nodes log replica state changes and process stalls. Call it before they start.
   public static void enable(ProcessCluster cluster) {
     cluster.set("QUARKUS_LOG_CATEGORY__CONDITIONS__LEVEL", "DEBUG");
   }

@@ -76,8 +76,8 @@ record CrashFaults(FaultKind kind, int leaders, Crash crash, VictimPicker victim
     }
   }
 
-  /// Crashes and restarts nodes, and finishes even when interrupted. Otherwise the time that they
-  /// need to start would count as a standstill of a complete cluster.
+  /// Crashes the nodes, restarts them and waits until they serve, even when interrupted. Otherwise
+  /// their start-up would fall outside the fault, and count as unavailability of a healthy cluster.
   private void strike(Fault fault, List<ServerProcess> nodes, Random random) throws IOException {
     var afterAWhile =
         CompletableFuture.delayedExecutor(

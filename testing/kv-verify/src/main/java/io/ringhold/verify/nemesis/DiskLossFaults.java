@@ -20,7 +20,7 @@ record DiskLossFaults(
     FaultLog log,
     Consumer<Violation> violations) {
   private interface Loss {
-    /// Damages the node's disk, and returns when the node asks to be admitted with a new one.
+    /// Empties or rolls back the node's disk, restarts it, and waits until it asks to be replaced.
     void inflict(ServerProcess node) throws IOException, InterruptedException;
   }
 

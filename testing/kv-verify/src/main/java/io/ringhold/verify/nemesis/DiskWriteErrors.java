@@ -15,7 +15,7 @@ final class DiskWriteErrors {
 
   private DiskWriteErrors() {}
 
-  /// Makes a node's writes fail for a moment, and heals it even when interrupted.
+  /// Makes a node's file writes fail for 20 ms with `prlimit`, and ends that even if interrupted.
   static void on(ServerProcess node) throws IOException, InterruptedException {
     limit(node, "0");
     try {

@@ -42,7 +42,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     this.directory = directory;
   }
 
-  /// Whether clocks can be set on this machine.
+  /// Whether libfaketime is installed, which is needed to shift a node's wall clock.
   public static boolean arePossible() {
     return library().isPresent();
   }
@@ -69,8 +69,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     }
   }
 
-  /// @param base the environment that places the nodes
-  /// @param directory for files that say how far each clock is off
+  /// Wraps `base` so that nodes start under libfaketime, with their offset files in `directory`.
   public static FaketimeClocks over(NodeEnvironment base, Path directory) throws IOException {
     removeLeftBehind();
     return new FaketimeClocks(
@@ -117,7 +116,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     Files.move(next, offset, ATOMIC_MOVE);
   }
 
-  /// Sets all clocks right.
+  /// Resets every node's clock offset to zero.
   void heal() throws IOException {
     for (Path offset : offsets.values()) {
       write(offset, Duration.ZERO);

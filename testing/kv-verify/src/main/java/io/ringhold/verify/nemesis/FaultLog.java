@@ -77,14 +77,13 @@ public final class FaultLog implements AutoCloseable {
   private final List<Event> events = new ArrayList<>();
   private final List<OutageSpan> outages = new ArrayList<>();
 
-  /// The number of the event that each thread began last.
+  /// For each thread, the index in `events` of the fault that it last began or ended.
   private final Map<Thread, Integer> lastOfThread = new HashMap<>();
 
   private FaultLog(BufferedWriter file) {
     this.file = file;
   }
 
-  /// Creates a new fault log file.
   public static FaultLog create(Path path) throws IOException {
     return new FaultLog(Files.newBufferedWriter(path));
   }
@@ -93,7 +92,8 @@ public final class FaultLog implements AutoCloseable {
     return begin(fault, what, outage, Set.of());
   }
 
-  /// @param members see [Event]
+  /// Logs that a fault begins; closing the result logs its end. `members` are the nodes whose
+  /// membership the fault may change.
   synchronized Open begin(Fault fault, String what, Outage outage, Set<String> members) {
     long now = System.nanoTime();
     String kind = fault.kind().word();
@@ -143,8 +143,8 @@ public final class FaultLog implements AutoCloseable {
     write(Json.object().with("number", number).with("end", now));
   }
 
-  /// Marks the calling thread's last fault as failed, if it began after `sinceNanos` and was
-  /// shorter than `enough`.
+  /// Marks the calling thread's last fault as failed, so that it does not count as injected, if it
+  /// began at or after `sinceNanos` and lasted less than `enough`.
   synchronized void failed(long sinceNanos, Duration enough) {
     Integer number = lastOfThread.get(Thread.currentThread());
     if (number != null) {

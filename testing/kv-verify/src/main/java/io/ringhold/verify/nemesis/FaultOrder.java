@@ -19,8 +19,7 @@ final class FaultOrder {
   private final Random random;
   private final Deque<Fault> next = new ArrayDeque<>();
 
-  /// @param took whether a fault has taken place; one that could not happen when it was its turn is
-  ///   drawn again soon
+  /// Creates an order in which faults that have not been injected yet, as `took` tells, come first.
   FaultOrder(List<Fault> faults, Predicate<Fault> took, Random random) {
     this.faults = List.copyOf(faults);
     this.took = took;
@@ -43,8 +42,8 @@ final class FaultOrder {
     return drawn;
   }
 
-  /// Whether a fault must wait. A reopening holds the only spare node, often for a minute, so it
-  /// repeats only after every kind has had its turn. In overtime no kind repeats.
+  /// Whether to skip a fault in favour of kinds that have not run yet. In a run's extra time no
+  /// kind repeats. Before that only REOPEN is held back, as it ties up the only spare node.
   static boolean standsBack(
       Fault fault, List<Fault> allFaults, Predicate<Fault> took, boolean isOvertime) {
     return isOvertime
@@ -71,8 +70,8 @@ final class FaultOrder {
     return missing;
   }
 
-  /// Moves splits to the front. The other cluster changes take minutes each, so after them a split
-  /// would come late or never.
+  /// Sorts shard splits first and disk wipes last. The other cluster changes take minutes each, so
+  /// after them a split would come late or never.
   private static List<Fault> splitFirst(List<Fault> faults) {
     return faults.stream()
         .sorted(

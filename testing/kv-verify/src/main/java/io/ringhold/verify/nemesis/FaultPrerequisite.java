@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 /// @param otherwise tells the user what is missing if the prerequisite is not met
 /// @param met may start programs to find out
 public record FaultPrerequisite(Set<FaultKind> of, String otherwise, BooleanSupplier met) {
-  /// Returns the prerequisites of a cluster that this user starts on this machine.
+  /// Lists what each kind of fault needs from this machine and from a cluster of `nodes` nodes.
   public static List<FaultPrerequisite> here(int nodes) {
     Set<FaultKind> network =
         Set.of(

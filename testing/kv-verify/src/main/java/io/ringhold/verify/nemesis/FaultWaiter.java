@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Polls for a condition on behalf of a fault, and reports what it waits for. The timeout is long
 /// while other faults may interfere, and short once they are healed. Thread-safe.
 final class FaultWaiter {
-  /// The timeout amid other faults. Pauses of 75 s in a row can cost a majority for minutes.
+  /// The timeout of a wait while other faults run. Repeated 75 s freezes can block it for minutes.
   static final Duration AMID_FAULTS = Duration.ofMinutes(8);
 
   static final Duration WHEN_HEALED = Duration.ofSeconds(90);
@@ -47,7 +47,7 @@ final class FaultWaiter {
       this.clusterHadItsTime = clusterHadItsTime;
     }
 
-    /// Whether the cluster is to blame: it had all of [#WHEN_HEALED] without another fault.
+    /// Whether the timeout is the cluster's fault: it had 90 s to act with all other faults healed.
     boolean clusterHadItsTime() {
       return clusterHadItsTime;
     }
@@ -65,7 +65,7 @@ final class FaultWaiter {
     this.progress = progress;
   }
 
-  /// Notes that all faults have ended, except those that are waiting here.
+  /// Notes that fault injection has ended, so that a wait times out after 90 s, not 8 minutes.
   void healed() {
     healedAt = nanos.getAsLong();
   }
@@ -74,12 +74,12 @@ final class FaultWaiter {
     return healedAt != null;
   }
 
-  /// Notes that the run is to end, which leaves [#IN_A_HURRY] for all waits together.
+  /// Notes that the run is to end early: any wait that is unfinished 15 s from now times out.
   void hurry() {
     hurriedAt = nanos.getAsLong();
   }
 
-  /// @throws GaveUp when it has taken too long
+  /// Polls `look` until it gives a value, reports long waits, and throws [GaveUp] on a timeout.
   <T> T until(String what, On on, Duration poll, Supplier<Look<T>> look)
       throws InterruptedException {
     long began = nanos.getAsLong();

@@ -26,7 +26,7 @@ final class MembershipFaults {
   /// The most shards that splits create, since all their Raft groups share this machine.
   private static final int SHARDS_MAX = 12;
 
-  /// The longest wait before the disk fails. A recorded change of voters is sent within this time.
+  /// The longest random delay between the start of a voter change and the leader's disk failure.
   private static final int SWAP_MILLIS_MAX = 500;
 
   private static final int VICTIMS_MAX = 8;
@@ -40,7 +40,7 @@ final class MembershipFaults {
   private final int nodesAtFirst;
   private final Fault join = new Fault(FaultKind.MEMBERSHIP, "join", 1, (fault, _) -> join(fault));
 
-  /// @param newFaults no fault begins while this is held
+  /// Creates the faults. They hold the lock `newFaults` to keep other faults from beginning.
   MembershipFaults(
       ProcessCluster cluster,
       RetryingAdmin admin,
@@ -79,8 +79,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Grows the cluster, once in a run, amid all other faults. New faults then wait until every node
-  /// is seen to hold a replica, because a node that was just killed cannot report that.
+  /// Doubles the number of nodes, once in a run, and rebalances. It then holds back new faults
+  /// until every node reports a replica, because a node that was just killed cannot report that.
   private void grow(Fault fault, Random random) throws IOException, InterruptedException {
     if (cluster.nodes().size() >= 2 * nodesAtFirst) {
       return;
@@ -149,9 +149,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Adds a node if every node has a replica of every shard, so that no replica could move.
-  ///
-  /// @return whether a node had to join
+  /// Waits for running moves, and adds a node if every node has a replica of every shard, so that
+  /// no replica could move. It returns whether that was the case.
   private boolean makeRoom() throws IOException, InterruptedException {
     admin.awaitSettled();
     boolean full = cluster.nodes().size() <= admin.awaitState().replication();
@@ -161,7 +160,7 @@ final class MembershipFaults {
     return full;
   }
 
-  /// Wraps a fault so that its turn ends if a node had to join first, which can take minutes.
+  /// Wraps a fault so that, if no node is free to receive a replica, a node joins in its place.
   private Fault.Injection orJoin(Fault.Injection injection) {
     return (fault, random) -> {
       if (!makeRoom()) {
@@ -178,8 +177,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Pauses the moves and orders one, which has to wait. It orders none when the shard has an open
-  /// move: the cluster refuses a second one until that has ended, and it may be waiting, too.
+  /// Pauses all replica moves, orders a random one, and resumes them after up to 4 s. It orders
+  /// none if that shard already has an unfinished move, as the cluster would refuse a second.
   private void pause(Fault fault, Random random) throws IOException, InterruptedException {
     ShardMove shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {

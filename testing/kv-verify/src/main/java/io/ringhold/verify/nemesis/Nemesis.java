@@ -40,16 +40,16 @@ public final class Nemesis implements AutoCloseable {
   private static final int OVERLOAD_REST_MILLIS_MIN = 20_000;
   private static final int OVERLOAD_REST_MILLIS_MAX = 60_000;
 
-  /// The longest rest before the first fault of a kind, so that short runs have one of each.
+  /// The longest delay before the first fault of each kind, so that short runs have one of each.
   private static final int FIRST_REST_MILLIS_MAX = 500;
 
-  /// A run that has this much time for each fault of a thread must have played them all. That
-  /// leaves room for a second try: on a slow machine a kill takes 20 s, and a wiped disk 3 minutes
-  /// in which no other node is killed.
+  /// The run time allowed for each fault of one injector thread. A run that is long enough for all
+  /// of them is inconclusive if one never ran. It allows for a second try: on a slow machine a kill
+  /// takes 20 s, and a wiped disk 3 minutes in which no other node is killed.
   private static final Duration TIME_FOR_EACH = Duration.ofMinutes(2);
 
-  /// A fault that is broken off sooner may have had no effect. A changed clock is noticed after a
-  /// second, and a leader must be silent for several seconds before it is replaced.
+  /// How long an interrupted fault must have lasted to count as injected. A changed clock is
+  /// noticed after a second, and a leader must be silent for several seconds before it is replaced.
   private static final Duration SHOWS_SOMETHING = Duration.ofSeconds(5);
 
   // Kills and cuts come in storms. In between shards serve, so that the next storm meets operations
@@ -74,7 +74,7 @@ public final class Nemesis implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final long createdAtNanos = System.nanoTime();
 
-  /// These threads are not interrupted, so a change of the cluster that has begun is finished.
+  /// The injector threads that [#stop] does not interrupt, so a begun cluster change is finished.
   private final List<Thread> uninterruptedThreads = new ArrayList<>();
 
   private final List<Intended> intended = new ArrayList<>();
@@ -90,13 +90,13 @@ public final class Nemesis implements AutoCloseable {
 
   private volatile boolean isOvertime;
 
-  /// @param network null when the nodes share one
-  /// @param disks null when the nodes keep what they wrote, whatever happens
-  /// @param clocks null when they all have that of this machine
-  /// @param history takes what clients do that are a fault themselves
+  /// Prepares the faults of the given kinds. A null `network`, `disks` or `clocks` leaves out the
+  /// network faults, power cuts or clock shifts.
+  ///
+  /// @param history receives the operations of the extra clients that some faults start
   /// @param progress is told what a fault waits for when that takes long
-  /// @param clients how many the run has
-  /// @param length of the run; short ones have no time for long faults
+  /// @param clients the number of the run's own clients
+  /// @param length the duration of the run; short runs leave out the long freezes
   public Nemesis(
       ProcessCluster cluster,
       @Nullable NetworkNamespaces network,
@@ -189,7 +189,7 @@ public final class Nemesis implements AutoCloseable {
     return at < STORM_MILLIS ? 0 : round - at;
   }
 
-  /// @param restMillis before a fault
+  /// Adds an unstarted thread that injects the selected `faults`, pausing `restMillis` before each.
   private void add(
       List<Thread> threads, List<Fault> faults, ToLongFunction<Random> restMillis, long seed) {
     List<Fault> wanted = faults.stream().filter(fault -> kinds.contains(fault.kind())).toList();
@@ -234,7 +234,7 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  /// Returns false if the fault has failed.
+  /// Runs one fault to its end. If it throws, this records the failure and returns false.
   private boolean inject(Fault fault, Random random) throws InterruptedException {
     long begin = System.nanoTime();
     try {
@@ -273,18 +273,18 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  /// Returns the changes that the cluster did not finish, though all its nodes ran and were
-  /// connected, and the disks that voted after they were set back.
+  /// Returns the violations that the faults found: configuration changes that a healthy cluster did
+  /// not finish, and nodes that served from a disk that was rolled back to an older copy.
   public List<Violation> violations() {
     return List.copyOf(violations);
   }
 
-  /// Whether a kind of fault has yet to begin.
+  /// Whether some selected kind of fault has not been injected successfully yet.
   public boolean lacksAKind() {
     return FaultOrder.lacksAKind(allFaults, log::has);
   }
 
-  /// From now on, only kinds that have not taken place begin.
+  /// Begins the run's extra time, in which only kinds of fault that have not run yet are injected.
   public void beginOvertime() {
     isOvertime = true;
   }
@@ -294,7 +294,7 @@ public final class Nemesis implements AutoCloseable {
     waiter.hurry();
   }
 
-  /// Returns the faults that could not be injected or healed. Any of them makes the run void.
+  /// Describes the faults that could not be injected or healed. Any makes the run inconclusive.
   public List<String> failures() {
     return List.copyOf(failures);
   }

@@ -38,7 +38,7 @@ record NetworkFaults(
     return fault(FaultKind.PARTITION, name, cut);
   }
 
-  /// @param cut is given all running nodes in random order, at least two
+  /// Creates a fault that passes the running nodes, shuffled, to `cut` if there are at least two.
   private Fault fault(FaultKind kind, String name, Cut cut) {
     return new Fault(
         kind,

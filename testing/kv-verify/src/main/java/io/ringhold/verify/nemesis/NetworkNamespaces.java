@@ -91,7 +91,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return Shell.run(("ip netns exec " + name(node) + " " + command).split(" ", -1));
   }
 
-  /// Drops the packets that one node sends to another, in that direction only.
+  /// Makes `node` drop the packets that it receives from `to`. The other direction still works.
   void dropIncoming(ServerProcess node, ServerProcess to) throws IOException {
     dropIncoming(node, to.host());
   }
@@ -105,7 +105,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     in(homeOf(node), "iptables -w -A INPUT -s " + address + " -j DROP");
   }
 
-  /// Cuts the link between two nodes in both directions, until [#unite] and despite [#heal].
+  /// Cuts the link between two nodes in both directions. Only [#unite] restores it, not [#heal].
   void part(ServerProcess node, ServerProcess other) throws IOException {
     dropOutgoing(node, other.host());
     dropOutgoing(other, node.host());
@@ -115,7 +115,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     in(homeOf(node), "iptables -w -A OUTPUT -d " + address + " -j DROP");
   }
 
-  /// Restores all links that [#part] has cut.
+  /// Restores the links between nodes that [#part] has cut in both directions.
   void unite() throws IOException {
     for (int node = 0; node < places.size(); node++) {
       in(node, "iptables -w -F OUTPUT");
@@ -153,7 +153,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return places.stream().map(Place::host).toList().indexOf(node.host());
   }
 
-  /// Removes all network faults except those of [#part].
+  /// Removes packet drops and send limits, except cuts by [#part]. Receive limits stay too.
   void heal() throws IOException {
     for (int node = 0; node < places.size(); node++) {
       in(node, "iptables -w -F INPUT");

@@ -30,7 +30,7 @@ final class OverloadFaults {
   /// A client's pause after a failure. Without it, refused clients would starve the nodes of CPU.
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
-  /// The first process number of these clients, which is below the numbers of [SessionFaults].
+  /// The history's id for the first extra client. Ids count down, below those of [SessionFaults].
   private static final int FIRST_PROCESS = -100;
 
   private final ProcessCluster cluster;
@@ -38,10 +38,10 @@ final class OverloadFaults {
   private final Consumer<Operation> history;
   private final int clients;
 
-  /// The next process number. None is reused, as the checkers take one process for one session.
+  /// The id of the next extra client. None is reused, as the checkers take an id for one session.
   private int nextProcess = FIRST_PROCESS;
 
-  /// @param usualClients the number of clients that the run has without this fault
+  /// Creates the fault, which adds three times `usualClients`, the run's normal client count.
   OverloadFaults(
       ProcessCluster cluster, FaultLog log, Consumer<Operation> history, int usualClients) {
     this.cluster = cluster;

@@ -98,7 +98,7 @@ public final class PlacementRecorder implements AutoCloseable {
     return voters;
   }
 
-  /// Derives from the samples which nodes may have voted in each interval.
+  /// Derives each shard's possible Raft voter sets over time from the polled cluster states.
   public static List<Placement> of(List<StateSample> samples) {
     List<Placement> placements = new ArrayList<>();
     for (int i = 0; i < samples.size(); i++) {

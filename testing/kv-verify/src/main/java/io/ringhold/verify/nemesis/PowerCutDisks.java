@@ -15,8 +15,8 @@ import java.util.List;
 /// directory in the sight of the server alone. So nothing has to be removed: the mount and its loop
 /// device go with the server, however that ends. Linux only, and only for root.
 public final class PowerCutDisks implements NodeEnvironment {
-  /// The file system writes as little as it can of what is not synced: not its journal every 5 s,
-  /// and no file because it is renamed. A new disk begins with the files that are in the directory.
+  /// The shell script that mounts a node's ext4 image, made from its data directory if missing, and
+  /// starts the server. The mount options keep unsynced data from being written early.
   private static final String START =
       """
       set -e
@@ -34,8 +34,8 @@ public final class PowerCutDisks implements NodeEnvironment {
   private static final List<String> LAUNCHER =
       List.of("unshare", "--mount", "sh", "-c", START, "start");
 
-  /// This script stops the processes. Before a running sync gets any further, it shuts their disks
-  /// down with EXT4_IOC_SHUTDOWN, which does not flush.
+  /// The Perl script that simulates a power cut: it stops the servers with SIGSTOP, and shuts their
+  /// file systems down with EXT4_IOC_SHUTDOWN, without a flush.
   private static final String CUT =
       """
       my @disks = map { open my $disk, '<', $_ or die "$_: $!"; $disk } @ARGV;
@@ -43,7 +43,7 @@ public final class PowerCutDisks implements NodeEnvironment {
       for (@disks) { ioctl $_, 0x8004587d, my $how = pack('L', 2) or die "shutdown: $!" }
       """;
 
-  /// The default of the setting `ringhold.disk-free-mib-min`.
+  /// The free space that a node keeps in reserve: the default of `ringhold.disk-free-mib-min`.
   private static final long RESERVE_BYTES = 256L << 20;
 
   private final NodeEnvironment base;
@@ -52,7 +52,7 @@ public final class PowerCutDisks implements NodeEnvironment {
     this.base = base;
   }
 
-  /// Whether this process may make such disks.
+  /// Whether this process can mount an ext4 image and simulate a power cut on it. It tries both.
   public static boolean arePossible() {
     try {
       Path directory = Files.createTempDirectory("ringhold-disk-");
@@ -71,7 +71,7 @@ public final class PowerCutDisks implements NodeEnvironment {
     }
   }
 
-  /// Returns what this process lacks if it cannot make such disks.
+  /// Returns the message that names what power cuts need: root, Perl and ext4 on a loop device.
   public static String howToGetThem() {
     return "it needs root, perl, and ext4 on a loop device";
   }
@@ -85,7 +85,7 @@ public final class PowerCutDisks implements NodeEnvironment {
     return base.next().through(LAUNCHER);
   }
 
-  /// Cuts the power of all these nodes at the same moment. They end also when this fails.
+  /// Discards the unsynced writes of these nodes at once, and kills them even if that fails.
   public void cut(List<ServerProcess> nodes) throws IOException {
     try {
       Shell.run(
@@ -111,7 +111,7 @@ public final class PowerCutDisks implements NodeEnvironment {
     Files.deleteIfExists(fillerOf(node));
   }
 
-  /// The directory exists only on the node's own disk, so the disk of this machine is never filled.
+  /// Returns the file that fills a node's disk. Its directory does not exist on the host's disk.
   private static Path fillerOf(ServerProcess node) {
     return seenBy(node.pid(), node.dataDirectory()).resolve("lost+found/filler");
   }
@@ -120,8 +120,8 @@ public final class PowerCutDisks implements NodeEnvironment {
     return Path.of("/proc/" + pid + "/root" + directory);
   }
 
-  /// Names a directory that each new ext4 has and no server makes. If the node's disk is not
-  /// mounted, it is missing and nothing is cut: the path would lead to the disk of this machine.
+  /// Returns the command that cuts the power of these disks. It names each one's `lost+found`, so
+  /// that it fails for a disk that is not mounted, and never shuts down the host's file system.
   static List<String> cutting(List<Path> disks) {
     var command = new ArrayList<>(List.of("perl", "-e", CUT));
     disks.forEach(disk -> command.add(disk.resolve("lost+found").toString()));

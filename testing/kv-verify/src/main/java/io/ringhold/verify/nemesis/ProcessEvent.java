@@ -5,7 +5,6 @@ package io.ringhold.verify.nemesis;
 public sealed interface ProcessEvent {
   String process();
 
-  /// Returns the time at which the event began.
   long nanos();
 
   /// A node has started, and has opened no replica yet.

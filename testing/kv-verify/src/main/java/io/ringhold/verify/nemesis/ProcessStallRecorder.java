@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// Records when `kv verify` itself stands still. Its clients then get no answers, however well the
 /// cluster works.
 public final class ProcessStallRecorder implements AutoCloseable {
-  /// The process name that this recorder's events have in place of a node's name.
+  /// The process name in the events that report stalls of the test's own JVM, not of a node.
   public static final String PROCESS = "kv verify";
 
   private static final Duration PERIOD = Duration.ofMillis(100);

@@ -38,7 +38,7 @@ record ReplicationFaults(RetryingAdmin admin, FaultLog log, Lock newFaults, Opti
     }
   }
 
-  /// Orders the new replica count. New faults wait, as the cluster refuses it if a node is down.
+  /// Sets the replication factor. New faults wait meanwhile, as it is refused if a node is down.
   private void order(int replicas) throws InterruptedException {
     newFaults.lock();
     try {

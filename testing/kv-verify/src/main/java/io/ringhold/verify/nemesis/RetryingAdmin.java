@@ -42,8 +42,8 @@ final class RetryingAdmin {
   private final KvAdmin forChanges;
   private final FaultWaiter waiter;
 
-  /// @param admin a client with a short deadline, so that the next poll tries another node
-  /// @param forChanges waits as long as the command line: a change takes several rounds
+  /// Polls through `admin`, whose short deadline lets the next poll try another node. Changes go
+  /// through `forChanges`, which needs a longer deadline.
   RetryingAdmin(KvAdmin admin, KvAdmin forChanges, FaultWaiter waiter) {
     this.forChanges = forChanges;
     this.admin = admin;
@@ -54,9 +54,9 @@ final class RetryingAdmin {
     return forChanges;
   }
 
-  /// Waits for a victim for a fault that has not begun. Other threads free a node only briefly.
+  /// Polls `ask` until it reserves a node for a new fault to hit.
   ///
-  /// @throws InterruptedException also when the time for faults is over
+  /// @throws InterruptedException also if the run stops injecting faults meanwhile
   VictimPicker.Claim pick(Supplier<Optional<VictimPicker.Claim>> ask) throws InterruptedException {
     Optional<VictimPicker.Claim> claim =
         waiter.until(
@@ -73,7 +73,7 @@ final class RetryingAdmin {
     return claim.orElseThrow(InterruptedException::new);
   }
 
-  /// Waits until it can reserve a specific node, which a running fault needs in order to end.
+  /// Waits until no other fault has reserved this node, and reserves it.
   VictimPicker.Claim claim(VictimPicker victims, ServerProcess node) throws InterruptedException {
     return waiter.until(
         node.name() + " to be free",
@@ -107,13 +107,13 @@ final class RetryingAdmin {
     until("the moves to end", _ -> admin.isSettled().known(), WaitReasons::moves);
   }
 
-  /// @param why says what stands in the way while it does not hold
+  /// Polls the cluster state until `holds` accepts it. `what` and `why` describe a long wait.
   void until(String what, Predicate<ClusterState> holds, Function<ClusterState, String> why)
       throws InterruptedException {
     ask(what, POLL, () -> look(holds, why));
   }
 
-  /// Waits for a condition with frequent polls, so as not to miss a short phase of a move.
+  /// Polls the cluster state every 20 ms until `holds` accepts it, to catch a move's short phases.
   void soon(String what, Predicate<ClusterState> holds) throws InterruptedException {
     ask(what, PROMPT_POLL, () -> look(holds, WaitReasons::moves));
   }
@@ -150,15 +150,16 @@ final class RetryingAdmin {
         });
   }
 
-  /// Makes an admin change, and retries if the epoch is old or the cluster does not respond. A
-  /// refusal after an attempt of unknown outcome means that this attempt made the change.
+  /// Calls `change` with the cluster's current epoch, and retries transient failures. A final
+  /// refusal after an attempt of unknown outcome counts as success, as that attempt made the
+  /// change.
   ///
-  /// @param what such as "the removal of node-1"
+  /// @param what names the change in messages, such as "the removal of node-1"
   void change(String what, LongFunction<Object> change) throws InterruptedException {
     change(what, Set.of(), change);
   }
 
-  /// @param alsoPassing further reasons for which this change is refused only for now
+  /// Makes an admin change with retries, and also retries the refusal reasons in `alsoPassing`.
   void change(String what, Set<String> alsoPassing, LongFunction<Object> change)
       throws InterruptedException {
     var doubt = new AtomicBoolean();
@@ -186,7 +187,7 @@ final class RetryingAdmin {
         });
   }
 
-  /// Waits until every replica of a node is open again, or has been rebuilt.
+  /// Waits until none of a node's replicas is quarantined, and no unfinished move involves it.
   void awaitWhole(ServerProcess node) throws InterruptedException {
     ask(
         "all replicas of " + node.name(),

@@ -91,7 +91,7 @@ record SessionFaults(ProcessCluster cluster, FaultLog log, Consumer<Operation> h
     }
   }
 
-  /// Builds a batch whose keys all have this tag, and so belong to one shard.
+  /// Builds a batch of 1,000 deletes whose keys all have this hash tag, and so are in one shard.
   private static BatchRequest.Builder batch(long tag) {
     return BatchRequest.newBuilder()
         .addAllOperations(

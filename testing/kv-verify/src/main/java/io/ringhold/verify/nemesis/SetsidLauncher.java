@@ -9,7 +9,7 @@ import java.util.List;
 public final class SetsidLauncher {
   private SetsidLauncher() {}
 
-  /// Wraps an environment, or returns it unchanged on a system without `setsid`.
+  /// Returns an environment that starts each node under `setsid`, or `base` if that is missing.
   public static NodeEnvironment over(NodeEnvironment base) {
     try {
       Shell.run("setsid", "true");

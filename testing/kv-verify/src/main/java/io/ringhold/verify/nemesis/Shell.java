@@ -9,9 +9,7 @@ import java.util.List;
 final class Shell {
   private Shell() {}
 
-  /// Returns what the program printed.
-  ///
-  /// @throws IOException when it fails, with what it said
+  /// Runs a command and returns its stdout and stderr. A non-zero exit code throws, with that text.
   static String run(String... command) throws IOException {
     var process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// It counts samples, not seconds. A sample needs answers from the same nodes that have to do the
 /// work, so a slow machine gives fewer samples and gets more time.
 final class StallChecker {
-  /// The samples that are ignored after a fault or an election, while the nodes connect again.
+  /// The status polls after a fault or an election in which a lack of progress is not counted.
   static final int GRACE = 10;
 
-  /// A stall is a violation when so many samples have counted since the last progress.
+  /// The number of counted polls without progress at which a move or follower is reported as stuck.
   static final int LIMIT = 20;
 
   /// @param position changes with any progress
@@ -43,7 +43,7 @@ final class StallChecker {
     previous = sample;
   }
 
-  /// Notes a round in which the whole cluster was hindered, or did not answer.
+  /// Notes a skipped or failed poll, so that the next sample is not compared with an older one.
   void skip() {
     previous = null;
   }
@@ -69,7 +69,7 @@ final class StallChecker {
         WaitReasons.move(move));
   }
 
-  /// Whether a replica is behind and advances. One that merely keeps up is no reason to wait.
+  /// Whether a lagging replica of the shard has applied more entries between the two samples.
   private static boolean isCatchingUp(StatusSample before, StatusSample now, int shard) {
     Map<String, NodeStatus.Replica> earlier = before.replicas(shard);
     return now.replicas(shard).entrySet().stream()
@@ -79,7 +79,7 @@ final class StallChecker {
                 && was.appliedIndex() < replica.getValue().appliedIndex());
   }
 
-  /// Whether a replica lags. It uses the previous sample, as nodes respond at different moments.
+  /// Whether a replica has applied less than its leader had committed in the previous sample.
   private static boolean isBehind(StatusSample before, NodeStatus.Replica replica) {
     return before
         .leader(replica.shard())

@@ -32,7 +32,7 @@ record StatusSample(ClusterState state, Map<String, NodeStatus> nodes) {
         .max(Comparator.comparingLong(NodeStatus.Replica::term));
   }
 
-  /// Sums the bytes of all copies to a node, since any of them may hold up another.
+  /// Sums the bytes copied so far by all unfinished moves to a node, as one may hold up another.
   long bytesCopiedTo(@Nullable String node) {
     return state.unfinishedMoves().stream()
         .filter(move -> Objects.equals(move.to(), node))
@@ -40,8 +40,8 @@ record StatusSample(ClusterState state, Map<String, NodeStatus> nodes) {
         .sum();
   }
 
-  /// Whether all nodes that a move depends on answer, with the disks that the cluster knows, and no
-  /// replica is closed but the one that goes.
+  /// Whether nothing hinders a replica move: moves are not paused, all nodes that it needs answer
+  /// with their registered disks, and none of the shard's remaining replicas is quarantined.
   boolean allows(Move move) {
     Set<String> needed = new HashSet<>(state.metaVoters());
     state.shards().stream()

@@ -57,7 +57,7 @@ final class VictimPicker {
     this.client = client;
   }
 
-  /// Whether a majority is left when one node is down.
+  /// Whether the cluster has at least 3 nodes, so that a majority is left when one is down.
   boolean canSpareOne() {
     return sparable() > 0;
   }
@@ -66,17 +66,17 @@ final class VictimPicker {
     return (cluster.nodes().size() - 1) / 2;
   }
 
-  /// Reserves a random running node that no other fault has reserved.
+  /// Reserves a random running node for a fault; empty if no further node can be spared.
   synchronized Optional<Claim> any(Random random) {
     return firstFree(shuffled(random));
   }
 
-  /// Reserves this specific node, if it is free. The caller must know that it can be spared.
+  /// Reserves this node unless another fault has it. It does not check that a majority remains.
   synchronized Optional<Claim> of(ServerProcess node) {
     return claim(node);
   }
 
-  /// Reserves the free node that leads the most shards, if any free node leads one.
+  /// Reserves the unreserved node that leads the most shards; empty if none leads or can be spared.
   Optional<Claim> leader(Random random) {
     Map<String, Integer> led = led();
     List<ServerProcess> leaders = shuffled(random);
@@ -87,7 +87,7 @@ final class VictimPicker {
     return firstFree(leaders);
   }
 
-  /// Reserves all running nodes, unless another fault has reserved one of them.
+  /// Reserves all running nodes; none if one is reserved, or a failed fault has left one down.
   synchronized List<Claim> all() {
     List<ServerProcess> running =
         cluster.nodes().stream().filter(ServerProcess::isRunning).toList();
@@ -96,14 +96,14 @@ final class VictimPicker {
         : running.stream().flatMap(node -> claim(node).stream()).toList();
   }
 
-  /// The one of these nodes that leads most shards. It is not reserved.
+  /// Returns the given node that leads the most shards, without reserving it for a fault.
   ServerProcess busiest(List<ServerProcess> nodes) {
     Map<String, Integer> led = led();
     return Collections.max(
         nodes, Comparator.comparingInt(node -> led.getOrDefault(node.name(), 0)));
   }
 
-  /// Returns how many shards each leader leads, by node name, as far as any node responds.
+  /// Returns how many shards each node leads, by node name; empty if the cluster does not respond.
   private Map<String, Integer> led() {
     Map<String, Integer> led = new HashMap<>();
     try {

@@ -34,8 +34,8 @@ public record VolumeSnapshot(ServerProcess node, Path copy) {
         : directory;
   }
 
-  /// Whether another node has stored a later mark of the disk than the copy has. Nothing is
-  /// promised about a copy that is restored before that.
+  /// Whether `witness` has recorded a later progress marker of this node's disk than the snapshot
+  /// holds. Only then can the cluster detect that the disk was rolled back to the snapshot.
   public boolean isOutdatedFor(ServerProcess witness) {
     String storeId = values(copy.resolve("identity"), "store=").findFirst().orElseThrow();
     long[] copied = mark(values(copy.resolve("marks"), "run=").reduce("0 0", (_, last) -> last));
@@ -58,7 +58,7 @@ public record VolumeSnapshot(ServerProcess node, Path copy) {
     }
   }
 
-  /// Kills the node, and puts the copy in the place of its files.
+  /// Kills the node, and replaces its data directory with this snapshot.
   public void restore() throws IOException, InterruptedException {
     wipe(node);
     Files.move(copy, node.dataDirectory());

@@ -34,20 +34,20 @@ import java.util.stream.Stream;
 /// nor a read that any replica may answer. A cluster that has just been founded has [#START] to
 /// give its first answers.
 final class AvailabilityChecker {
-  /// The longest standstill that the documentation allows.
+  /// The longest time that a shard with a connected majority may leave all requests unanswered.
   static final Duration MAX = Duration.ofSeconds(10);
 
   /// The time allowed for a new cluster's first responses, with cold JVMs and all clients at once.
   static final Duration START = Duration.ofSeconds(30);
 
-  /// The longest gap between a client's requests that still counts as waiting, as after a refusal.
+  /// The longest gap between requests to a shard during which clients still count as waiting.
   private static final long REST_NANOS_MAX = 1_000_000_000;
 
-  /// The shortest standstill that is reported. Shorter ones are the usual gaps between responses.
+  /// The shortest time without responses that is reported. Shorter ones are the usual gaps.
   private static final Duration NOTABLE = Duration.ofMillis(100);
 
-  /// How long after its end a fault is still a suspect: a restarted node is cold, and takes over
-  /// shards.
+  /// How long after its end a fault is still blamed for a shard's unavailability, because a
+  /// restarted node is cold, and takes over shards.
   private static final long AFTERMATH_NANOS = Duration.ofSeconds(5).toNanos();
 
   private static final Comparator<Standstill> BY_LENGTH = Comparator.comparing(Standstill::length);
@@ -64,7 +64,7 @@ final class AvailabilityChecker {
       return length().compareTo(NOTABLE) >= 0;
     }
 
-    /// The faults that were active meanwhile, or had just ended.
+    /// Returns the faults that were active during this unavailability, or ended up to 5 s before.
     private List<FaultLog.Event> suspects(List<FaultLog.Event> faults) {
       return faults.stream()
           .filter(fault ->
@@ -78,8 +78,8 @@ final class AvailabilityChecker {
 
   private AvailabilityChecker() {}
 
-  /// Returns the standstills to report: the longest of each shard that got requests while it had a
-  /// majority, and all that last at least [#NOTABLE].
+  /// Returns the intervals in which a shard with a connected majority answered no read, or no
+  /// write: all of at least 100 ms, or else the longest one for each shard's reads and writes.
   static List<Standstill> of(
       List<Operation> history, List<Placement> placements, List<FaultLog.OutageSpan> outages) {
     List<Standstill> all = new ArrayList<>();
@@ -114,8 +114,8 @@ final class AvailabilityChecker {
                 TreeMap::new));
   }
 
-  /// Returns, for each kind of fault, the longest notable standstill that it may have caused. A
-  /// standstill that no fault explains is listed under `none`.
+  /// Returns, for each kind of fault, the longest unavailability of a shard during or just after
+  /// such a fault. An unavailability without any fault is listed under `none`.
   static Map<String, Duration> longestByFault(
       List<Standstill> standstills, List<FaultLog.Event> faults) {
     Map<String, Duration> longest = new TreeMap<>();
@@ -132,7 +132,7 @@ final class AvailabilityChecker {
     return longest;
   }
 
-  /// Returns a violation for each standstill that lasts longer than allowed.
+  /// Returns a violation for each of these intervals of unavailability that is longer than 10 s.
   static List<Violation> violations(Collection<Standstill> standstills, RunEvidence evidence) {
     return standstills.stream()
         .filter(standstill -> standstill.length().compareTo(MAX) > 0)
@@ -199,8 +199,8 @@ final class AvailabilityChecker {
     };
   }
 
-  /// Whether a verb is a write that depends on one shard only. A verb for several keys may have
-  /// waited for another shard, and a success without a receipt has written nothing.
+  /// Whether a request is a single-key write, whose latency depends on one shard only. A success
+  /// without a receipt does not count, because it has written nothing.
   private static boolean isWriteOfOneShard(Verb verb, Outcome outcome) {
     return switch (verb.name()) {
       case SET, KEEP_TTL, SET_TTL, INCREMENT ->
@@ -209,7 +209,8 @@ final class AvailabilityChecker {
     };
   }
 
-  /// @param started when the first answer must have been given
+  /// Returns the intervals within `reach` (when the shard had a majority) in which clients waited
+  /// and got no response. Time counts from the first response, or from `started` at the latest.
   private static Stream<Span> silencesInReach(
       List<Operation> operations, List<Span> reach, long started) {
     long[] answers =

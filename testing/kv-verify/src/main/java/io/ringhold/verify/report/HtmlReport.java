@@ -43,7 +43,7 @@ public final class HtmlReport {
     this.summary = summary;
   }
 
-  /// @param transactions the statistics of the transaction workloads; empty if none ran
+  /// Returns the HTML page of a run. `transactions` has the transaction statistics, if any.
   public static String of(RunSummary summary, Map<String, Long> transactions) {
     return new HtmlReport(summary).write(transactions);
   }

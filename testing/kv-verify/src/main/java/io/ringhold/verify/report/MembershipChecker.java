@@ -24,7 +24,7 @@ final class MembershipChecker {
   private static final Set<String> MOVING =
       Set.of("membership", "wipe", "setback", "disk", "split", "grow", "replicas");
 
-  /// The start of the reason of a move that rebuilds a damaged replica on the same disk.
+  /// The prefix of a move's `reason` text when the move rebuilds a damaged replica on its own disk.
   private static final String REBUILDING = "rebuild ";
 
   private record Disk(String node, String storeId) {}

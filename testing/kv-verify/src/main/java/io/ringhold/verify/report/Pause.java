@@ -42,7 +42,7 @@ public record Pause(int shard, boolean writes, Duration begin, List<Part> parts)
 
   /// @param nodes the nodes that the shard waited for, sorted by name
   record Part(Cause cause, List<String> nodes, Duration length) {
-    /// Adds another part of the same cause.
+    /// Merges two parts of a pause with the same cause: sums their lengths and unites their nodes.
     Part plus(Part other) {
       return new Part(
           cause,
@@ -65,7 +65,7 @@ public record Pause(int shard, boolean writes, Duration begin, List<Part> parts)
         .formatted(shard, writes ? "write" : "read", seconds(length()), seconds(begin));
   }
 
-  /// Under load two causes can alternate many times, so this adds up the parts of each cause.
+  /// Describes the pause in one line, with the total time of each cause, as causes can alternate.
   public String inWords() {
     Map<Cause, Part> sums = new LinkedHashMap<>();
     parts.forEach(part -> sums.merge(part.cause(), part, Part::plus));

@@ -31,14 +31,14 @@ import java.util.stream.Stream;
 /// the shard waited for in between.
 record PauseBreakdown(
     List<Placement> placements, List<OutageSpan> outages, List<ProcessEvent> events) {
-  /// Longer standstills are broken down.
+  /// The report breaks a shard's unavailability down by cause if it lasts longer than this.
   static final Duration LONG = Duration.ofSeconds(3);
 
   /// The causes that delay only writes, and never reads.
   private static final Set<Cause> OF_WRITES_ONLY =
       Set.of(Cause.COMMIT, Cause.WRITE_QUEUE, Cause.HANDOVER);
 
-  /// How long a victim can still log after its fault was logged, which happens before it strikes.
+  /// How long a node may still write log lines after a fault on it was recorded, before it is hit.
   private static final long STRIKING_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
   private record Slice(Wait waitsFor, long beginNanos, long endNanos) {}
@@ -47,7 +47,7 @@ record PauseBreakdown(
     events = events.stream().sorted(Comparator.comparingLong(ProcessEvent::nanos)).toList();
   }
 
-  /// Breaks down the long standstills of a run, in the order of time.
+  /// Breaks down by cause each time that a shard was unavailable for over 3 s, in time order.
   static List<Pause> of(List<Standstill> standstills, RunEvidence evidence) {
     List<Standstill> longOnes =
         standstills.stream()
@@ -73,9 +73,8 @@ record PauseBreakdown(
         .toList();
   }
 
-  /// Splits a standstill into parts by cause, in whole milliseconds that add up to its length.
-  ///
-  /// @param operations the reads or writes of its shard
+  /// Splits a time in which a shard answered nothing into consecutive parts by cause, in whole
+  /// milliseconds. `operations` are the shard's reads or writes.
   List<Part> parts(Standstill standstill, List<Operation> operations) {
     List<Part> parts = new ArrayList<>();
     for (Slice slice : slices(standstill)) {
@@ -115,7 +114,7 @@ record PauseBreakdown(
     return slices;
   }
 
-  /// The moments within a standstill at which any evidence changes, and its end.
+  /// Returns the times in a pause at which voters, outages or logged states change, and its end.
   private Set<Long> ends(Standstill standstill) {
     var moments = new TreeSet<>(List.of(standstill.endNanos()));
     placements.forEach(one -> moments.addAll(List.of(one.beginNanos(), one.endNanos())));
@@ -166,8 +165,8 @@ record PauseBreakdown(
         .anyMatch(span -> last.nanos() < span.beginNanos() + STRIKING_NANOS_MAX);
   }
 
-  /// Returns the cause that most errors of the clients in a slice have. Only the clients know of a
-  /// request that is refused or finds no connection, because it never reaches a replica.
+  /// Returns the cause (overload, no connection or a split) of over half of the requests that ended
+  /// in this interval, or UNEXPLAINED. Such requests never reach a replica, so only clients know.
   private static Cause toldToClients(Slice slice, List<Operation> operations) {
     List<Cause> causes =
         operations.stream()

@@ -42,7 +42,7 @@ final class QuorumIntervals {
     return spans;
   }
 
-  /// Returns all that was out of order in an interval, during which no outage begins or ends.
+  /// Returns the union of the nodes that were down and the links that were cut in an interval.
   static Outage outage(List<FaultLog.OutageSpan> outages, long from, long to) {
     Set<String> down = new HashSet<>();
     Set<Set<String>> apart = new HashSet<>();

@@ -46,9 +46,9 @@ record ShardMoment(
         .orElseGet(this::election);
   }
 
-  /// Returns what a shard without a working leader waits for. Only a replica that hears no leader
-  /// proves an election, because a new leader may not have logged its role yet. If no replica says
-  /// so and one is closed, the others still follow the closed one.
+  /// Returns what a shard without a working leader waits for: an election if a replica has logged
+  /// that it hears no leader, or else failure detection if a replica is closed, since the others
+  /// still follow that one. Otherwise the wait is unexplained.
   private Wait election() {
     List<String> electing = running(Condition.ELECTING);
     if (electing.isEmpty() && !running(Condition.CLOSED).isEmpty()) {
@@ -63,7 +63,7 @@ record ShardMoment(
         .max(Comparator.comparingLong(Changed::term));
   }
 
-  /// Returns what a leader waits for; empty if the other replicas no longer follow it.
+  /// Returns why a leader is not answering; empty if the other replicas no longer follow it.
   private Optional<Wait> waitFor(Changed leader) {
     String name = leader.process();
     List<String> deposing = running(node -> is(node, other -> other.term() > leader.term()));
@@ -126,7 +126,7 @@ record ShardMoment(
     return running(node -> is(node, replica -> replica.condition() == condition));
   }
 
-  /// The voters that pass a test, except those that a fault has taken down.
+  /// Returns the names of the shard's voters that pass a test and that no fault has taken down.
   private List<String> running(Predicate<String> test) {
     return voters.stream()
         .flatMap(Set::stream)

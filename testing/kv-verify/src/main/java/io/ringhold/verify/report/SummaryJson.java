@@ -14,7 +14,7 @@ public final class SummaryJson {
 
   private SummaryJson() {}
 
-  /// @param transactions the statistics of the transaction workloads
+  /// Returns the content of `summary.json`, including the statistics of the transaction workloads.
   public static Json.Struct json(RunSummary summary, Map<String, Long> transactions) {
     RunEvidence evidence = summary.evidence();
     var operations = Json.object();

@@ -19,20 +19,22 @@ import java.util.stream.IntStream;
 /// The least numbers are what the smallest run that is worth it leaves: 32 clients, each with one
 /// operation a second, for half a minute, of which faults take half. These are 480.
 final class WorkloadCoverage {
-  /// The required workloads, by key prefix. Any other must succeed too, once it was tried.
+  /// The workloads, by key prefix, that every run must cover. Others count once they are tried.
   private static final List<String> WORKLOADS =
       List.of("register", "set", "counter", "bank", "retry");
 
-  /// The fewest successes of a workload. Each has at least an eighth of the clients, so 60
-  /// operations, and most conditional writes are refused.
+  /// The fewest successful operations of each workload in a conclusive run. The smallest run gives
+  /// each about 60 operations, and most conditional writes are refused.
   private static final int OF_WORKLOAD_MIN = 25;
 
   private static final List<String> KINDS = List.of("get", "put", "delete", "batch", "scan");
 
-  /// The fewest successes of a kind. Deletions are the rarest: 1 in 40, so 12, with some refused.
+  /// The fewest successes of each operation kind (get, put, delete, batch, scan) in a conclusive
+  /// run. Deletes are the rarest: the smallest run has about 12, of which some are refused.
   private static final int OF_KIND_MIN = 5;
 
-  /// The fewest successes on a shard. The elements of sets alone give each of 12 shards about 5.
+  /// The fewest successful operations on each shard in a conclusive run. The set workload alone
+  /// gives each of 12 shards about 5.
   private static final int OF_SHARD_MIN = 3;
 
   private final Set<String> written = new HashSet<>();
@@ -44,9 +46,7 @@ final class WorkloadCoverage {
     WORKLOADS.forEach(workload -> ofWorkload.put(workload, 0));
   }
 
-  /// Returns a sentence for each workload, kind of operation and shard with too few successes.
-  ///
-  /// @param shards how many the cluster has
+  /// Returns a sentence each for the workloads, operation kinds and shards with too few successes.
   static List<String> missing(List<Operation> history, int shards) {
     var work = new WorkloadCoverage();
     history.forEach(work::noteWritten);

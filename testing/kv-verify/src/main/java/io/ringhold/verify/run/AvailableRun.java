@@ -205,7 +205,7 @@ final class AvailableRun {
         .findFirst();
   }
 
-  /// Waits until the replicas converge, without reads and their repairs, and returns the time.
+  /// Waits up to 60 s for the replicas to converge without read repair, and returns the time taken.
   private Duration awaitEqualReplicas(KvAdmin admin) {
     long began = System.nanoTime();
     try {

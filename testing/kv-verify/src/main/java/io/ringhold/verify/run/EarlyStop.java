@@ -43,7 +43,8 @@ final class EarlyStop {
     }
   }
 
-  /// Waits for the planned time, or until the file exists. Returns why the run is not OK then.
+  /// Waits for the planned time, an early stop, or the file `until`. Returns why the run is
+  /// inconclusive, if it was stopped early or the file never appeared.
   Optional<String> awaitEnd(Duration planned, @Nullable Path until) throws InterruptedException {
     for (Duration left = planned; left.isPositive(); left = left.minus(POLL_INTERVAL)) {
       if (!sleep(POLL_INTERVAL)) {
@@ -59,7 +60,7 @@ final class EarlyStop {
                 .formatted(planned.toSeconds(), file));
   }
 
-  /// Why a run that was stopped early is not OK.
+  /// Returns the message that a run is inconclusive because a signal ended it before its time.
   static String reason(Duration planned) {
     return "a signal ended the run early; it was planned for %d s".formatted(planned.toSeconds());
   }

@@ -25,7 +25,7 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> unme
     return new FaultChoice(kinds, List.of(), List.of());
   }
 
-  /// @param words the values of `--nemesis`; none selects the usual kinds
+  /// Parses the values of `--nemesis` (none: the default kinds), and checks their prerequisites.
   static FaultChoice of(List<String> words, List<FaultPrerequisite> prerequisites) {
     Set<FaultKind> named = EnumSet.noneOf(FaultKind.class);
     Set<FaultKind> possible = EnumSet.noneOf(FaultKind.class);

@@ -30,8 +30,8 @@ public final class Main {
     System.exit(run(console, new VerifyCommand(console, Main::bySignals), arguments));
   }
 
-  /// Returns a stop that the first signal requests. A shutdown hook would race with the hooks that
-  /// kill the servers, so only a second signal runs those.
+  /// Installs handlers so that the first SIGINT or SIGTERM ends the run with a report, and a second
+  /// exits. A shutdown hook would race with the hooks that kill the servers.
   private static EarlyStop bySignals() {
     var stop = new EarlyStop();
     onSignal("INT", () -> signalled(stop, INTERRUPTED));

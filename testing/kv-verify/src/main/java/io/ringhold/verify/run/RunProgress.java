@@ -43,7 +43,7 @@ final class RunProgress implements StrongRun.Watcher, AutoCloseable {
     ended(operation.outcome().kind());
   }
 
-  /// @param outcome ok, fail or unknown
+  /// Counts a finished operation for the progress line, by its outcome: ok, fail or unknown.
   void ended(String outcome) {
     ended.computeIfAbsent(outcome, _ -> new LongAdder()).increment();
   }

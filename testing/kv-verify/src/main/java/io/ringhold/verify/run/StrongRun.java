@@ -49,13 +49,13 @@ import org.jspecify.annotations.Nullable;
 final class StrongRun {
   private static final Duration CALM = Duration.ofSeconds(3);
 
-  /// The last 1/n of a run has load but no faults, where n is this number.
+  /// The run's length divided by this number is its final phase, which has load but no faults.
   private static final int PARTS_HEALED = 12;
 
-  /// A run of this length must have committed across shards, and read a snapshot.
+  /// A run this long is inconclusive unless a cross-shard transaction and a snapshot read succeed.
   private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
 
-  /// The log length with `shortLogs`. The load writes this many entries within seconds.
+  /// The Raft log length, in entries, with `--short-logs`. The load writes as many in seconds.
   private static final int SHORT_LOG_ENTRIES = 200;
 
   private static final long SLOW_COPY_BYTES_PER_SECOND = 512 << 10;
@@ -88,7 +88,7 @@ final class StrongRun {
       int restores,
       boolean shortLogs,
       Path out) {
-    /// Whether others may write to the cluster and do things to it.
+    /// Whether the run uses an existing cluster, which others may write to and inject faults into.
     boolean isForeign() {
       return foreign != null;
     }
@@ -123,7 +123,7 @@ final class StrongRun {
     return plan.foreign == null ? Testbed.with(plan, this::on) : visit(plan.foreign);
   }
 
-  /// Returns the findings on transactions, after [#carryOut]. The summary has the violations too.
+  /// Returns the violations and statistics of the transaction workloads, after [#carryOut].
   TxnFindings findings() {
     return findings;
   }
@@ -196,7 +196,7 @@ final class StrongRun {
         .toList();
   }
 
-  /// Compares the replicas. If that fails, the run is inconclusive, but its history is checked.
+  /// Compares the replicas' data. If that fails, it marks the run inconclusive and returns null.
   private @Nullable ReplicaComparison compare(Supplier<ReplicaComparison> comparison) {
     watcher.phase("comparing all replicas");
     try {
@@ -314,7 +314,7 @@ final class StrongRun {
     }
   }
 
-  /// @param shards the number of shards at the start of the run
+  /// Checks the recorded history and returns the run's summary. `shards` is the initial count.
   private RunSummary judge(
       int nodes,
       int shards,

@@ -29,7 +29,7 @@ record Testbed(
     T on(Testbed testbed) throws IOException, InterruptedException;
   }
 
-  /// Ends all servers afterwards.
+  /// Sets up an unstarted cluster for the plan, passes it to `run`, and kills all servers after it.
   static <T> T with(StrongRun.Plan plan, Run<T> run) throws IOException, InterruptedException {
     Path data = plan.out().resolve("servers");
     try (var network = NetworkNamespaces.arePossible() ? NetworkNamespaces.create() : null) {

@@ -188,7 +188,7 @@ final class VerifyCommand implements Callable<Integer> {
     this(console, EarlyStop::new);
   }
 
-  /// @param stops is asked when a run begins
+  /// Creates a command that gets from `stops`, when a run begins, the signal to end it early.
   VerifyCommand(Console console, Supplier<EarlyStop> stops) {
     this.stops = stops;
     this.credentials = new CredentialOptions(console);
@@ -336,7 +336,7 @@ final class VerifyCommand implements Callable<Integer> {
     faults.unmet().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
   }
 
-  /// Returns the initial shard count. Each shard adds a move when a node joins, delaying faults.
+  /// Returns `--shards`, or else 6, or 3 with split faults, as more shards make node joins slower.
   private int shardsAtFirst() {
     return requireNonNullElse(shards, nemesis.contains(FaultKind.SPLIT.word()) ? 3 : 6);
   }

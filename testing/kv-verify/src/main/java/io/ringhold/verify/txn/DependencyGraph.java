@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// Finds cycles in the dependencies between transactions, which no serial order can explain.
 final class DependencyGraph {
-  /// The most edges of a component from which a short cycle is sought, to keep the time linear.
+  /// The most edges of a strongly connected component that are tried as a shortest cycle's start.
   private static final int SEARCHES_MAX = 64;
 
   /// Why one transaction precedes another. A cycle is named after the last kind that it needs.
@@ -49,7 +49,8 @@ final class DependencyGraph {
     }
   }
 
-  /// Returns one cycle for each strongly connected component, of the simplest kind that it has.
+  /// Returns one dependency cycle for each strongly connected component. It prefers cycles of only
+  /// write-write edges, and then admits write-read, read-write and real-time edges in turn.
   List<List<Edge>> cycles() {
     List<List<Edge>> cycles = new ArrayList<>();
     Set<Integer> explained = new HashSet<>();
@@ -86,7 +87,7 @@ final class DependencyGraph {
         .min(Comparator.comparingInt(cycle -> withoutMoments(cycle).size()));
   }
 
-  /// Finds the shortest cycle through an edge, breadth first. Nodes for times add no length.
+  /// Finds the shortest cycle through an edge, breadth first. Helper nodes for time add no length.
   private Optional<List<Edge>> closed(Edge first, Predicate<Edge> usable) {
     Map<Integer, Edge> reachedBy = new HashMap<>(Map.of(first.to, first));
     Deque<Integer> queue = new ArrayDeque<>(List.of(first.to));

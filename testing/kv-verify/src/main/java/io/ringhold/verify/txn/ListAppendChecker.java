@@ -33,10 +33,10 @@ final class ListAppendChecker {
   private final Map<Element, Integer> writers = new HashMap<>();
   private final Map<String, Read> longest = new HashMap<>();
 
-  /// The committed transactions: those acknowledged, and those of unknown outcome that were read.
+  /// The history indexes of the transactions that were acknowledged, or whose appends were read.
   private final Set<Integer> committed = new HashSet<>();
 
-  /// Keys whose lists show no order of writers.
+  /// The keys whose reads already showed an anomaly, and which the dependency graph leaves out.
   private final Set<String> broken = new HashSet<>();
 
   private final Map<String, Violation> violations = new LinkedHashMap<>();
@@ -106,7 +106,7 @@ final class ListAppendChecker {
         "%s read %s = %s, %s".formatted(line(read.step), read.key, read.list, contradiction));
   }
 
-  /// Checks the final read, which begins after all other steps and has all keys that exist.
+  /// If this history entry is the final read of all lists, reports committed appends that it lacks.
   private void checkFinal(int index) {
     TxnRecord last = history.get(index);
     if (last.kind() != TxnRecord.Kind.FINAL_LISTS || !last.isAcknowledged()) {
@@ -153,7 +153,7 @@ final class ListAppendChecker {
     return graph;
   }
 
-  /// Adds the real-time edges. A step of unknown outcome may take effect late, so precedes none.
+  /// Orders each acknowledged transaction before the committed ones that began after it ended.
   private void addRealTime(DependencyGraph graph) {
     TreeMap<Long, Integer> moments = new TreeMap<>();
     for (int index :

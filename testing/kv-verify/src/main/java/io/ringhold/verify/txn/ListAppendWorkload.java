@@ -24,7 +24,7 @@ final class ListAppendWorkload {
   private final AtomicIntegerArray generations;
   private final AtomicLong elements = new AtomicLong();
 
-  /// @param extraClients beyond the usual number. Each adds lists, so that many still commit
+  /// Creates the workload with 12 lists, plus 8 for each extra client, to limit the conflicts.
   ListAppendWorkload(int extraClients) {
     generations = new AtomicIntegerArray(LISTS_IN_USE + 2 * KEYS_MAX * extraClients);
   }

@@ -27,14 +27,14 @@ import java.util.function.Consumer;
 
 /// Backs up and ships the log during the faults, then restores the accounts at random times.
 final class RestoreWorkload implements AutoCloseable {
-  /// The repository's key. It is public, so that `kv backup` can inspect a failed run's backup.
+  /// The backup's encryption key. It is no secret, so `kv backup` can inspect a failed run's data.
   private static final String KEY = "the-key-of-every-repository-of-kv-verify";
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CATCH_UP_TIME_MAX = Duration.ofMinutes(1);
   private static final int TRIES_PER_RESTORE = 5;
 
-  /// The error text of a gap in the log. Nothing else tells a gap from a damaged repository.
+  /// The text by which a restore error is recognized as a gap in the archived log, not as damage.
   private static final String GAP = "ends earlier or has a gap";
 
   /// @param steps one for each moment that was tried; those in gaps have failed
@@ -106,7 +106,7 @@ final class RestoreWorkload implements AutoCloseable {
     }
   }
 
-  /// Ships the log with one shipper for the whole run, which learns of nodes that join.
+  /// Copies the cluster's new log entries to the backup repository every second, until stopped.
   private void ship() throws IOException, InterruptedException {
     try (var shipper = new LogShipper(cluster, repository, this::gap)) {
       repeat(() -> {
@@ -126,7 +126,7 @@ final class RestoreWorkload implements AutoCloseable {
     }
   }
 
-  /// Ships the log up to now, and stops.
+  /// Waits up to a minute until the log is archived up to the present, and stops the threads.
   void finish() throws InterruptedException {
     Instant end = Instant.now();
     while (shippedUntil.isBefore(end) && Instant.now().isBefore(end.plus(CATCH_UP_TIME_MAX))) {
@@ -138,7 +138,8 @@ final class RestoreWorkload implements AutoCloseable {
     }
   }
 
-  /// Rebuilds moments from the first backup until `end`, as `kv backup restore` does.
+  /// Reads the bank accounts from the backup and the archived log at `wanted` random times between
+  /// the first backup and `end`. A time in a gap of the log is replaced by another.
   Restores restore(String keyspace, int wanted, Instant end, Random random, BooleanSupplier goesOn)
       throws IOException, InterruptedException {
     var restores = new Restores(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());

@@ -22,7 +22,7 @@ public record TxnFindings(
   public static final TxnFindings NONE =
       new TxnFindings(List.of(), Map.of(), List.of("transactions"));
 
-  /// @param shards how many the cluster had at first
+  /// Checks list appends, bank totals and retries in a history. `shards` is the initial count.
   static TxnFindings of(List<TxnRecord> history, int shards) {
     List<Violation> violations = new ArrayList<>(ListAppendChecker.of(history));
     for (int index = 0; index < history.size(); index++) {

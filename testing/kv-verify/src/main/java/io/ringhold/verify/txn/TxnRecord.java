@@ -27,13 +27,13 @@ record TxnRecord(
     int shards) {
   enum Kind {
     TRANSFER,
-    /// A read of all accounts in one `Txn`.
+    /// A transaction that reads all bank accounts, so that their total can be checked.
     AUDIT,
     SNAPSHOT,
     RESTORE,
     FINAL_BANK,
     LISTS,
-    /// A get, and perhaps a conditional put, of one list.
+    /// A get, and perhaps a conditional put, of one list, outside of any transaction.
     PLAIN,
     FINAL_LISTS;
 
@@ -51,7 +51,7 @@ record TxnRecord(
     /// The transaction was certainly not applied.
     FAILED,
     UNKNOWN,
-    /// Committed, and answered differently when it was sent again under its identity.
+    /// The transaction committed, but a resend with the same request id got another response.
     TWO_ANSWERS
   }
 
@@ -71,7 +71,7 @@ record TxnRecord(
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  /// @param index the record's position in the history, whose file has one record on each line
+  /// Returns "line N", the place in `transactions.jsonl` of the record with this zero-based index.
   static String line(int index) {
     return "line " + (index + 1);
   }

@@ -48,7 +48,7 @@ final class TxnWorkloadClient {
   private final ByteString clientId = WorkloadProtos.newClientId();
   private long requests;
 
-  /// @param map says which keys are in one shard at first
+  /// Creates a client. `map` is the initial shard map, used to count a transaction's shards.
   TxnWorkloadClient(
       KvClient kv, RandomNodeClient nodes, ClusterMap map, String keyspace, long seed) {
     this.kv = kv;
@@ -73,7 +73,7 @@ final class TxnWorkloadClient {
     return e.kind() == KvException.Kind.INDETERMINATE;
   }
 
-  /// Reads a key, and makes the draft commit only if the key is unchanged by then.
+  /// Reads a key, and adds to the pending transaction a check that its version is unchanged.
   List<Long> get(TxnRecordBuilder draft, String key) {
     Optional<Entry> entry = kv.get(keyspace, key.getBytes(UTF_8), ReadLevel.LINEARIZABLE).entry();
     draft.checks.put(key, entry.map(Entry::version).orElse(TxnRecordBuilder.ABSENT));
@@ -85,7 +85,7 @@ final class TxnWorkloadClient {
     return entry.map(found -> TxnRecord.numbers(found.value())).orElse(List.of());
   }
 
-  /// Commits a draft of one key without a transaction.
+  /// Writes the draft's one key with a plain put, on the condition that it is as it was read.
   void put(TxnRecordBuilder draft) {
     draft.puts.forEach((key, numbers) -> {
       long version = draft.checks.getOrDefault(key, TxnRecordBuilder.ABSENT);
@@ -106,8 +106,8 @@ final class TxnWorkloadClient {
     }
   }
 
-  /// Asks a random node for each page, and pauses, so that writes and faults come between the
-  /// pages.
+  /// Scans a prefix at one snapshot into the draft's reads. It asks a random node for each page,
+  /// and pauses, so that writes and faults come between the pages.
   void snapshotInPages(TxnRecordBuilder draft, String prefix, int pageSize) {
     var range = ScanRange.prefix(prefix.getBytes(UTF_8));
     var request =
@@ -167,8 +167,8 @@ final class TxnWorkloadClient {
     }
   }
 
-  /// Sends a transaction, with retries. A failed check is final even after an attempt of unknown
-  /// outcome, because the cluster would remember it if that attempt had committed.
+  /// Sends a transaction to random nodes, up to 5 times. A failed condition is final even after an
+  /// attempt of unknown outcome, because the cluster would remember it if that one had committed.
   private TxnResponse answer(TxnRequest request) {
     boolean open = false;
     for (int tries = 1; ; tries++) {
@@ -187,7 +187,7 @@ final class TxnWorkloadClient {
     }
   }
 
-  /// Sends a committed transaction again, as a client does that has lost the answer.
+  /// Resends a committed transaction, and describes the response if it contradicts the first one.
   private Optional<String> otherAnswer(TxnRequest request, TxnResponse first) {
     try {
       List<Long> versions = nodes.ask(KvGrpc.getTxnMethod(), request, random).getVersionsList();
@@ -199,7 +199,7 @@ final class TxnWorkloadClient {
     }
   }
 
-  /// Records a lower bound of the shards involved, as neither the map nor the receipts show all.
+  /// Records how many shards a transaction touched at least, by the initial map or its receipts.
   private void countShards(TxnRecordBuilder draft, Stream<Integer> answered) {
     long atFirst =
         Stream.concat(draft.checks.keySet().stream(), draft.asks.stream())

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class TxnWorkloadRunner implements AutoCloseable {
   private static final int FEATURE_LEVEL = 11;
 
-  /// The most bank clients. More would only lose conflicts over the few accounts.
+  /// The most clients that run bank transfers. More would only conflict over the few accounts.
   private static final int BANK_CLIENTS_MAX = 8;
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -49,7 +49,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration PAUSE_AT_FULL_RATE = Duration.ofMillis(10);
 
-  /// The pause between audits, because an audit locks all accounts and a snapshot pauses writes.
+  /// The pause between transactions that read all bank accounts, because each locks all of them.
   private static final Duration AUDIT_PAUSE = Duration.ofMillis(500);
 
   private static final Duration SNAPSHOT_PAUSE = Duration.ofSeconds(1);
@@ -89,7 +89,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     nodes = new RandomNodeClient(cluster, addresses(map), () -> addresses(kv.clusterMap()));
   }
 
-  /// Returns how many clients run transactions by default, beside so many others.
+  /// Returns the default number of transaction clients: 2 for each 32 other clients, at least 4.
   public static int clientsBeside(int others) {
     return 2 * Math.max(2, others / 32);
   }
@@ -109,7 +109,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
         }));
   }
 
-  /// Makes a backup as soon as the bank is open, and ships the log from then on.
+  /// Waits until the bank's accounts exist, makes a backup, and archives the log from then on.
   public void archiveIn(Path directory) throws IOException, InterruptedException {
     progress.accept("making a backup");
     if (opened.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -171,7 +171,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     return stopping.await(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /// Lets every client end what it has under way, and reads the final state.
+  /// Stops the clients after their current transactions, and reads the final accounts and lists.
   public void stop() throws InterruptedException {
     stopping.countDown();
     end = Instant.now();
@@ -209,7 +209,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// Restores and checks random points in time. Call it after [#stop]; it needs no cluster.
+  /// Restores the accounts at random past times, for [#judge] to check. Call it after [#stop].
   public void restore(int moments, BooleanSupplier goesOn)
       throws IOException, InterruptedException {
     if (backups != null) {
@@ -228,12 +228,12 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// Why the run may not show what it was meant to show.
+  /// Returns the reasons why the run is inconclusive, such as a failed backup or final read.
   public List<String> voidReasons() {
     return List.copyOf(voidReasons);
   }
 
-  /// Saves the history, and judges it.
+  /// Writes the history to `transactions.jsonl`, checks it, and returns violations and statistics.
   public TxnFindings judge() throws IOException {
     List<TxnRecord> steps = List.copyOf(history);
     Files.write(

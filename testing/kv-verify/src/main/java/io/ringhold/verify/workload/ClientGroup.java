@@ -32,8 +32,7 @@ final class ClientGroup {
   private Workload workload;
   private int stepsLeft = STEPS;
 
-  /// @param number the number of this group, from 0
-  /// @param groups the number of groups
+  /// Creates group `number` (from 0) of `groups`, and gives it its first key and workload.
   private ClientGroup(int number, int groups) {
     this.groups = groups;
     this.key = number;
@@ -45,8 +44,8 @@ final class ClientGroup {
     return IntStream.range(0, groups).mapToObj(number -> new ClientGroup(number, groups)).toList();
   }
 
-  /// Returns the workload of a client's next step. The groups number their keys together, so even
-  /// with few groups each comes to every workload in turn.
+  /// Returns the workload for a client's next step, and moves the group to a new key every 600
+  /// steps. The key's number selects the workload, and no two groups use the same number.
   synchronized Workload next() {
     if (stepsLeft == 0) {
       key += groups;

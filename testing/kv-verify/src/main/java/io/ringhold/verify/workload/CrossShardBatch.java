@@ -21,7 +21,7 @@ import java.util.function.ToIntFunction;
 ///
 /// @param puts in the order in which they are sent
 record CrossShardBatch(List<Action.Put> puts, SortedMap<Integer, List<Action.Put>> byShard) {
-  /// @param shardOf the number of the shard that a key belongs to
+  /// Groups a batch's puts by shard. `shardOf` returns the number of the shard that a key is in.
   static CrossShardBatch of(List<Action.Put> puts, ToIntFunction<String> shardOf) {
     return new CrossShardBatch(
         puts,
@@ -29,7 +29,7 @@ record CrossShardBatch(List<Action.Put> puts, SortedMap<Integer, List<Action.Put
             .collect(groupingBy(put -> shardOf.applyAsInt(put.key()), TreeMap::new, toList())));
   }
 
-  /// @param result whose receipts are in the order of the shards
+  /// Splits a successful batch response into each shard's outcome, with its receipt and versions.
   Map<Action.Batch, Outcome> answered(BatchResult result) {
     Map<Action.Batch, Outcome> outcomes = new LinkedHashMap<>();
     Iterator<io.ringhold.client.Receipt> receipts = result.receipts().iterator();
@@ -41,8 +41,8 @@ record CrossShardBatch(List<Action.Put> puts, SortedMap<Integer, List<Action.Put
     return outcomes;
   }
 
-  /// Returns each part's outcome after an error, which is unknown unless no part was applied. A
-  /// failed condition belongs to the named shard, and its index counts the whole batch.
+  /// Converts a batch's error into an outcome for each shard's part: all failed, or all unknown.
+  /// Only the shard that the error names gets the details of a failed condition.
   Map<Action.Batch, Outcome> failed(KvException e) {
     Outcome whole = OperationRecorder.failure(e);
     Map<Action.Batch, Outcome> outcomes = new LinkedHashMap<>();

@@ -17,14 +17,14 @@ public final class OperationRecorder {
   private final int process;
   private final Consumer<Operation> history;
 
-  /// @param process a number that no other client of the run has
+  /// Creates a recorder for one client. `process` is an id that no other client of the run has.
   public OperationRecorder(int process, Consumer<Operation> history) {
     this.process = process;
     this.history = history;
   }
 
-  /// @param request see [Operation]
-  /// @param act throws [KvException] when it did not succeed
+  /// Runs a request (`act`), adds it to the history with its times and outcome, and returns the
+  /// outcome. `request` identifies a write that may be resent, and is null otherwise.
   public Outcome record(@Nullable String request, Action action, Supplier<Outcome> act) {
     long start = System.nanoTime();
     Outcome outcome;
@@ -38,7 +38,7 @@ public final class OperationRecorder {
     return outcome;
   }
 
-  /// Records a cross-shard batch, and returns its first part's outcome, whose kind all share.
+  /// Runs a cross-shard batch, records one operation for each shard, and returns the first outcome.
   Outcome record(CrossShardBatch parts, boolean mayBeRepeated, Supplier<BatchResult> act) {
     long start = System.nanoTime();
     Map<Action.Batch, Outcome> outcomes;

@@ -40,8 +40,8 @@ public final class RandomNodeClient implements AutoCloseable {
   private final Supplier<List<String>> addresses;
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-  /// @param known host:port of all nodes
-  /// @param addresses supplies the current addresses later on; it may throw [KvException]
+  /// Opens channels to the nodes at `known` (host:port), and refreshes the list from `addresses`
+  /// now and then. That supplier may throw a [KvException].
   public RandomNodeClient(
       KvClientOptions options, List<String> known, Supplier<List<String>> addresses) {
     this.connecting = KvClient.channels(options);

@@ -15,7 +15,7 @@ import java.util.function.Function;
 final class Resolver {
   private static final int AT_ONCE = 64;
 
-  /// The attempts for each write. Each goes to a random node, which may have left the cluster.
+  /// The most resends of a write of unknown outcome. Each goes to a random node, which may be gone.
   private static final int ATTEMPTS = 4;
 
   private final Queue<Write> onceUnknown = new ConcurrentLinkedQueue<>();
@@ -47,7 +47,7 @@ final class Resolver {
     }
   }
 
-  /// @param attempt sends the write once, and records that with the given recorder
+  /// Wraps one send of a write, so that [#resolve] can repeat it if its outcome stays unknown.
   Write track(Function<OperationRecorder, Outcome> attempt) {
     return new Write(attempt);
   }

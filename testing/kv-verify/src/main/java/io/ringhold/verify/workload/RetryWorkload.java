@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A workload that tests exactly-once writes: it sends the same put several times under one request
 /// id, to random nodes, sometimes after later puts.
 final class RetryWorkload implements Workload {
-  /// A request is not repeated any more when so many later ones were sent.
+  /// How many of its latest puts a client keeps, to resend them under their original request ids.
   private static final int REMEMBERED = 8;
 
   /// The requests of one client.

@@ -21,7 +21,8 @@ final class VerbClient {
   private static final int FEATURE_LEVEL = 9;
   private static final int STEPS_PER_FOLDER = 40;
 
-  /// The increments before a new key is used, as one of unknown outcome can hide a double apply.
+  /// The increments of a shared counter before a new key is used, because an increment of unknown
+  /// outcome can hide one that was applied twice.
   private static final int INCREMENTS_PER_KEY = 30;
 
   private final int process;
@@ -36,7 +37,7 @@ final class VerbClient {
   private int folders;
   private int steps;
 
-  /// @param increments the counter of increments that all clients share
+  /// Creates a client. All clients share `increments`, which numbers their increment requests.
   VerbClient(
       int process,
       KvClient kv,

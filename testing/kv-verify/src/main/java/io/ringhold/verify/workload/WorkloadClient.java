@@ -43,7 +43,7 @@ final class WorkloadClient {
   private long batches;
   private long written;
 
-  /// @param map says which keys are in one shard at first
+  /// Creates a client. `map` is the initial shard map, used to record batches shard by shard.
   WorkloadClient(
       int process,
       KvClient kv,
@@ -70,7 +70,7 @@ final class WorkloadClient {
     return random;
   }
 
-  /// A word that no other write of the run contains.
+  /// Returns a value that no other write of the run has: this client's id and a counter.
   String unique() {
     return process + "." + ++written;
   }
@@ -126,7 +126,7 @@ final class WorkloadClient {
     write.send(recorder);
   }
 
-  /// Prepares a put that goes to any node each time it is sent.
+  /// Prepares a put with a fixed request identity, which goes to a random node at each send.
   ///
   /// @param session numbers the client ids that this client has used for the key
   Resolver.Write repeatable(Action.Put put, int session, RequestIdentity identity) {

@@ -29,10 +29,11 @@ public final class WorkloadRunner implements AutoCloseable {
   /// The timeout of the calls that a run depends on: its first call and its final scan.
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /// The number of clients with separate cluster maps, so that some ask a deposed leader.
+  /// The number of `KvClient`s. Each caches its own cluster map, so some ask a deposed leader.
   private static final int MAPS = ClientGroup.CLIENTS_MIN;
 
-  /// The number of extra [VerbClient]s. It is low, as their deletions can explain missing versions.
+  /// The number of extra clients for increments, TTLs and range requests. It is low, because their
+  /// deletions have no known version, and so weaken the check for unexplained versions.
   private static final int VERB_CLIENTS = 3;
 
   private static final Duration VERB_INTERVAL = Duration.ofMillis(100);
@@ -55,7 +56,7 @@ public final class WorkloadRunner implements AutoCloseable {
   private final Resolver resolver = new Resolver();
   private volatile boolean running = true;
 
-  /// @param history takes each operation as it ends, from many threads
+  /// Connects to the cluster. `history` receives each operation as it ends, from many threads.
   public WorkloadRunner(KvClientOptions cluster, Options options, Consumer<Operation> history) {
     this.options = options;
     this.history = history;
@@ -108,7 +109,7 @@ public final class WorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// Lets every client end what it has under way.
+  /// Tells the clients to stop, and waits until each has finished its current operation.
   public void stop() throws InterruptedException {
     running = false;
     for (Future<?> client : clients) {
@@ -130,8 +131,8 @@ public final class WorkloadRunner implements AutoCloseable {
     resolver.resolve(history, () -> System.nanoTime() - giveUp < 0);
   }
 
-  /// Records one scan of all keys, so that writes to keys of which nobody has heard since are
-  /// accounted for too. Returns whether it succeeded.
+  /// Scans all keys and adds the scan to the history, so that the checkers also see the final state
+  /// of keys that nobody read again. It returns whether the scan succeeded.
   public boolean readEverything() {
     return client(options.clients(), retrying).scan("", false) instanceof Outcome.Ok;
   }
