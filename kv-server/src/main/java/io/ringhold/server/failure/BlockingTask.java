@@ -10,24 +10,27 @@ public interface BlockingTask<T> {
 
   /// Runs the task on this thread, and returns a future that is already complete.
   default CompletableFuture<T> runHere() {
-    return fork(this, Runnable::run);
+    return CompletableFuture.supplyAsync(this::makeOrFail, Runnable::run);
   }
 
   /// Runs the task on a new virtual thread.
   static <T> CompletableFuture<T> fork(BlockingTask<T> work) {
-    return fork(work, Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(work::makeOrFail, Thread::startVirtualThread);
   }
 
-  static <T> CompletableFuture<T> fork(BlockingTask<T> work, Executor executor) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return work.make();
-          } catch (InterruptedException e) {
-            throw Errors.of(e);
-          }
-        },
-        executor);
+  /// Runs a step that may block on the executor, and then follows the future that the step returns.
+  static <T> CompletableFuture<T> begin(
+      BlockingTask<CompletableFuture<T>> step, Executor executor) {
+    return CompletableFuture.completedFuture(step)
+        .thenComposeAsync(BlockingTask::makeOrFail, executor);
+  }
+
+  private T makeOrFail() {
+    try {
+      return make();
+    } catch (InterruptedException e) {
+      throw Errors.of(e);
+    }
   }
 
   /// Waits for a future and returns its value. A checked cause is thrown as a [Failure].

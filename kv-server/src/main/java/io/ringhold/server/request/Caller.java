@@ -49,18 +49,22 @@ public record Caller(
 
   /// Runs work that may block on a new thread. It is not begun if the caller has gone by then.
   public <T> CompletableFuture<T> fork(BlockingTask<T> work) {
-    return BlockingTask.fork(() -> {
-      if (call.hasGone()) {
-        throw Errors.refused(Refusal.ABANDONED);
-      }
-      return call.within(work);
-    });
+    return BlockingTask.fork(() -> unlessGone(work));
+  }
+
+  private <T> T unlessGone(BlockingTask<T> work) throws InterruptedException {
+    if (call.hasGone()) {
+      throw Errors.refused(Refusal.ABANDONED);
+    }
+    return call.within(work);
   }
 
   /// Begins a request on this thread, or on a new one if beginning it may block.
   public <T> CompletableFuture<T> begin(
       boolean mayBlock, BlockingTask<CompletableFuture<T>> request) {
-    return (mayBlock ? fork(request) : request.runHere()).thenCompose(begun -> begun);
+    return mayBlock
+        ? BlockingTask.begin(() -> unlessGone(request), Thread::startVirtualThread)
+        : BlockingTask.begin(request, Runnable::run);
   }
 
   /// Reads an answer, and reserves memory for it. An answer that does not fit is dropped, and read

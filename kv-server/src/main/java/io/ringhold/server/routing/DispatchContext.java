@@ -46,6 +46,6 @@ public record DispatchContext(
 
   /// Continues the request on a new thread, which may block.
   <T> CompletableFuture<T> continueOnThread(BlockingTask<CompletableFuture<T>> step) {
-    return BlockingTask.fork(() -> call.within(step)).thenCompose(begun -> begun);
+    return BlockingTask.begin(() -> call.within(step), Thread::startVirtualThread);
   }
 }

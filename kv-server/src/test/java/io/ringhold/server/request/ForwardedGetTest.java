@@ -2,6 +2,7 @@ package io.ringhold.server.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Throwables;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.AccessPolicy;
 import io.ringhold.server.access.AuditLog;
@@ -89,8 +90,8 @@ class ForwardedGetTest {
     var caller = new Caller(Identity.user(user), false, new PatientLine(call.memory()));
     return requests
         .get(caller, "", Bytes.utf8("k"), null)
-        .handle(
-            (_, thrown) -> thrown == null ? "OK" : ((Failure) thrown.getCause()).facts().reason());
+        .handle((_, thrown) ->
+            thrown == null ? "OK" : ((Failure) Throwables.getRootCause(thrown)).facts().reason());
   }
 
   @Test

@@ -177,7 +177,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
           when clock.isKnown(claim) && !KeyLookups.areManyFor(command) ->
           submit(command, deadline);
       case LeadershipStatus.Claim _ ->
-          BlockingTask.fork(() -> prepareAndSubmit(command, deadline)).thenCompose(begun -> begun);
+          BlockingTask.begin(() -> prepareAndSubmit(command, deadline), Thread::startVirtualThread);
     };
   }
 

@@ -68,7 +68,7 @@ public final class ReplicaReader {
             hasGone.getAsBoolean()
                 ? completedFuture(new QueryResult.Refused(Refusal.ABANDONED))
                 : readWhenFresh(query, level, batch, deadline);
-    return BlockingTask.fork(read, thread).thenCompose(begun -> begun);
+    return BlockingTask.begin(read, thread);
   }
 
   private CompletableFuture<QueryResult> readWhenFresh(

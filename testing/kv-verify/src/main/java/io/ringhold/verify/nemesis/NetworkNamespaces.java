@@ -92,8 +92,8 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
   }
 
   /// Makes `node` drop the packets that it receives from `to`. The other direction still works.
-  void dropIncoming(ServerProcess node, ServerProcess to) throws IOException {
-    dropIncoming(node, to.host());
+  void dropIncoming(ServerProcess node, ServerProcess from) throws IOException {
+    dropIncoming(node, from.host());
   }
 
   /// Drops the packets that the clients send to a node.
