@@ -91,7 +91,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return Shell.run(("ip netns exec " + name(node) + " " + command).split(" ", -1));
   }
 
-  /// Makes `node` drop the packets that it receives from `to`. The other direction still works.
+  /// Makes `node` drop the packets that it receives from `from`. The other direction still works.
   void dropIncoming(ServerProcess node, ServerProcess from) throws IOException {
     dropIncoming(node, from.host());
   }
