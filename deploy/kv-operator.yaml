@@ -2204,7 +2204,7 @@ spec:
                 - "repository"
                 type: "object"
               rollout:
-                description: "How members are restarted after a change: one by one, each only while every shard has all its replicas."
+                description: "How members are restarted after a change: one by one, and a ready member only while every shard has all its replicas."
                 default:
                   readyTimeoutSeconds: 600
                   onOperatorUpgrade: "Defer"
@@ -2365,7 +2365,7 @@ spec:
                     type: "string"
                 type: "object"
               version:
-                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one, each only while every shard has all its replicas. A version that is too old for the data does not start."
+                description: "Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one by one. Members that are not ready go first. A ready member is restarted only while every shard has all its replicas. A version that is too old for the data does not start."
                 maxLength: 128
                 pattern: "^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$"
                 type: "string"

@@ -9,7 +9,7 @@
 - apiGroups: [ringhold.io]
   resources: [kvclusters/status, kvkeyspaces/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
   verbs: [get, patch, update]
-# OpenShift lets only him name an owner whose deletion waits for what is owned.
+# OpenShift demands this right of whoever sets an owner reference with blockOwnerDeletion.
 - apiGroups: [ringhold.io]
   resources: [kvclusters/finalizers, kvbackups/finalizers, kvbackupschedules/finalizers]
   verbs: [update]

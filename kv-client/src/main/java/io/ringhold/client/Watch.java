@@ -152,7 +152,8 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     }
   }
 
-  /// Returns the next response, or null when the node has ended the stream.
+  /// Returns the next response, or null when the node has ended the stream. It fails after
+  /// [#SILENCE_MAX] without a response. `deadline` limits only the opening of a new stream.
   private @Nullable WatchResponse receive(ClusterConnection connection, Deadline deadline)
       throws AttemptException, InterruptedException {
     var open = stream;

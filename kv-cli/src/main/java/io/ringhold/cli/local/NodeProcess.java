@@ -93,7 +93,8 @@ record NodeProcess(long pid, long startedAtMillis, String started) {
     return true;
   }
 
-  /// Returns how long the process has run. It reads both times from the current wall clock.
+  /// Returns how long the process has run, or zero if it is gone. It asks the system for the start
+  /// time, because [#startedAtMillis] is off if the clock was set since.
   Duration uptime() {
     return handle()
         .flatMap(handle -> handle.info().startInstant())

@@ -56,8 +56,8 @@ public final class KvClusterSpec {
   // everywhere but where `@Nullable` says otherwise.
 
   /// Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one
-  /// by one, each only while every shard has all its replicas. A version that is too old for the
-  /// data does not start.
+  /// by one. Members that are not ready go first. A ready member is restarted only while every
+  /// shard has all its replicas. A version that is too old for the data does not start.
   @Required
   @Pattern("^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$")
   @Size(max = 128)
@@ -284,8 +284,8 @@ public final class KvClusterSpec {
     Ignored
   }
 
-  /// How members are restarted after a change: one by one, each only while every shard has all its
-  /// replicas.
+  /// How members are restarted after a change: one by one, and a ready member only while every
+  /// shard has all its replicas.
   public static final class Rollout {
     /// Seconds after which a restart counts as stuck: the condition Progressing then has the reason
     /// RolloutStuck. The next member is restarted only when every shard has all its replicas again.

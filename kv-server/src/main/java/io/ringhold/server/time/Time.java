@@ -24,8 +24,8 @@ public interface Time {
 
   void pass(Duration time) throws InterruptedException;
 
-  /// Runs a task that does not block on another thread, together with the others of its
-  /// [BatchingScope].
+  /// Runs a task on another thread. The task must not block, because the tasks that are submitted
+  /// in one [BatchingScope] share that thread, which starts when the scope ends.
   default void execute(Runnable task) {
     BatchingScope.executor(this).execute(task);
   }

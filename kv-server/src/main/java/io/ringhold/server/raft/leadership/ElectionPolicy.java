@@ -68,8 +68,9 @@ public final class ElectionPolicy {
         hasLostLeader(replica));
   }
 
-  /// Whether the leader's connection has just closed, or no leader was heard for a timeout. That is
-  /// not so for a candidate that asks for real votes, because a rival would split them.
+  /// Whether this replica has lost its leader: the leader's connection has just closed, it is a
+  /// follower that knows no leader or has not heard it for a timeout, or it is stuck in a pre-vote.
+  /// It is false while the replica asks for real votes, so that no rival stands and splits them.
   private boolean hasLostLeader(Replica replica) throws IOException {
     return (losses.get(replica.shard()) instanceof Loss(var term, var atNanos)
             && term == replica.term()

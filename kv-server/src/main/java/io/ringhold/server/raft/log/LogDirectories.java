@@ -122,8 +122,9 @@ public record LogDirectories(Path served, Path parked) {
     return LogTailRepair.repair(newest.file(), newest.first(), closed ? newest.last() : synced);
   }
 
-  /// Restores the voters file of a group's log if a full disk has emptied it. Voters that came with
-  /// an InstallSnapshot request get an index before all entries of the log.
+  /// Makes two repairs to a group's voters file. If a full disk has emptied it, it is restored from
+  /// its copy. If its voters came with an InstallSnapshot request and their index is above
+  /// `durable`, they get an index before all entries of the log.
   ///
   /// Ratis 3.3.0 stores such voters under their index in the leader's log, which this log may not
   /// have reached. An entry before that index would make Ratis go back to the initial voters. An

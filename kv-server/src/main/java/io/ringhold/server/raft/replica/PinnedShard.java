@@ -186,7 +186,8 @@ public final class PinnedShard implements AutoCloseable {
             Optional.empty());
   }
 
-  /// Reads a page. Fails with `CLOCKS_DIFFER` if the clocks disagree on whether a value expired.
+  /// Reads a page. Fails with `CLOCKS_DIFFER` if one of its values may already have expired in the
+  /// pinned state, which is in doubt when the nodes' clocks differ.
   public QueryResult.Page page(Query.Scan query) {
     QueryResult.Page page = view.page(query);
     if (page.expiresAtMs() <= latestMs) {

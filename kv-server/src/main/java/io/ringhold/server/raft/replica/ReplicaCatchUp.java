@@ -61,9 +61,10 @@ final class ReplicaCatchUp implements AutoCloseable {
     this.timing = timing;
   }
 
-  /// Handles a leader's notice that its log begins at `firstIndex`. A replica that has applied
-  /// enough is only flushed, and Ratis then tells the leader by itself. Otherwise its state is
-  /// replaced, which closes and reopens it, so that nobody waits for `answer` any more.
+  /// Handles a leader's notice that its log begins at `firstIndex`. If the replica has applied all
+  /// entries before that, `answer` gets null and the replica is flushed. Ratis then tells the
+  /// leader by itself. Otherwise its state is replaced in the background, which closes and reopens
+  /// it, so `answer` is left incomplete. If that fails, `answer` fails and Ratis tries again.
   void catchUp(
       Replica replica, String leader, long firstIndex, CompletableFuture<TermIndex> answer) {
     // A halted replica does not flush, and a leader that sends notices sends no entries.

@@ -33,7 +33,8 @@ public final class RandomNodeClient implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 1_000;
   private static final int PAUSE_MILLIS = 100;
 
-  /// The addresses are refreshed once in this many calls, so removed nodes still get some calls.
+  /// A call refreshes the addresses with a chance of one in this many. That is rare enough for
+  /// removed nodes to still get some calls.
   private static final int CALLS_PER_REFRESH = 200;
 
   private final Function<String, ManagedChannelBuilder<?>> connecting;
