@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.log;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how far a Raft log is truncated. It keeps entries for other replicas while sending them
@@ -65,7 +66,13 @@ public record LogRetention(
   private Truncation atLeast(Truncation truncation, long index, Limit limit) {
     long allowed = Math.min(index, durableIndex);
     boolean deletesMore = allowed > truncation.index() && allowed >= Math.max(0, firstIndex);
-    return deletesMore ? new Truncation(allowed, limit) : truncation;
+    return deletesMore ? new Truncation(allowed, isLacked(allowed) ? limit : null) : truncation;
+  }
+
+  /// Whether a replica that the log still reaches may lack the entry at this index.
+  private boolean isLacked(long entryIndex) {
+    return Stream.concat(peerIndexes.stream(), holds.stream())
+        .anyMatch(index -> index < entryIndex && (index <= 0 || reaches(firstIndex, index)));
   }
 
   /// Whether a log that begins at `firstIndex` has all entries after `index`.

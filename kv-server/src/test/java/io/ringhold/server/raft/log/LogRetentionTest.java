@@ -70,6 +70,14 @@ class LogRetentionTest {
   }
 
   @Test
+  void noLimitIsReportedIfNoReplicaLacksWhatIsDeleted() {
+    copyBytes = 0;
+    holds = List.of(3_000L);
+
+    assertThat(withPeersAt(CURRENT, 3_000L)).isEqualTo(new Truncation(2_999, null));
+  }
+
+  @Test
   void theDiskAndTheHeapWinOverAbsentReplicasAndCopies() {
     holds = List.of(3_000L);
 

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -30,23 +32,31 @@ record CatchUpFaults(
     FaultLog log,
     Consumer<Operation> history) {
   private static final String KEYSPACE = "catch-up";
-  private static final int VALUE_BYTES = 512 << 10;
+  private static final int VALUE_BYTES = 1_000_000;
 
-  /// This number lies between those of [SessionFaults] and those of [OverloadFaults].
-  private static final int PROCESS = -50;
+  /// The writers count down from here, between those of [SessionFaults] and [OverloadFaults].
+  private static final int FIRST_PROCESS = -50;
 
-  /// The follower receives half as much as the fault tries to write.
-  private static final int SLOW_KILOBITS_PER_SECOND = 32_000;
+  /// A follower that applies less than about 2 MB a second counts as failed, and slows nobody.
+  private static final int SLOW_KILOBITS_PER_SECOND = 40_000;
 
-  private static final Duration BETWEEN_WRITES = Duration.ofMillis(60);
+  /// The slow follower misses this many writes at first. The log still has them when it returns.
+  private static final int BACKLOG_WRITES = 32;
+
+  /// The writes of a round are sent together, so that they keep their rate on a busy cluster.
+  private static final int WRITES_PER_ROUND = 8;
+
+  /// Rounds of this length write up to 8 MB a second, while the slow follower receives 5.
+  private static final Duration ROUND = Duration.ofSeconds(1);
+
   private static final Duration WRITING_MAX = Duration.ofSeconds(25);
 
   /// The shard gets this many values, and the disk keeps room for half of them. So the copy fits
   /// only in the place of the stale replica.
-  private static final int STORED_VALUES = 16;
+  private static final int STORED_VALUES = 8;
 
   /// These writes make the log longer than any node keeps it for a small shard.
-  private static final int MISSED_WRITES = 160;
+  private static final int MISSED_WRITES = 96;
 
   /// A node checks every 10 s whether it should give up a stale replica.
   private static final Duration FULL_FOR = Duration.ofSeconds(20);
@@ -57,9 +67,13 @@ record CatchUpFaults(
         "slow follower",
         (node, tag, random) -> {
           try {
+            node.freeze();
+            write(tag, 1, BACKLOG_WRITES, random);
             network.slowIncoming(node, SLOW_KILOBITS_PER_SECOND);
+            node.thaw();
             write(tag, 1, Integer.MAX_VALUE, random);
           } finally {
+            node.thaw();
             network.healIncoming(node);
           }
         });
@@ -137,18 +151,22 @@ record CatchUpFaults(
 
   /// Overwrites the keys in turn, until so many writes have succeeded or [#WRITING_MAX] is over.
   private void write(String tag, int keys, int writes, Random random) throws InterruptedException {
-    var recorder = new OperationRecorder(PROCESS, history);
-    byte[] value = new byte[VALUE_BYTES];
+    var succeeded = new AtomicInteger();
     long endNanos = System.nanoTime() + WRITING_MAX.toNanos();
-    for (int done = 0; done < writes && System.nanoTime() - endNanos < 0; ) {
-      long nextNanos = System.nanoTime() + BETWEEN_WRITES.toNanos();
-      byte[] key = (tag + done % keys).getBytes(UTF_8);
-      random.nextBytes(value);
-      if (recorder.record(null, new Action.Filler(1), () -> put(key, value))
-          instanceof Outcome.Ok) {
-        done++;
+    for (int sent = 0; succeeded.get() < writes && System.nanoTime() - endNanos < 0; ) {
+      try (var round = Executors.newVirtualThreadPerTaskExecutor()) {
+        for (int i = 0; i < WRITES_PER_ROUND; i++) {
+          var recorder = new OperationRecorder(FIRST_PROCESS - i, history);
+          byte[] key = (tag + sent++ % keys).getBytes(UTF_8);
+          byte[] value = new byte[VALUE_BYTES];
+          random.nextBytes(value);
+          round.execute(() -> {
+            Outcome outcome = recorder.record(null, new Action.Filler(1), () -> put(key, value));
+            succeeded.addAndGet(outcome instanceof Outcome.Ok ? 1 : 0);
+          });
+        }
+        Thread.sleep(ROUND);
       }
-      Thread.sleep(Duration.ofNanos(nextNanos - System.nanoTime()));
     }
   }
 

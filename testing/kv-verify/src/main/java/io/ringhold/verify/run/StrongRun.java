@@ -55,8 +55,9 @@ final class StrongRun {
   /// A run this long is inconclusive unless a cross-shard transaction and a snapshot read succeed.
   private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
 
-  /// The Raft log length, in entries, with `--short-logs`. The load writes as many in seconds.
-  private static final int SHORT_LOG_ENTRIES = 200;
+  /// The entries that a node's Raft logs keep with `--short-logs`. They last for about 20 s of
+  /// load.
+  private static final int SHORT_LOG_ENTRIES = 2_000;
 
   private static final long SLOW_COPY_BYTES_PER_SECOND = 512 << 10;
 
