@@ -190,7 +190,7 @@ public final class RaftNode implements AutoCloseable {
             this, options.node(), peers, elections, pacer, leaderTransfer, seams.fences());
     this.transfers =
         new ReplicaTransfers(
-            transfers, this::replica, flusher::flush, peers, timing(), clock, seams.checkpoints());
+            transfers, this::replica, flusher::flush, peers, timing(), seams.checkpoints());
     var confirmation =
         new TermConfirmation(options.self().peerId(), peers, TermConfirmation.LATE_AFTER);
     var reconnector = new PeerReconnector(server, options.timing());

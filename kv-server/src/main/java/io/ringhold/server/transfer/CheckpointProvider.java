@@ -14,7 +14,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -24,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,7 +61,7 @@ public final class CheckpointProvider implements AutoCloseable {
   private final TransferRateLimiter limiter;
   private final CopySpace space;
   private final Logs logs;
-  private final InstantSource clock;
+  private final LongSupplier nanos;
   private final Maker maker;
   private final Map<String, Kept> kept = new ConcurrentHashMap<>();
   private final LongAdder bytesSent = new LongAdder();
@@ -96,8 +96,8 @@ public final class CheckpointProvider implements AutoCloseable {
     final Checkpoint contents;
     final Map<String, Integer> checksums = new ConcurrentHashMap<>();
     final Set<String> readers = new HashSet<>();
-    final SendProgress progress = new SendProgress(clock);
-    volatile long usedAtMs = clock.millis();
+    final SendProgress progress = new SendProgress(nanos);
+    volatile long usedAtNanos = nanos.getAsLong();
     volatile boolean deleted;
     volatile boolean isUrgent;
     volatile boolean wasReadToEnd;
@@ -115,7 +115,7 @@ public final class CheckpointProvider implements AutoCloseable {
     }
 
     boolean isUnusedFor(Duration time) {
-      return clock.millis() - usedAtMs > time.toMillis();
+      return nanos.getAsLong() - usedAtNanos > time.toNanos();
     }
   }
 
@@ -126,14 +126,14 @@ public final class CheckpointProvider implements AutoCloseable {
       TransferRateLimiter limiter,
       CopySpace space,
       Logs logs,
-      InstantSource clock,
+      LongSupplier nanos,
       Maker maker)
       throws IOException {
     this.root = root;
     this.limiter = limiter;
     this.space = space;
     this.logs = logs;
-    this.clock = clock;
+    this.nanos = nanos;
     this.maker = maker;
     boolean isShort = space.isShort();
     // The directory itself stays, because a full disk may have no room to create it again.
@@ -370,12 +370,10 @@ public final class CheckpointProvider implements AutoCloseable {
   }
 
   private void touch(Kept one) {
-    one.usedAtMs = clock.millis();
+    one.usedAtNanos = nanos.getAsLong();
   }
 
   void sweep() {
-    // After the clock was set back, the time to be idle begins anew.
-    kept.values().forEach(one -> one.usedAtMs = Math.min(one.usedAtMs, clock.millis()));
     dropIf(one -> one.isUnusedFor(IDLE_AFTER) && !awaitsReader(one));
   }
 

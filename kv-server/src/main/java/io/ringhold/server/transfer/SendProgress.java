@@ -1,10 +1,11 @@
 package io.ringhold.server.transfer;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +24,17 @@ final class SendProgress {
 
   private record Sample(long atMs, long bytesSent) {}
 
-  private final InstantSource clock;
+  private final LongSupplier nanos;
   private final List<Reader> readers = new ArrayList<>();
 
-  SendProgress(InstantSource clock) {
-    this.clock = clock;
+  /// @param nanos must be monotonic. A step of the wall clock would look like a very slow copy, and
+  ///   make the leader slow its writers
+  SendProgress(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  private long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
   }
 
   /// Notes that a reader begins a file. `bytesLeft` is the size of that file and all later ones.
@@ -58,7 +65,7 @@ final class SendProgress {
 
   /// One reader's way through the files. The lock of the [SendProgress] guards its fields.
   final class Reader {
-    private Sample latest = new Sample(clock.millis(), 0);
+    private Sample latest = new Sample(nowMs(), 0);
     private Sample periodStart = latest;
     private Sample previousPeriodStart = latest;
     private long bytesLeft;
@@ -67,8 +74,8 @@ final class SendProgress {
     void sent(int bytes) {
       synchronized (SendProgress.this) {
         bytesLeft -= bytes;
-        latest = new Sample(clock.millis(), latest.bytesSent() + bytes);
-        if (Math.abs(latest.atMs() - periodStart.atMs()) >= PERIOD_MS) {
+        latest = new Sample(nowMs(), latest.bytesSent() + bytes);
+        if (latest.atMs() - periodStart.atMs() >= PERIOD_MS) {
           previousPeriodStart = periodStart;
           periodStart = latest;
         }
@@ -85,9 +92,9 @@ final class SendProgress {
       }
     }
 
-    /// Whether the reader got a piece lately. The clock may have been set back since.
+    /// Whether the reader got a piece lately.
     private boolean isActive() {
-      return Math.abs(clock.millis() - latest.atMs()) <= ACTIVE_MS;
+      return nowMs() - latest.atMs() <= ACTIVE_MS;
     }
 
     private @Nullable Duration remaining() {

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +29,7 @@ class CheckpointProviderTest {
   private static final long RESERVE_BYTES = 100;
 
   @TempDir private Path root;
-  private volatile Instant now = Instant.parse("2026-11-21T00:00:00Z");
+  private volatile Duration now = Duration.ofDays(-1);
   private volatile long freeBytes = RESERVE_BYTES;
   private volatile boolean isLogCut;
   private Engine engine;
@@ -117,8 +116,7 @@ class CheckpointProviderTest {
   }
 
   @Test
-  void itWaitsTenMinutesForItsOwnReaderThoughTheClockWasSetBackByADay() throws Exception {
-    sweepAfter(Duration.ofDays(-1));
+  void itWaitsTenMinutesForItsOwnReader() throws Exception {
     sweepAfter(Duration.ofMinutes(9));
     assertKept();
     assertThat(checkpoints.existing("s", 0, "a new reader")).isNull();
@@ -189,7 +187,7 @@ class CheckpointProviderTest {
         new TransferRateLimiter(() -> 0, Time.SYSTEM),
         new CopySpace(() -> freeBytes, () -> RESERVE_BYTES),
         (_, _) -> isLogCut,
-        () -> now,
+        () -> now.toNanos(),
         CheckpointProvider.Maker.HONEST);
   }
 }

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -54,7 +53,7 @@ class CheckpointStagingTest {
             new TransferRateLimiter(() -> 0, Time.SYSTEM),
             space,
             (_, _) -> false,
-            InstantSource.system(),
+            System::nanoTime,
             CheckpointProvider.Maker.HONEST);
     shard = giver.openShard("s");
     for (int table = 1; table <= 3; table++) {

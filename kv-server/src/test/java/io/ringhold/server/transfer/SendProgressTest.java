@@ -3,12 +3,11 @@ package io.ringhold.server.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class SendProgressTest {
-  private Instant now = Instant.EPOCH;
-  private final SendProgress progress = new SendProgress(() -> now);
+  private Duration now = Duration.ZERO;
+  private final SendProgress progress = new SendProgress(() -> now.toNanos());
 
   @Test
   void theEstimateFollowsAReaderFromFileToFileAndEndsWhenItIsSilent() {

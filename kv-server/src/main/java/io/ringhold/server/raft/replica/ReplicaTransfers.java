@@ -20,7 +20,6 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -57,7 +56,6 @@ public final class ReplicaTransfers implements AutoCloseable {
       Consumer<Replica> flush,
       RaftPeerClient peers,
       Timing timing,
-      InstantSource clock,
       CheckpointProvider.Maker maker)
       throws IOException {
     this.root = options.root();
@@ -73,7 +71,7 @@ public final class ReplicaTransfers implements AutoCloseable {
             new TransferRateLimiter(options.bytesPerSecond(), Time.SYSTEM),
             options.space(),
             this::isCutPast,
-            clock,
+            System::nanoTime,
             maker);
   }
 

@@ -7,6 +7,7 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
+import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ServerProcess;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
@@ -26,6 +27,7 @@ import java.util.stream.IntStream;
 /// written, or its disk has no room for a copy. The workloads write too little for either, so these
 /// faults write large values into a keyspace of their own.
 record CatchUpFaults(
+    ProcessCluster cluster,
     KvClient client,
     RetryingAdmin admin,
     VictimPicker victims,
@@ -58,6 +60,8 @@ record CatchUpFaults(
   /// These writes make the log longer than any node keeps it for a small shard.
   private static final int MISSED_WRITES = 96;
 
+  private static final Duration TRUNCATION_MAX = Duration.ofSeconds(70);
+
   /// A node checks every 10 s whether it should give up a stale replica.
   private static final Duration FULL_FOR = Duration.ofSeconds(20);
 
@@ -89,6 +93,7 @@ record CatchUpFaults(
             node.freeze();
             disks.fill(node, (long) STORED_VALUES * VALUE_BYTES / 2);
             write(tag, 1, MISSED_WRITES, random);
+            awaitTruncation(node, tag, random);
             node.thaw();
             Thread.sleep(FULL_FOR);
           } finally {
@@ -96,6 +101,26 @@ record CatchUpFaults(
             disks.unfill(node);
           }
         });
+  }
+
+  /// Writes on until the other nodes have deleted the log that the frozen node lacks. They keep it
+  /// for a minute if that node was catching up when it froze.
+  private void awaitTruncation(ServerProcess frozen, String tag, Random random)
+      throws InterruptedException {
+    long endNanos = System.nanoTime() + TRUNCATION_MAX.toNanos();
+    while (System.nanoTime() - endNanos < 0
+        && cluster.nodes().stream().anyMatch(node -> node != frozen && hasLongLog(node))) {
+      write(tag, 1, 1, random);
+    }
+  }
+
+  private boolean hasLongLog(ServerProcess node) {
+    try {
+      return admin.status(node).replicas().stream()
+          .anyMatch(replica -> replica.logBytes() > (long) BACKLOG_WRITES * VALUE_BYTES);
+    } catch (KvException _) {
+      return true;
+    }
   }
 
   private interface Injection {

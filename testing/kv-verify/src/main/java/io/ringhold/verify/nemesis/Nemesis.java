@@ -168,7 +168,7 @@ public final class Nemesis implements AutoCloseable {
           random -> random.nextInt(REOPEN_REST_MILLIS_MAX),
           seed + 6);
     }
-    var catchUps = new CatchUpFaults(changeClient, admin, victims, log, history);
+    var catchUps = new CatchUpFaults(cluster, changeClient, admin, victims, log, history);
     add(
         uninterruptedThreads,
         Stream.concat(
