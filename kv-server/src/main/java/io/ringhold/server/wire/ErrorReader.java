@@ -19,6 +19,7 @@ import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.tracing.RequestSpan;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Optional;
@@ -164,8 +165,8 @@ public final class ErrorReader {
         .orElseGet(() -> io.grpc.Status.fromThrowable(error).getCode().name());
   }
 
-  /// Returns `OK` for a successful call, and otherwise its error's reason or gRPC code.
+  /// Returns `ok` for a successful call, and otherwise its error's reason or gRPC code.
   public static String outcomeName(io.grpc.Status status, Metadata trailers) {
-    return status.isOk() ? status.getCode().name() : reason(status.asRuntimeException(trailers));
+    return status.isOk() ? RequestSpan.OK : reason(status.asRuntimeException(trailers));
   }
 }

@@ -3,6 +3,7 @@ package io.ringhold.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -80,5 +81,11 @@ class ErrorReaderTest {
             ErrorReader.isNeverSent(
                 broken.withCause(new ConnectException("refused")).asRuntimeException()))
         .isTrue();
+  }
+
+  @Test
+  void aCallThatSucceedsHasTheOutcomeThatTheManualNames() {
+    assertThat(ErrorReader.outcomeName(Status.OK, new Metadata())).isEqualTo("ok");
+    assertThat(ErrorReader.outcomeName(Status.CANCELLED, new Metadata())).isEqualTo("CANCELLED");
   }
 }

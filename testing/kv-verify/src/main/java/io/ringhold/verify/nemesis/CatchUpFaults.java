@@ -53,9 +53,9 @@ record CatchUpFaults(
 
   private static final Duration WRITING_MAX = Duration.ofSeconds(25);
 
-  /// The shard gets this many values, and the disk keeps room for half of them. So the copy fits
-  /// only in the place of the stale replica.
-  private static final int STORED_VALUES = 8;
+  /// The shard gets this many values, and the disk keeps room for a quarter of them. So the copy
+  /// fits only in the place of the stale replica.
+  private static final int STORED_VALUES = 16;
 
   /// These writes make the log longer than any node keeps it for a small shard.
   private static final int MISSED_WRITES = 96;
@@ -88,10 +88,10 @@ record CatchUpFaults(
         FaultKind.FULL,
         "copy without room",
         (node, tag, random) -> {
-          write(tag, STORED_VALUES, 3 * STORED_VALUES, random);
+          write(tag, STORED_VALUES, 2 * STORED_VALUES, random);
           try {
             node.freeze();
-            disks.fill(node, (long) STORED_VALUES * VALUE_BYTES / 2);
+            disks.fill(node, (long) STORED_VALUES * VALUE_BYTES / 4);
             write(tag, 1, MISSED_WRITES, random);
             awaitTruncation(node, tag, random);
             node.thaw();
