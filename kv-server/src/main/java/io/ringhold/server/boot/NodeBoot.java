@@ -54,6 +54,7 @@ import io.ringhold.server.routing.Router;
 import io.ringhold.server.routing.ShardDispatcher;
 import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.sql.SqlRunner;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.PeriodicRunner;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
@@ -63,6 +64,8 @@ import io.ringhold.server.transfer.CopySpace;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
+import io.ringhold.storage.io.FileSystem;
+import io.ringhold.storage.io.ReadPool;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -154,7 +157,11 @@ final class NodeBoot {
     if (refusal != null && refusal.join().orElse(null) instanceof String why) {
       throw new StartRefused(why);
     }
-    RaftNode raft = raft(settings, data, view, peers, disk);
+    int carriersMax = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+    FileSystem files =
+        new ReadPool(carriersMax, System::nanoTime, BatchingScope::continueOnAnotherThread)
+            .over(new DiskFileSystem());
+    RaftNode raft = raft(settings, data, files, view, peers, disk);
     var parts = new Parts(view, manifest, raft, peers, peerCalls, disk);
     if (isStopped) {
       serve(settings, self, roster, parts).recovery().awaitOutcome();
@@ -191,6 +198,7 @@ final class NodeBoot {
   private RaftNode raft(
       NodeSettings settings,
       DataDirectory data,
+      FileSystem files,
       ClusterView view,
       PeerClients peers,
       DiskGuard disk)
@@ -200,7 +208,7 @@ final class NodeBoot {
     Engine engine =
         started(
             Engine.open(
-                new DiskFileSystem(),
+                files,
                 root.resolve("shards"),
                 EngineOptions.forNode(
                     Runtime.getRuntime().availableProcessors(),

@@ -1,6 +1,7 @@
 package io.ringhold.server.metrics;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -14,6 +15,7 @@ import io.ringhold.storage.ShardStats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -39,6 +41,7 @@ public final class NodeMeters implements AutoCloseable {
     shards(raft);
     tables();
     memory(raft, engine);
+    diskReads(engine);
     disk(disk);
   }
 
@@ -129,6 +132,29 @@ public final class NodeMeters implements AutoCloseable {
         FunctionCounter.builder("ringhold.storage.cache.reads", engine, reads)
             .description("Blocks asked of the block cache.")
             .tag("result", result)
+            .register(registry));
+  }
+
+  private void diskReads(Engine engine) {
+    meters.add(
+        FunctionTimer.builder(
+                "ringhold.storage.disk.wait",
+                engine,
+                source -> source.stats().diskReads().waits(),
+                source -> source.stats().diskReads().waitNanos(),
+                TimeUnit.NANOSECONDS)
+            .description("Reads for requests that waited for the disk, and their time.")
+            .register(registry));
+    gauge(
+        "ringhold.storage.disk.reads.in.flight",
+        "Reads for requests that wait for the disk now.",
+        () -> engine.stats().diskReads().inFlight());
+    meters.add(
+        FunctionCounter.builder(
+                "ringhold.storage.disk.reads.refused",
+                engine,
+                source -> source.stats().diskReads().refused())
+            .description("Reads that were refused, because too many waited for the disk.")
             .register(registry));
   }
 

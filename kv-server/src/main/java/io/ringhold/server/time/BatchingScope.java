@@ -1,11 +1,14 @@
 package io.ringhold.server.time;
 
 import java.lang.System.Logger;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// A scope in which one thread handles a burst of requests or responses, such as those of a log
 /// entry. Code that passes them on can defer that to the end of the scope, and so batch them.
@@ -16,6 +19,9 @@ public final class BatchingScope {
   private final List<Runnable> atEnd = new ArrayList<>();
   private final Map<Object, List<Runnable>> handedOver = new HashMap<>();
 
+  /// The tasks that wait for this thread, if it is one that [#executor] has started.
+  private @Nullable Queue<Runnable> queued;
+
   private BatchingScope() {}
 
   public static void of(Runnable answers) {
@@ -23,29 +29,52 @@ public final class BatchingScope {
     try {
       ScopedValue.where(CURRENT, scope).run(answers);
     } finally {
-      runAll(scope.atEnd);
+      scope.atEnd.forEach(BatchingScope::run);
       scope.handedOver.values().forEach(BatchingScope::start);
     }
   }
 
-  private static void runAll(List<Runnable> tasks) {
-    for (Runnable task : tasks) {
-      try {
-        task.run();
-      } catch (RuntimeException | Error e) {
-        // The other tasks answer other callers.
-        LOG.log(Logger.Level.ERROR, "a request or an answer could not be passed on", e);
-      }
+  private static void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      // The other tasks answer other callers.
+      LOG.log(Logger.Level.ERROR, "a request or an answer could not be passed on", e);
     }
   }
 
   private static void start(List<Runnable> tasks) {
-    Thread.startVirtualThread(() -> of(() -> runAll(tasks)));
+    Thread.startVirtualThread(() -> of(() -> CURRENT.get().runInTurn(tasks)));
+  }
+
+  private void runInTurn(List<Runnable> tasks) {
+    var left = new ArrayDeque<>(tasks);
+    queued = left;
+    while (!left.isEmpty()) {
+      run(left.remove());
+    }
+  }
+
+  /// Passes all that waits for this thread of an [#executor] to a new one: the tasks behind the
+  /// current one, and what earlier ones have deferred. Call it before the thread waits for the
+  /// disk.
+  public static void continueOnAnotherThread() {
+    if (CURRENT.isBound() && CURRENT.get().queued instanceof Queue<Runnable> left) {
+      BatchingScope scope = CURRENT.get();
+      scope.handedOver.values().forEach(BatchingScope::start);
+      scope.handedOver.clear();
+      left.addAll(scope.atEnd);
+      scope.atEnd.clear();
+      if (!left.isEmpty()) {
+        start(List.copyOf(left));
+        left.clear();
+      }
+    }
   }
 
   /// Returns an executor that runs tasks on another thread. The tasks that one burst gives to the
   /// same group share that thread, and are a burst again. So a task may block only on what all of
-  /// its group need, such as the store of their shard.
+  /// its group need, or after [#continueOnAnotherThread].
   public static Executor executor(Object group) {
     return task -> {
       if (CURRENT.isBound()) {

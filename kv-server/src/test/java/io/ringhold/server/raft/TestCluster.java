@@ -25,6 +25,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointDescriptor;
@@ -37,6 +38,7 @@ import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.io.ReadPool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -123,6 +125,12 @@ public final class TestCluster implements AutoCloseable {
   /// Runs on each thread of any node that has just read from a table.
   public volatile Runnable onTableRead = () -> {};
 
+  /// Like [#onTableRead], for single nodes.
+  final Map<String, Runnable> onTableReadOf = new ConcurrentHashMap<>();
+
+  /// Runs on each virtual thread that is about to wait for a read. All their reads are pooled.
+  volatile Runnable beforeDiskWait = BatchingScope::continueOnAnotherThread;
+
   /// How far single nodes' clocks are ahead of that.
   public final Map<String, Duration> wrongClocks = new ConcurrentHashMap<>();
 
@@ -183,9 +191,13 @@ public final class TestCluster implements AutoCloseable {
       ports.put(name, FreePorts.next());
     }
     Flushes flushes = new Flushes();
+    var disk =
+        ObservedDisk.of(
+            FullDisk.when(() -> fullDisks.contains(name)),
+            _ -> onTableReadOf.getOrDefault(name, onTableRead).run());
     Engine engine =
         Engine.open(
-            ObservedDisk.of(FullDisk.when(() -> fullDisks.contains(name)), _ -> onTableRead.run()),
+            new ReadPool(0, System::nanoTime, () -> beforeDiskWait.run()).over(disk),
             home.resolve("shards"),
             EngineOptions.defaults(),
             flushes);

@@ -160,7 +160,12 @@ public final class Engine implements AutoCloseable {
 
   public EngineStats stats() {
     return new EngineStats(
-        shards.size(), memtableBytes(), cache.bytes(), cache.hits(), cache.misses());
+        shards.size(),
+        memtableBytes(),
+        cache.bytes(),
+        cache.hits(),
+        cache.misses(),
+        files.readStats());
   }
 
   /// Closes all shards without flushing them, because the Raft log has what their memtables hold.

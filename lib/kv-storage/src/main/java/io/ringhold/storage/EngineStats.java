@@ -1,7 +1,15 @@
 package io.ringhold.storage;
 
+import io.ringhold.storage.io.ReadStats;
+
 /// The memory use and block cache counters of a storage engine since it was opened.
 ///
 /// @param memtableBytes estimated heap bytes of all memtables of all shards
+/// @param diskReads the waits for the disk, of all engines that share this one's file system
 public record EngineStats(
-    int shards, long memtableBytes, long cacheBytes, long cacheHits, long cacheMisses) {}
+    int shards,
+    long memtableBytes,
+    long cacheBytes,
+    long cacheHits,
+    long cacheMisses,
+    ReadStats diskReads) {}

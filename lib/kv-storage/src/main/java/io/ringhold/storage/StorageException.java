@@ -4,6 +4,7 @@ import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.IncompatibleFormatException;
 import io.ringhold.storage.io.LockedException;
 import io.ringhold.storage.io.NoSpaceException;
+import io.ringhold.storage.io.ReadRefusedException;
 import io.ringhold.storage.sstable.TableGoneException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,21 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
+  /// Thrown for a read that its [ReadMode] did not let wait for the disk. The store is intact.
+  public static final class ReadRefused extends StorageException {
+    private static final long serialVersionUID = 1;
+
+    ReadRefused(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+
+    /// Records no stack trace, because the exception is frequent and its callers expect it.
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+      return this;
+    }
+  }
+
   /// Thrown when an engine, shard, store, snapshot or cursor is used after it was closed.
   public static final class Closed extends StorageException {
     private static final long serialVersionUID = 1;
@@ -90,6 +106,7 @@ public abstract sealed class StorageException extends RuntimeException {
       case IncompatibleFormatException e -> new Incompatible(e);
       case LockedException e -> new Locked(e);
       case NoSpaceException e -> new DiskFull(e);
+      case ReadRefusedException e -> new ReadRefused(e);
       case TableGoneException _ -> new Closed("the shard that this was read from");
       default -> new Failed(doing + ": " + cause, cause);
     };

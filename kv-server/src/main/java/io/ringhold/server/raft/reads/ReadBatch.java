@@ -28,7 +28,8 @@ public final class ReadBatch {
   /// A read makes its own ReadIndex check if a shared one could outlast its deadline by more.
   private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  /// The most reads that share a thread, where they wait for each other's disk accesses.
+  /// The most reads that share a thread. One that waits for the disk leaves the others to a new
+  /// one.
   private static final int READS_PER_THREAD_MAX = 64;
 
   private record ThreadKey(int shard, ReadLevel level, long timeLeft, int chunk) {}

@@ -21,6 +21,7 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
+import io.ringhold.storage.io.ReadMode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -56,7 +57,8 @@ public final class ReplicaReader {
   }
 
   /// Starts a read. The gets of a batch run one after another on a shared thread, so only the first
-  /// one waits for a majority to confirm the leader.
+  /// one waits for a majority to confirm the leader. A get that waits for the disk holds up no
+  /// other.
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone) {
     Executor thread =
@@ -83,7 +85,7 @@ public final class ReplicaReader {
       case ReadLevel.Leader _ ->
           answerAsOfNow(query, deadline).thenApply(answer -> markIfContested(query, answer));
       case ReadLevel.Session _, ReadLevel.Bounded _, ReadLevel.Stale _ ->
-          completedFuture(answer(query));
+          completedFuture(ReadMode.REFUSABLE.call(() -> answer(query)));
     };
   }
 
@@ -137,7 +139,7 @@ public final class ReplicaReader {
   private CompletableFuture<QueryResult> answerAsOfNow(Query query, Deadline deadline) {
     QueryResult first;
     try {
-      first = replica.machine().answerUnlessLocked(query, null);
+      first = ReadMode.REFUSABLE.call(() -> replica.machine().answerUnlessLocked(query, null));
     } catch (StorageException e) {
       return completedFuture(new QueryResult.Refused(unreadable(e)));
     }
@@ -192,8 +194,14 @@ public final class ReplicaReader {
     }
   }
 
-  /// Reports that the store could not be read, which closes the replica.
+  /// Returns the refusal for a failed read of the store. An error of the disk closes the replica.
   Refusal unreadable(StorageException cause) {
+    if (cause instanceof StorageException.ReadRefused) {
+      return Refusal.of(
+          Refusal.Reason.OVERLOADED,
+          "on node %s, %s, which is its limit; nothing was done. Try again later, or give the node more memory or a faster disk"
+              .formatted(replica.view().node(), cause.getMessage()));
+    }
     replica.stateMachine().unreadable(cause);
     return replica.view().unavailable();
   }

@@ -14,6 +14,9 @@ import java.nio.file.StandardOpenOption;
 /// interrupt flag is taken down for the time of the read, a channel closed under us is opened
 /// again, and the flag is put back.
 final class DiskReadFile implements ReadFile {
+  /// The JDK reads through a native buffer of the read's size, and each thread keeps its largest.
+  private static final int BYTES_AT_ONCE = 256 << 10;
+
   private final Path file;
   private volatile FileChannel channel;
   private boolean closed;
@@ -32,7 +35,8 @@ final class DiskReadFile implements ReadFile {
   public byte[] read(long offset, int length) throws IOException {
     return uninterruptibly(open -> {
       var buffer = ByteBuffer.allocate(length);
-      while (buffer.hasRemaining()) {
+      while (buffer.position() < length) {
+        buffer.limit(buffer.position() + Math.min(length - buffer.position(), BYTES_AT_ONCE));
         if (open.read(buffer, offset + buffer.position()) < 0) {
           throw new EOFException(file + " ends before byte " + (offset + length));
         }

@@ -26,6 +26,11 @@ public interface FileSystem {
 
   ReadFile open(Path file) throws IOException;
 
+  /// Returns how reads have waited for the disk. Only a file system with a [ReadPool] counts that.
+  default ReadStats readStats() {
+    return ReadStats.NONE;
+  }
+
   /// Renames atomically. It replaces a file at `to`, but moves a directory only to a free name.
   void rename(Path from, Path to) throws IOException;
 

@@ -183,10 +183,10 @@ final class OpenTable implements Closeable {
   }
 
   private Block load(IndexPage page, int slot, CachePolicy policy) throws IOException {
+    var block = parts.read(page.offset(slot), page.length(slot), Block::new);
     if (policy == CachePolicy.ASKED) {
       cache.missed();
     }
-    var block = parts.read(page.offset(slot), page.length(slot), Block::new);
     if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
       throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }

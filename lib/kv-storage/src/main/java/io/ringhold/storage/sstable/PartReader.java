@@ -4,6 +4,7 @@ import io.ringhold.storage.io.Checksum;
 import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.LittleEndian;
 import io.ringhold.storage.io.ReadFile;
+import io.ringhold.storage.io.ReadMode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,6 +82,7 @@ record PartReader(Path path, ReadFile file, TableId id) {
 
   /// Reads exactly `length` bytes, and throws [CorruptFileException] if the file ends before that.
   static byte[] readWhole(Path path, ReadFile file, long offset, int length) throws IOException {
+    ReadMode.requireDiskAccess();
     try {
       return file.read(offset, length);
     } catch (EOFException e) {

@@ -5,6 +5,7 @@ import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.Span;
 import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.FileSystem;
+import io.ringhold.storage.io.ReadMode;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -118,7 +119,11 @@ public final class Table {
 
   OpenTable opened() throws IOException {
     var table = open;
-    return table != null ? table : openOnce();
+    if (table != null) {
+      return table;
+    }
+    ReadMode.requireDiskAccess(); // before the monitor, whose holder may wait for the disk
+    return openOnce();
   }
 
   private synchronized OpenTable openOnce() throws IOException {

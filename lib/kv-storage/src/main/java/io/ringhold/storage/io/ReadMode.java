@@ -1,0 +1,30 @@
+package io.ringhold.storage.io;
+
+import java.util.function.Supplier;
+
+/// Says what a thread's reads of tables do when the block cache lacks their data. A thread that has
+/// chosen no mode waits for the disk however long that takes, so it never sees a refusal.
+public enum ReadMode {
+  /// The read is refused, and touches no file. An event loop can use this mode.
+  CACHE_ONLY,
+  /// The read waits for the disk, but is refused if the queue of the [ReadPool] is full.
+  REFUSABLE;
+
+  private static final ScopedValue<ReadMode> CURRENT = ScopedValue.newInstance();
+
+  /// Makes the reads on this thread in this mode, and returns their result.
+  public <T> T call(Supplier<T> reads) {
+    return ScopedValue.where(CURRENT, this).call(reads::get);
+  }
+
+  boolean isCurrent() {
+    return CURRENT.isBound() && CURRENT.get() == this;
+  }
+
+  /// Throws if this thread may only read the cache. Call it before anything that waits for a file.
+  public static void requireDiskAccess() throws ReadRefusedException {
+    if (CACHE_ONLY.isCurrent()) {
+      throw new ReadRefusedException("the data is not in the block cache");
+    }
+  }
+}
