@@ -227,7 +227,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     replicas.sweep();
     if (++ticks % TICKS_PER_REPAIR == 0) {
       coordinators.handOff(state, System.currentTimeMillis());
-      replicas.heal(store -> gossip.state(store) == Gossip.State.DOWN);
+      replicas.runAntiEntropy(store -> gossip.state(store) == Gossip.State.DOWN);
       tellMetaGroup();
     }
     if (ticks % TICKS_PER_RECLAIM == 0 && storage.isOpen()) {

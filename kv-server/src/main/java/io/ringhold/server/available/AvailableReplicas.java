@@ -165,9 +165,9 @@ final class AvailableReplicas {
   }
 
   /// Runs a step of anti-entropy on each replica. `isDown` tells if gossip says a store is down.
-  void heal(Predicate<String> isDown) {
+  void runAntiEntropy(Predicate<String> isDown) {
     for (Open one : open.values()) {
-      one.replica.heal();
+      one.replica.runAntiEntropy();
       boolean hasEndedRound = one.replica.takeRound();
       if (hasEndedRound) {
         one.comparedAtNanos = System.nanoTime();

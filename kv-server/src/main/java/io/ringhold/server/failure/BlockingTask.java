@@ -6,28 +6,28 @@ import java.util.concurrent.Executor;
 
 /// A task that may block, and either returns a result or throws a [Failure].
 public interface BlockingTask<T> {
-  T make() throws InterruptedException;
+  T call() throws InterruptedException;
 
   /// Runs the task on this thread, and returns a future that is already complete.
   default CompletableFuture<T> runHere() {
-    return CompletableFuture.supplyAsync(this::makeOrFail, Runnable::run);
+    return CompletableFuture.supplyAsync(this::callOrFail, Runnable::run);
   }
 
   /// Runs the task on a new virtual thread.
   static <T> CompletableFuture<T> fork(BlockingTask<T> work) {
-    return CompletableFuture.supplyAsync(work::makeOrFail, Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(work::callOrFail, Thread::startVirtualThread);
   }
 
   /// Runs a step that may block on the executor, and then follows the future that the step returns.
   static <T> CompletableFuture<T> begin(
       BlockingTask<CompletableFuture<T>> step, Executor executor) {
     return CompletableFuture.completedFuture(step)
-        .thenComposeAsync(BlockingTask::makeOrFail, executor);
+        .thenComposeAsync(BlockingTask::callOrFail, executor);
   }
 
-  private T makeOrFail() {
+  private T callOrFail() {
     try {
-      return make();
+      return call();
     } catch (InterruptedException e) {
       throw Errors.of(e);
     }

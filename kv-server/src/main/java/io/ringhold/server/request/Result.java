@@ -15,7 +15,7 @@ public sealed interface Result<T> {
 
   static <T> Result<T> of(BlockingTask<T> attempt) {
     try {
-      return new Done<>(attempt.make());
+      return new Done<>(attempt.call());
     } catch (Failure | InterruptedException e) {
       return new Failed<>(Errors.of(e));
     }

@@ -278,7 +278,7 @@ public final class Watcher {
     BlockingTask<ChangeHistory.Page> withinMemory =
         () -> memory.answer(RequestLimits.PAGE_BYTES_MAX, read);
     // A watcher that is behind is charged, because the leader works even if no change matches.
-    return cache.isBehind(range, after) ? count(0, withinMemory) : withinMemory.make();
+    return cache.isBehind(range, after) ? count(0, withinMemory) : withinMemory.call();
   }
 
   /// Merges pages into one with only the watched changes after a version, with user keys.

@@ -27,7 +27,7 @@ public record DispatchContext(
 
     /// Runs work in the call's context, so that cancelling the call cancels the work's RPCs.
     default <T> T within(BlockingTask<T> work) throws InterruptedException {
-      return work.make();
+      return work.call();
     }
   }
 

@@ -32,7 +32,7 @@ final class NodeBatch {
 
     <T> T run(BlockingTask<T> task) throws InterruptedException {
       try {
-        return ScopedValue.where(CURRENT, this).call(task::make);
+        return ScopedValue.where(CURRENT, this).call(task::call);
       } finally {
         var _ = arrive(null);
       }

@@ -24,7 +24,7 @@ public final class PollRounds {
       throws InterruptedException {
     if (node.isEmpty()) {
       time.pass(pause);
-      return poll.make();
+      return poll.call();
     }
     boolean isFirst;
     NodeBatch.Member member;
@@ -37,7 +37,7 @@ public final class PollRounds {
       if (isFirst) {
         gather(node.get());
       }
-      return poll.make();
+      return poll.call();
     });
   }
 

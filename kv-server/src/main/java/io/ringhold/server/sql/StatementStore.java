@@ -248,13 +248,13 @@ final class StatementStore implements SqlStore {
   private <T> T withinQuota(BlockingTask<Result<T>> request) throws InterruptedException {
     Time time = requests.time();
     Deadline deadline = time.after(QUOTA_WAIT_MAX);
-    Result<T> result = request.make();
+    Result<T> result = request.call();
     while (result instanceof Result.Failed<T>(var why)
         && why.is(Errors.QUOTA_EXCEEDED)
         && why.facts().retryAfter() instanceof Duration wait
         && wait.toNanos() <= time.until(deadline)) {
       time.pass(wait);
-      result = request.make();
+      result = request.call();
     }
     return result.withoutLockedKey().orThrow();
   }

@@ -27,7 +27,7 @@ import io.ringhold.server.access.Identity;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Caller;
-import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.LongDeadlineContext;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,7 +134,7 @@ class KeyVerbsTest extends OnSecureNode {
         new Grant(Permission.READ, "*", ScanRange.all()),
         new Grant(Permission.AUDIT, "*", ScanRange.all()));
     node.limit("pays", new Quota(3, 3 << 20));
-    var caller = new Caller(Identity.user("pays"), false, new PatientLine());
+    var caller = new Caller(Identity.user("pays"), false, new LongDeadlineContext());
 
     assertThat(nodes.requests().getMany(caller, "", keys, null).orThrow()).hasSize(2);
 
@@ -146,7 +146,7 @@ class KeyVerbsTest extends OnSecureNode {
   void manyKeysThatHadToWaitForMemoryAreAllCounted() {
     List<Bytes> keys = fill("held/", 15, 100_000);
     var call = WithCallMemory.oneCall(2 << 20);
-    var caller = new Caller(Identity.NODE, false, new PatientLine(call.memory()));
+    var caller = new Caller(Identity.NODE, false, new LongDeadlineContext(call.memory()));
 
     assertThat(nodes.requests().getMany(caller, "", keys, null).orThrow()).hasSize(15);
 

@@ -125,7 +125,7 @@ class AvailablePathTest {
 
     var restore =
         new AvailableWrite("carts", KEY, new Change.Restore(Bytes.utf8(third)), "", false, 0);
-    var line = new PatientLine(WithCallMemory.oneCall(100_000).memory());
+    var line = new LongDeadlineContext(WithCallMemory.oneCall(100_000).memory());
     requests.update(new Caller(Identity.NODE, true, line), restore).join();
     assertThat(get(Identity.NODE).orThrow().all()).hasSize(3);
   }
@@ -139,10 +139,10 @@ class AvailablePathTest {
 
   @Test
   void aSmallWriteDoesNotGetLargeSiblingsWithoutMemoryForThem() {
-    var line = new PatientLine(WithCallMemory.oneCall(100_000).memory());
+    var line = new LongDeadlineContext(WithCallMemory.oneCall(100_000).memory());
     assertThat(put(line, Identity.NODE, "x".repeat(200_000), false).orThrow().all()).hasSize(1);
 
-    line = new PatientLine(WithCallMemory.oneCall(100_000).memory());
+    line = new LongDeadlineContext(WithCallMemory.oneCall(100_000).memory());
     assertThat(put(line, Identity.NODE, "milk", false))
         .matches(result -> result instanceof Result.Failed<?>(var why) && why.isIndeterminate());
     assertThat(get(Identity.NODE).orThrow().all()).hasSize(2);
@@ -152,7 +152,7 @@ class AvailablePathTest {
   void theAnswerToAnAppliedWriteMayUseMoreThanHalfOfTheMemory() {
     assertThat(put(Identity.NODE, "x".repeat(200_000), false).orThrow().all()).hasSize(1);
 
-    var line = new PatientLine(WithCallMemory.oneCall(300_000).memory());
+    var line = new LongDeadlineContext(WithCallMemory.oneCall(300_000).memory());
     assertThat(put(line, Identity.NODE, "milk", false).orThrow().all()).hasSize(2);
   }
 
@@ -181,11 +181,11 @@ class AvailablePathTest {
   }
 
   private Result<SiblingValues> put(Identity who, String value, boolean replaces) {
-    return put(new PatientLine(), who, value, replaces);
+    return put(new LongDeadlineContext(), who, value, replaces);
   }
 
   private Result<SiblingValues> put(
-      PatientLine line, Identity who, String value, boolean replaces) {
+      LongDeadlineContext line, Identity who, String value, boolean replaces) {
     var put = new Change.Put(Bytes.utf8(value), VersionVector.EMPTY);
     return Result.await(
         requests.update(
@@ -194,6 +194,6 @@ class AvailablePathTest {
 
   private Result<SiblingValues> get(Identity who) {
     return Result.await(
-        requests.getValues(new Caller(who, true, new PatientLine()), "carts", KEY, 0));
+        requests.getValues(new Caller(who, true, new LongDeadlineContext()), "carts", KEY, 0));
   }
 }

@@ -109,7 +109,9 @@ class BatchAfterSplitTest {
             new SnapshotPins("a", _ -> null, halves, 0));
     return new PerShardWriter(
             shards, (part, caller) -> Result.await(strong.write(caller, KEYSPACE, part)))
-        .write(new Command.Write(null, puts), new Caller(Identity.NODE, true, new PatientLine()));
+        .write(
+            new Command.Write(null, puts),
+            new Caller(Identity.NODE, true, new LongDeadlineContext()));
   }
 
   private static Bytes keyIn(int shard, String prefix) {

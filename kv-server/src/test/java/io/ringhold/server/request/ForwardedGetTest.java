@@ -87,7 +87,7 @@ class ForwardedGetTest {
   }
 
   private CompletableFuture<String> get(String user) {
-    var caller = new Caller(Identity.user(user), false, new PatientLine(call.memory()));
+    var caller = new Caller(Identity.user(user), false, new LongDeadlineContext(call.memory()));
     return requests
         .get(caller, "", Bytes.utf8("k"), null)
         .handle((_, thrown) ->

@@ -14,7 +14,7 @@ class KeyspaceResolverTest {
   private static Failure.Facts failure(boolean canAsk) {
     var keyspaces =
         new KeyspaceResolver("a", () -> States.of(1, List.of("a"), List.of()), _ -> canAsk);
-    var caller = new Caller(Identity.NODE, false, new PatientLine());
+    var caller = new Caller(Identity.NODE, false, new LongDeadlineContext());
     return catchThrowableOfType(Failure.class, () -> keyspaces.named(caller, "x")).facts();
   }
 

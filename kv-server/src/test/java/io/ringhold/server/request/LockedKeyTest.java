@@ -15,7 +15,7 @@ class LockedKeyTest {
   @Test
   void aDeleteIsToldOnlyOfAKeyThatItHasSent(@TempDir Path root) throws Exception {
     Requests requests = new LockedShards(true).requests(root);
-    var caller = new Caller(Identity.NODE, false, new PatientLine());
+    var caller = new Caller(Identity.NODE, false, new LongDeadlineContext());
 
     var ofKey = requests.deleteMany(caller, "", List.of(HELD), new Condition.None(), null);
     var ofRange = requests.deleteRange(caller, "", Bytes.utf8("{t}"), Bytes.utf8("{t~"), false);

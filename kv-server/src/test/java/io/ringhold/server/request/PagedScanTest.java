@@ -48,7 +48,7 @@ class PagedScanTest {
   }
 
   private static String refusal(Requests requests) {
-    var alice = new Caller(Identity.user("alice"), false, new HastyLine());
+    var alice = new Caller(Identity.user("alice"), false, new ShortDeadlineContext());
     var options = new PagedScan.Options("", Bytes.EMPTY, Bytes.EMPTY, false, 0, null, false, "");
     return ((Result.Failed<PagedScan>) requests.scan(alice, options)).why().facts().reason();
   }

@@ -58,7 +58,8 @@ class WriteWithoutBlockingTest {
       Requests requests = node.requests(keyspaces, gate);
       var put = new Operation.Put(Bytes.utf8("k"), Bytes.EMPTY, new Condition.None());
       var result =
-          requests.write(new Caller(who, true, new PatientLine()), new StrongWrite("", put, null));
+          requests.write(
+              new Caller(who, true, new LongDeadlineContext()), new StrongWrite("", put, null));
       return ((Result.Failed<StrongWrite.Done>) Result.await(result)).why().facts().reason();
     }
   }

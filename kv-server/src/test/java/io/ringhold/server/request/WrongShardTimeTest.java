@@ -71,7 +71,8 @@ class WrongShardTimeTest {
   private static final long AHEAD_MS = NOW_MS + 86_400_000;
   private static final Sharding SHARDING = Sharding.equal(2);
 
-  private final Caller caller = new Caller(Identity.user("alice"), false, new PatientLine());
+  private final Caller caller =
+      new Caller(Identity.user("alice"), false, new LongDeadlineContext());
   private final List<Shard> stores = new ArrayList<>();
   private final List<ShardMachine> machines = new ArrayList<>();
   private final Set<String> dropped = ConcurrentHashMap.newKeySet();

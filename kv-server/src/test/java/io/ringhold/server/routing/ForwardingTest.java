@@ -118,7 +118,7 @@ class ForwardingTest {
   @Test
   void aReadThatGotNoAnswerIsRefused() throws Exception {
     others.isSilent(false);
-    assertThat(calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), inAHurry()).join())
+    assertThat(calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), withShortDeadline()).join())
         .isInstanceOfSatisfying(
             QueryResult.Refused.class,
             refused -> assertThat(refused.refusal().reason()).isEqualTo(Refusal.Reason.NO_LEADER));
@@ -132,10 +132,11 @@ class ForwardingTest {
 
   private Outcome write() throws InterruptedException {
     Operation delete = new Operation.Delete(KEYSPACE.storageKey(KEY), new Condition.None());
-    return await(calls.write(KEYSPACE, new Command.Write(null, List.of(delete)), inAHurry()));
+    return await(
+        calls.write(KEYSPACE, new Command.Write(null, List.of(delete)), withShortDeadline()));
   }
 
-  private static DispatchContext inAHurry() {
+  private static DispatchContext withShortDeadline() {
     return new DispatchContext(new Deadline(0), false);
   }
 

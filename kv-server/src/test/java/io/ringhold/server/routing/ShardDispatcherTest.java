@@ -260,7 +260,7 @@ class ShardDispatcherTest {
     NodeBatch.Member task = batch.join();
     assertThat(batch.join().<Boolean>run(() -> NodeBatch.offer(waiting))).isTrue();
     return task.run(() -> {
-      var _ = work.make();
+      var _ = work.call();
       return waiting.response().isDone();
     });
   }

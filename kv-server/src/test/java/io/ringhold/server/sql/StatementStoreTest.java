@@ -7,9 +7,9 @@ import io.ringhold.server.access.Identity;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
-import io.ringhold.server.request.HastyLine;
 import io.ringhold.server.request.LockedShards;
-import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.LongDeadlineContext;
+import io.ringhold.server.request.ShortDeadlineContext;
 import io.ringhold.sql.SqlStore;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +22,7 @@ class StatementStoreTest {
   @Test
   void conflictsThatGoOnEndInARefusalThatCanBeRetried(@TempDir Path root) throws Exception {
     try (var node = new NodeWithoutShards(root)) {
-      var line = new HastyLine();
+      var line = new ShortDeadlineContext();
       var store =
           new StatementStore(node.serving().requests(), new Caller(Identity.NODE, false, line), "");
 
@@ -43,7 +43,7 @@ class StatementStoreTest {
 
   @Test
   void theKeyOfALockedRowIsNotNamed(@TempDir Path root) throws Exception {
-    var caller = new Caller(Identity.NODE, false, new PatientLine());
+    var caller = new Caller(Identity.NODE, false, new LongDeadlineContext());
     var store = new StatementStore(new LockedShards(true).requests(root), caller, "");
     var delete =
         List.of(new SqlStore.Change(LockedShards.HELD, null, 0, SqlStore.Change.ANY, false));

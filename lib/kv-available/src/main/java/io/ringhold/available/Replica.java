@@ -90,7 +90,7 @@ public final class Replica {
 
   /// Begins a round of anti-entropy with each other replica, unless one runs, and collects some
   /// tombstones. A round has only a few requests under way: to throttle it, delay the replies.
-  public void heal() {
+  public void runAntiEntropy() {
     antiEntropy.step();
   }
 

@@ -46,8 +46,8 @@ final class Clients {
     }
   }
 
-  /// After healing, each replica on its own must show every write that had a disk to spare.
-  void checkHealed(Siblings siblings) {
+  /// After anti-entropy, each replica on its own must show every write that had a disk to spare.
+  void checkConverged(Siblings siblings) {
     oracle.check(shown(siblings), oracle.acknowledged().atLeast(cluster.lostDisks + 1));
   }
 

@@ -82,7 +82,7 @@ class ConflictPolicyTest {
     var seen = siblings(trio.write(new Change.Add(X), 3));
     trio.issue(A, new Change.Remove(X, seen.vector()));
     assertThat(trio.issue(B, new Change.Add(X)).all()).hasSize(1);
-    trio.heal();
+    trio.runAntiEntropy();
     assertThat(trio.at(A).values()).containsExactly(X);
   }
 
@@ -102,7 +102,7 @@ class ConflictPolicyTest {
     // B has seen more of C than A ever will, so the contexts cover writes that A does not know.
     trio.issue(C, utf8("other"), new Change.Add(X), 0);
     for (int step = 0; step < 2; step++) {
-      trio.replica(B).heal();
+      trio.replica(B).runAntiEntropy();
       trio.deliverAll();
     }
     trio.down.add(C);
@@ -113,7 +113,7 @@ class ConflictPolicyTest {
     }
     assertThat(trio.at(A).all()).hasSizeLessThan(3);
     trio.down.clear();
-    trio.heal();
+    trio.runAntiEntropy();
     assertThat(trio.at(C).all()).isEmpty();
   }
 

@@ -6,14 +6,14 @@ import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One simulated history: clients and faults, then healing, perhaps disks that are set back, then
-/// old requests once more.
+/// One simulated history: clients and faults, then anti-entropy, perhaps disks that are set back,
+/// then old requests once more.
 final class History {
   private static final int OPERATIONS = 24;
   private static final int OPERATIONS_AFTER_SET_BACK = 8;
   private static final int STORM_MS = 400;
   private static final int FAULT_MS_MAX = 200;
-  private static final int HEALING_MS_MAX = 60_000;
+  private static final int CONVERGENCE_MS_MAX = 60_000;
 
   private final World world;
   private final Cluster cluster;
@@ -50,7 +50,7 @@ final class History {
     world.run(STORM_MS);
     cluster.calmDown();
     world.run(FAULT_MS_MAX);
-    heal();
+    awaitConvergence();
     if (world.chance(30)) {
       setBack(usual);
     }
@@ -111,7 +111,7 @@ final class History {
   /// cannot learn of the writes that it has forgotten from those that it cannot reach.
   private void setBack(Quorums quorums) {
     world.run(2L * Node.DEADLINE_MS_MAX);
-    heal();
+    awaitConvergence();
     var spared = world.any(holders());
     for (var node : holders()) {
       if (!node.equals(spared) && world.chance(70)) {
@@ -127,14 +127,14 @@ final class History {
       world.after(world.between(0, 2 * Node.TICK_MS), () -> world.any(keys).act(quorums));
     }
     world.run(FAULT_MS_MAX);
-    heal();
+    awaitConvergence();
   }
 
-  private void heal() {
-    long end = world.now() + HEALING_MS_MAX;
-    while (!isHealed()) {
+  private void awaitConvergence() {
+    long end = world.now() + CONVERGENCE_MS_MAX;
+    while (!hasConverged()) {
       if (world.now() > end) {
-        throw new Oracle.Violation(Oracle.Finding.NOT_HEALED, cluster.set.toString());
+        throw new Oracle.Violation(Oracle.Finding.NOT_CONVERGED, cluster.set.toString());
       }
       world.run(Node.TICK_MS);
     }
@@ -142,7 +142,7 @@ final class History {
   }
 
   /// All replicas are equal, and have collected all tombstones.
-  private boolean isHealed() {
+  private boolean hasConverged() {
     if (cluster.set.isChanging() || !holders().stream().allMatch(node -> node.knows(cluster.set))) {
       return false;
     }
@@ -156,7 +156,7 @@ final class History {
   private void checkEachReplica() {
     for (var node : holders()) {
       for (var clients : keys) {
-        clients.checkHealed(((Reply.State) node.peek(clients.key)).siblings());
+        clients.checkConverged(((Reply.State) node.peek(clients.key)).siblings());
       }
     }
   }

@@ -247,7 +247,7 @@ final class Node implements ReplicaTransport {
     purpose = Purpose.HINT;
     coordinator.handOff(clock());
     if (replica != null) {
-      replica.heal();
+      replica.runAntiEntropy();
       if (set.isChanging() && replica.isSettled()) {
         long epoch = set.epoch();
         afterSync(() -> cluster.settled(epoch));

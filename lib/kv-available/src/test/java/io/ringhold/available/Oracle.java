@@ -17,7 +17,7 @@ final class Oracle {
     TOO_MANY_SIBLINGS,
     /// A value that nobody wrote, or that was "not applied".
     PHANTOM,
-    NOT_HEALED,
+    NOT_CONVERGED,
     NOT_ANSWERED_ONCE
   }
 

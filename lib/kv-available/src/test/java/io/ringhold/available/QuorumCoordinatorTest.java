@@ -99,7 +99,7 @@ class QuorumCoordinatorTest {
     toA.then().accept(trio.answer(toA));
     var toB = trio.calls.remove();
     toB.then().accept(new Reply.State(old));
-    trio.heal();
+    trio.runAntiEntropy();
     toC.then().accept(trio.answer(toC));
     assertThat(siblings(outcomes.getFirst()).values()).isEmpty();
   }

@@ -34,17 +34,17 @@ class ReplicaTest {
     trio.isFull = true;
     Replica full = trio.replica(C);
     var _ = full.takeRound();
-    full.heal();
+    full.runAntiEntropy();
     trio.deliverAll();
     assertThat(full.hasValue(KEY)).isFalse();
     assertThat(keys).noneMatch(full::hasValue);
     assertThat(full.takeRound()).isFalse();
 
-    full.heal();
+    full.runAntiEntropy();
     assertThat(trio.calls).noneMatch(call -> call.to().equals(A));
 
     trio.isFull = false;
-    trio.heal();
+    trio.runAntiEntropy();
     assertThat(keys).allMatch(full::hasValue);
     assertThat(full.takeRound()).isTrue();
   }
@@ -52,13 +52,13 @@ class ReplicaTest {
   @Test
   void aTombstoneStaysUntilEveryReplicaHasConfirmedIt() {
     var value = siblings(trio.write(put("v"), 3));
-    trio.heal();
+    trio.runAntiEntropy();
     trio.down.add(C);
     trio.write(new Change.Delete(value.vector()), 2);
-    trio.heal();
+    trio.runAntiEntropy();
     assertThat(trio.at(A).all()).hasSize(1);
     trio.down.clear();
-    trio.heal();
+    trio.runAntiEntropy();
     assertThat(trio.disks.values()).allMatch(disk -> disk.contents().isEmpty());
   }
 
@@ -66,7 +66,7 @@ class ReplicaTest {
   void afterTheCollectionOldCopiesStayDeadAndOldContextsSpareNewWrites() {
     var old = trio.issue(A, put("old"));
     trio.issue(A, new Change.Delete(old.vector()));
-    trio.heal();
+    trio.runAntiEntropy();
     trio.replica(B).answer(1, new Request.Merge(KEY, old));
     assertThat(trio.at(B).all()).isEmpty();
     trio.issue(A, put("new"));
@@ -76,10 +76,10 @@ class ReplicaTest {
 
   @Test
   void aKeyWithoutSiblingsKeepsItsVectorUntilSeenCoversIt() {
-    trio.heal();
+    trio.runAntiEntropy();
     var old = trio.issue(A, put("old"));
     trio.replica(B).answer(1, new Request.Merge(KEY, new Siblings(old.vector(), List.of())));
-    trio.replica(B).heal();
+    trio.replica(B).runAntiEntropy();
     trio.replica(B).answer(1, new Request.Merge(KEY, old));
     assertThat(trio.at(B).all()).isEmpty();
   }
@@ -88,12 +88,12 @@ class ReplicaTest {
   @Test
   void aValueThatOneReplicaHasDroppedWithoutATombstoneIsDroppedByAll() {
     var value = trio.issue(A, put("v"));
-    trio.heal();
+    trio.runAntiEntropy();
     trio.replica(B).answer(1, new Request.Merge(KEY, new Siblings(value.vector(), List.of())));
-    trio.replica(B).heal();
+    trio.replica(B).runAntiEntropy();
     assertThat(trio.disks.get(B)).extracting(Disk::contents).isEqualTo(Map.of());
 
-    trio.heal();
+    trio.runAntiEntropy();
 
     assertThat(trio.disks.values()).allMatch(disk -> disk.contents().isEmpty());
   }
@@ -110,7 +110,7 @@ class ReplicaTest {
   @Test
   void aPageOfAnOldEpochIsIgnored() {
     trio.issue(C, put("v"));
-    trio.replica(A).heal();
+    trio.replica(A).runAntiEntropy();
     while (!(trio.calls.getFirst().request() instanceof Request.GetPage)) {
       var call = trio.calls.remove();
       call.then().accept(trio.answer(call));
@@ -129,7 +129,7 @@ class ReplicaTest {
       late.add(new Request.Merge(key, ((Reply.State) trio.issue(A, key, put("v"), 0)).siblings()));
     }
     var _ = trio.replica(B).takeRound();
-    trio.replica(B).heal();
+    trio.replica(B).runAntiEntropy();
     while (!(trio.calls.getFirst().request() instanceof Request.GetPage)) {
       var call = trio.calls.remove();
       call.then().accept(trio.answer(call));
@@ -152,7 +152,7 @@ class ReplicaTest {
         .limit(3)
         .forEach(key -> trio.issue(A, key, value, 0));
     trio.down.add(C);
-    trio.heal();
+    trio.runAntiEntropy();
     assertThat(trio.disks.values()).map(disk -> disk.contents().size()).containsExactly(3, 3, 0);
     assertThat(trio.delivered)
         .anyMatch(one -> one instanceof Request.GetPage page && page.from().length() > 0);
@@ -163,7 +163,7 @@ class ReplicaTest {
     var deep = new Trio(ConflictPolicy.SIBLINGS, 3);
     IntStream.range(0, 2000).forEach(i -> deep.issue(A, utf8("key" + i), put("v"), 0));
 
-    deep.replica(B).heal();
+    deep.replica(B).runAntiEntropy();
     int roundTrips = 0;
     for (; !deep.calls.isEmpty(); roundTrips++) {
       for (int sent = deep.calls.size(); sent > 0; sent--) {

@@ -21,31 +21,31 @@ class SetBackTest {
   @Test
   void aNewWriteIsKept() {
     trio.write(utf8("other"), put("old"), 3);
-    trio.heal();
+    trio.runAntiEntropy();
     trio.start(A, snapshot);
     assertThat(trio.write(put("new"), 3)).isInstanceOf(Outcome.Done.class);
-    assertAllHeal("new");
+    assertAllConverge("new");
   }
 
   @Test
   void aNewWriteIsKeptAfterTheForgottenOnesWereCollected() {
     trio.write(new Change.Delete(siblings(trio.write(put("old"), 3)).vector()), 3);
-    trio.heal();
+    trio.runAntiEntropy();
     trio.start(A, snapshot);
-    trio.heal();
+    trio.runAntiEntropy();
     trio.write(put("new"), 3);
-    assertAllHeal("new");
+    assertAllConverge("new");
   }
 
   @Test
   void aNewWriteIsKeptThoughNoOtherReplicaCouldBeAsked() {
     trio.write(utf8("other"), put("old"), 3);
-    trio.heal();
+    trio.runAntiEntropy();
     trio.start(A, snapshot);
     trio.nowMs += 1000;
     trio.down.addAll(List.of(B, C));
     assertThat(trio.write(put("new"), 1)).isInstanceOf(Outcome.Done.class);
-    assertAllHeal("new");
+    assertAllConverge("new");
   }
 
   @Test
@@ -59,8 +59,8 @@ class SetBackTest {
     trio.write(utf8("other"), put("new"), 2);
     trio.issue(A, utf8("other"), put("newer"), trio.nowMs);
     trio.write(put("new"), 2);
-    trio.heal();
-    assertAllHeal("old", "new");
+    trio.runAntiEntropy();
+    assertAllConverge("old", "new");
   }
 
   @Test
@@ -69,7 +69,7 @@ class SetBackTest {
     trio.start(A, snapshot);
     List.of(B, C).forEach(actor -> trio.start(actor, trio.snapshot(actor)));
     trio.write(put("new"), 3);
-    assertAllHeal("old", "new");
+    assertAllConverge("old", "new");
   }
 
   @Test
@@ -79,13 +79,13 @@ class SetBackTest {
     counters.write(KEY, new Change.Increment(5), 3);
     counters.start(A, early);
     counters.write(KEY, new Change.Increment(2), 3);
-    counters.heal();
+    counters.runAntiEntropy();
     assertThat(siblings(counters.read(3)).count()).isEqualTo(7);
   }
 
-  private void assertAllHeal(String... values) {
+  private void assertAllConverge(String... values) {
     trio.down.clear();
-    trio.heal();
+    trio.runAntiEntropy();
     for (var actor : trio.set.members()) {
       assertThat(trio.at(actor).values())
           .containsExactlyInAnyOrderElementsOf(List.of(values).stream().map(Bytes::utf8).toList());

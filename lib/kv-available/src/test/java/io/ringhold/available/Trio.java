@@ -50,7 +50,7 @@ final class Trio implements ReplicaTransport {
     this.policy = policy;
     this.treeDepth = treeDepth;
     set.members().forEach(actor -> start(actor, new Disk()));
-    heal();
+    runAntiEntropy();
     delivered.clear();
   }
 
@@ -101,11 +101,11 @@ final class Trio implements ReplicaTransport {
     return outcome(then -> coordinator.read(KEY, new Quorums(3, r, 1), then));
   }
 
-  void heal() {
+  void runAntiEntropy() {
     for (int step = 0; step < 50; step++) {
       replicas.keySet().stream()
           .filter(one -> !down.contains(one))
-          .forEach(one -> replica(one).heal());
+          .forEach(one -> replica(one).runAntiEntropy());
       deliverAll();
     }
   }

@@ -100,7 +100,7 @@ class CheckpointUploaderTest {
     assertThat(upload(checkpoint(0, 1, 2, 3), checkpoint(1, 4, 5, 6)).getDigestsList())
         .map(ByteString::toStringUtf8)
         .containsExactly("of 0", "of 1");
-    bucket.heal();
+    bucket.acceptAll();
     assertThat(upload(checkpoint(0, 1, 7), checkpoint(1, 4, 7)).getUploadedBytes()).isEqualTo(1);
     assertThat(reads).hasValue(7);
   }

@@ -92,7 +92,7 @@ class LogShipperTest extends WithFakeCluster {
         put(key, "1");
         bucket.refuse("PUT log/");
         assertThatThrownBy(shipper::ship).isInstanceOf(IOException.class);
-        bucket.heal();
+        bucket.acceptAll();
         assertThat(shipper.ship().changes()).isEqualTo(1);
       }
     }

@@ -41,7 +41,7 @@ final class MemoryBucket implements Bucket {
         };
   }
 
-  void heal() {
+  void acceptAll() {
     hook = _ -> {};
   }
 

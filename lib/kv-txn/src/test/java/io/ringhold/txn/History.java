@@ -59,7 +59,7 @@ final class History {
       require(stage.world.now() < STUCK_MS, Finding.STUCK, stage.weather);
       pass(SWEEP_MS);
     }
-    stage.heal();
+    stage.stopFaults();
     pass(3 * Network.DELAY_MS_MAX);
     for (Shard shard : cluster.shards()) {
       shard.rows().forEach(row -> require(row.isFinished(), Finding.LEFT_OVER, row));

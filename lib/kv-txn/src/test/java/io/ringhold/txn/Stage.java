@@ -7,7 +7,7 @@ final class Stage {
   final Tally tally;
   final Ledger ledger = new Ledger();
   final Weather weather;
-  private boolean healed;
+  private boolean faultsStopped;
 
   Stage(World world, Weather weather, Flaw flaw, Tally tally) {
     this.world = world;
@@ -18,11 +18,11 @@ final class Stage {
 
   /// Whether a fault of this likelihood happens now.
   boolean strikes(int percent) {
-    return !healed && percent > 0 && world.chance(percent);
+    return !faultsStopped && percent > 0 && world.chance(percent);
   }
 
-  void heal() {
-    healed = true;
+  void stopFaults() {
+    faultsStopped = true;
   }
 
   int anySkew() {

@@ -33,7 +33,7 @@ final class CountPacer {
         time.pass(Duration.ofNanos(pauseNanos));
       }
       long began = time.nanos();
-      T result = step.make();
+      T result = step.call();
       restedAtNanos = Math.max(restedAtNanos, began) + SHARE * (time.nanos() - began);
       return result;
     } finally {

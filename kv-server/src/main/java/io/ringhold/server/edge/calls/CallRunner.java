@@ -91,9 +91,9 @@ public final class CallRunner {
   ///
   /// @param expected the bytes to reserve before the handler begins
   public static <T extends MessageLite> void reading(
-      StreamObserver<T> observer, long expected, BlockingTask<T> call) {
+      StreamObserver<T> observer, long expected, BlockingTask<T> work) {
     CallMemory memory = CallMemory.current();
-    unary(observer, () -> memory.answer(expected, () -> memory.grows(call.make())));
+    unary(observer, () -> memory.answer(expected, () -> memory.grows(work.call())));
   }
 
   /// Runs a streaming handler on a virtual thread. Its [ResponseStream] makes it wait for a client
@@ -212,7 +212,7 @@ public final class CallRunner {
     public <T> T within(BlockingTask<T> work) throws InterruptedException {
       Context before = call.attach();
       try {
-        return work.make();
+        return work.call();
       } finally {
         call.detach(before);
       }

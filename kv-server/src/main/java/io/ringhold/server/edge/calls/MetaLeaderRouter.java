@@ -52,7 +52,7 @@ public final class MetaLeaderRouter {
     String why = "no node leads it";
     do {
       if (node.meta().isLedHere()) {
-        return here.make();
+        return here.call();
       }
       if (ForwardingHeader.mustEndHere()) {
         throw Errors.metaUnavailable("node %s does not lead the meta group".formatted(node.name()));

@@ -51,7 +51,7 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
       return strong.get();
     }
     BlockingTask<CompletableFuture<ApiResponse>> either =
-        () -> siblings.takes(request) ? completedFuture(available.make()) : strong.get();
+        () -> siblings.takes(request) ? completedFuture(available.call()) : strong.get();
     return request.caller().begin(/* mayBlock= */ true, either);
   }
 

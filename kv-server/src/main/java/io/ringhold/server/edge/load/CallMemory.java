@@ -290,10 +290,10 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
     T whole;
     try {
-      whole = read.make();
+      whole = read.call();
     } catch (NoRoom _) {
       awaitRoom(soon());
-      whole = read.make();
+      whole = read.call();
     }
     giveBack();
     return whole;

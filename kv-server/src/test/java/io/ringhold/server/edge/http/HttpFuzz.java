@@ -6,7 +6,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.CursorTag;
-import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.LongDeadlineContext;
 import io.ringhold.server.request.StrongWrite;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
@@ -48,7 +48,7 @@ public final class HttpFuzz {
             http,
             PARAMETERS,
             Bytes.wrap(parts[3].getBytes(ISO_8859_1)),
-            new Caller(Identity.NODE, false, new PatientLine()));
+            new Caller(Identity.NODE, false, new LongDeadlineContext()));
     var _ = request.key();
     var _ = request.millis("ttl");
     var _ = request.level();

@@ -7,7 +7,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
-import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.LongDeadlineContext;
 import io.ringhold.server.request.Transaction;
 import io.ringhold.server.request.Transaction.In;
 import io.ringhold.txn.TxnCondition;
@@ -100,7 +100,7 @@ class TxnEndpointTest {
                       case "query" -> "keyspace=shop";
                       default -> headers;
                     });
-    var caller = new Caller(Identity.NODE, false, new PatientLine());
+    var caller = new Caller(Identity.NODE, false, new LongDeadlineContext());
     return TxnEndpoint.transaction(
         new ApiRequest(http, Set.of("keyspace"), Bytes.utf8(body), caller), nowMs);
   }

@@ -41,8 +41,8 @@ import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.ChangeHistoryReader;
 import io.ringhold.server.request.KeyspaceResolver;
+import io.ringhold.server.request.LongDeadlineContext;
 import io.ringhold.server.request.PagedScan;
-import io.ringhold.server.request.PatientLine;
 import io.ringhold.server.request.RequestAuthorizer;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.StrongBackend;
@@ -98,7 +98,8 @@ class CallsPerNodeTest {
   private static final int SHARDS = 500;
   private static final Sharding SHARDING = Sharding.equal(SHARDS);
 
-  private final Caller caller = new Caller(Identity.user("alice"), false, new PatientLine());
+  private final Caller caller =
+      new Caller(Identity.user("alice"), false, new LongDeadlineContext());
   private final AtomicInteger calls = new AtomicInteger();
   private final AtomicInteger lookups = new AtomicInteger();
   private final Queue<ReadHistoryRequest> polls = new ConcurrentLinkedQueue<>();

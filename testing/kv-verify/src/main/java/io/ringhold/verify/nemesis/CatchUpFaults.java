@@ -78,7 +78,7 @@ record CatchUpFaults(
             write(tag, 1, Integer.MAX_VALUE, random);
           } finally {
             node.thaw();
-            network.healIncoming(node);
+            network.unthrottleIncoming(node);
           }
         });
   }

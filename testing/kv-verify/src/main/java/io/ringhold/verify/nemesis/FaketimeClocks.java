@@ -117,7 +117,7 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
   }
 
   /// Resets every node's clock offset to zero.
-  void heal() throws IOException {
+  void reset() throws IOException {
     for (Path offset : offsets.values()) {
       write(offset, Duration.ZERO);
     }

@@ -12,11 +12,11 @@ final class FaultWaiter {
   /// The timeout of a wait while other faults run. Repeated 75 s freezes can block it for minutes.
   static final Duration AMID_FAULTS = Duration.ofMinutes(8);
 
-  static final Duration WHEN_HEALED = Duration.ofSeconds(90);
-  static final Duration IN_A_HURRY = Duration.ofSeconds(15);
+  static final Duration AFTER_FAULTS = Duration.ofSeconds(90);
+  static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(15);
 
   private static final Duration TELL_AMID_FAULTS = Duration.ofSeconds(30);
-  private static final Duration TELL_WHEN_HEALED = Duration.ofSeconds(10);
+  private static final Duration TELL_AFTER_FAULTS = Duration.ofSeconds(10);
 
   interface Sleep {
     void of(Duration time) throws InterruptedException;
@@ -56,8 +56,8 @@ final class FaultWaiter {
   private final LongSupplier nanos;
   private final Sleep sleep;
   private final Consumer<String> progress;
-  private volatile @Nullable Long healedAt;
-  private volatile @Nullable Long hurriedAt;
+  private volatile @Nullable Long faultsEndedAt;
+  private volatile @Nullable Long shutdownAt;
 
   FaultWaiter(LongSupplier nanos, Sleep sleep, Consumer<String> progress) {
     this.nanos = nanos;
@@ -66,17 +66,17 @@ final class FaultWaiter {
   }
 
   /// Notes that fault injection has ended, so that a wait times out after 90 s, not 8 minutes.
-  void healed() {
-    healedAt = nanos.getAsLong();
+  void faultsEnded() {
+    faultsEndedAt = nanos.getAsLong();
   }
 
-  boolean isHealed() {
-    return healedAt != null;
+  boolean haveFaultsEnded() {
+    return faultsEndedAt != null;
   }
 
   /// Notes that the run is to end early: any wait that is unfinished 15 s from now times out.
-  void hurry() {
-    hurriedAt = nanos.getAsLong();
+  void beginShutdown() {
+    shutdownAt = nanos.getAsLong();
   }
 
   /// Polls `look` until it gives a value, reports long waits, and throws [GaveUp] on a timeout.
@@ -91,7 +91,7 @@ final class FaultWaiter {
         }
         case NotYet<T>(String why) -> {
           giveUpIfDue(what, on, why, began);
-          if (hasPassed(isHealed() ? TELL_WHEN_HEALED : TELL_AMID_FAULTS, told)) {
+          if (hasPassed(haveFaultsEnded() ? TELL_AFTER_FAULTS : TELL_AMID_FAULTS, told)) {
             told = nanos.getAsLong();
             progress.accept("waiting for %s since %d s: %s".formatted(what, seconds(began), why));
           }
@@ -102,16 +102,16 @@ final class FaultWaiter {
   }
 
   private void giveUpIfDue(String what, On on, String why, long began) {
-    Long healed = healedAt;
-    Long hurried = hurriedAt;
+    Long ended = faultsEndedAt;
+    Long shutdown = shutdownAt;
     boolean calm =
-        healed != null && hasPassed(WHEN_HEALED, healed) && hasPassed(WHEN_HEALED, began);
+        ended != null && hasPassed(AFTER_FAULTS, ended) && hasPassed(AFTER_FAULTS, began);
     String when;
     if (calm) {
-      when = "the last %d s with all other faults healed".formatted(WHEN_HEALED.toSeconds());
-    } else if (hurried != null && hasPassed(IN_A_HURRY, hurried)) {
+      when = "the last %d s with all other faults healed".formatted(AFTER_FAULTS.toSeconds());
+    } else if (shutdown != null && hasPassed(SHUTDOWN_GRACE, shutdown)) {
       when = "until the run was ended";
-    } else if (healed == null && hasPassed(AMID_FAULTS, began)) {
+    } else if (ended == null && hasPassed(AMID_FAULTS, began)) {
       when = "amid other faults";
     } else {
       return;

@@ -290,8 +290,8 @@ public final class Nemesis implements AutoCloseable {
   }
 
   /// Makes [#stop] wait only a few seconds more for unfinished faults. Any thread may call it.
-  public void hurry() {
-    waiter.hurry();
+  public void beginShutdown() {
+    waiter.beginShutdown();
   }
 
   /// Describes the faults that could not be injected or healed. Any makes the run inconclusive.
@@ -319,14 +319,14 @@ public final class Nemesis implements AutoCloseable {
       network.heal();
     }
     if (clocks != null) {
-      clocks.heal();
+      clocks.reset();
     }
     for (ServerProcess node : cluster.nodes()) {
       node.thaw();
     }
     // Before the changes of the cluster are awaited, which may need every node.
     startAll();
-    waiter.healed();
+    waiter.faultsEnded();
     for (Thread thread : uninterruptedThreads) {
       thread.join();
     }

@@ -134,13 +134,13 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     in(homeOf(node), "tc qdisc replace dev eth0 root tbf " + limit);
   }
 
-  /// Limits the rate at which a node receives, until [#healIncoming].
+  /// Limits the rate at which a node receives, until [#unthrottleIncoming].
   void slowIncoming(ServerProcess node, int kilobitsPerSecond) throws IOException {
     String limit = "tbf rate " + kilobitsPerSecond + "kbit burst 256kb latency 50ms";
     queueIncoming(node, limit);
   }
 
-  void healIncoming(ServerProcess node) throws IOException {
+  void unthrottleIncoming(ServerProcess node) throws IOException {
     queueIncoming(node, "pfifo");
   }
 

@@ -64,7 +64,7 @@ final class RetryingAdmin {
             On.ANOTHER_FAULT,
             POLL,
             () -> {
-              if (waiter.isHealed()) {
+              if (waiter.haveFaultsEnded()) {
                 return new Found<>(Optional.empty());
               }
               Optional<VictimPicker.Claim> free = ask.get();

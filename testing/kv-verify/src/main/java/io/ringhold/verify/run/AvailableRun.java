@@ -40,7 +40,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /// converge by themselves, and then reads and checks every key.
 final class AvailableRun {
   private static final String KEYSPACE = "available";
-  private static final Duration HEALING_MAX = Duration.ofSeconds(60);
+  private static final Duration CONVERGENCE_MAX = Duration.ofSeconds(60);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// The clients' deadline. It is short, so one shard without a quorum does not hold them all up.
@@ -50,7 +50,7 @@ final class AvailableRun {
   private static final int CONNECTIONS = 7;
   private static final int READERS = 64;
 
-  /// @param healing how long the replicas took to become equal
+  /// @param convergence how long the replicas took to become equal
   /// @param asked each of these kinds must be among the faults
   /// @param voidReasons why the run does not show all that it should
   record Result(
@@ -58,7 +58,7 @@ final class AvailableRun {
       long unknown,
       int keys,
       int siblingsMax,
-      Duration healing,
+      Duration convergence,
       FaultChoice asked,
       Map<String, Long> faults,
       List<String> violations,
@@ -90,7 +90,7 @@ final class AvailableRun {
                   Units.count(unknown),
                   Units.count(keys),
                   siblingsMax,
-                  Units.duration(healing)));
+                  Units.duration(convergence)));
       lines.add("faults: " + faults);
       asked.leftOut().forEach(kinds -> lines.add("left out: " + kinds));
       lines.add("%s: %s violations".formatted(verdict(), Units.count(violations.size())));
@@ -106,7 +106,7 @@ final class AvailableRun {
           .with("unknown", unknown)
           .with("keys", keys)
           .with("siblings_max", siblingsMax)
-          .with("healing_ms", healing.toMillis())
+          .with("healing_ms", convergence.toMillis())
           .with("faults", counts)
           .with("faults_left_out", Json.texts(asked.leftOut()))
           .with("violations", Json.texts(violations))
@@ -147,7 +147,7 @@ final class AvailableRun {
     try (var faults = FaultLog.create(plan.out().resolve("faults.jsonl"));
         var client = cluster.client();
         var nemesis = testbed.nemesis(plan, faults, _ -> {}, progress)) {
-      stop.whenAsked(nemesis::hurry);
+      stop.whenAsked(nemesis::beginShutdown);
       KvAdmin admin = client.admin();
       create(admin);
       clients.start(Math.max(plan.clients(), AvailableWorkload.MIN), plan.seed());
@@ -163,13 +163,13 @@ final class AvailableRun {
           .violations()
           .forEach(stuck -> violations.add(stuck.subject() + ": " + stuck.message()));
       clients.stop();
-      Duration healing = awaitEqualReplicas(admin);
+      Duration convergence = awaitEqualReplicas(admin);
       readEverything(clients, client.available(KEYSPACE));
       cluster
           .nodes()
           .forEach(
               node -> node.deaths().forEach(death -> violations.add(node.name() + ": " + death)));
-      return judge(faults.events(), healing);
+      return judge(faults.events(), convergence);
     } finally {
       connections.forEach(KvClient::close);
       clients.stop();
@@ -210,13 +210,13 @@ final class AvailableRun {
     long began = System.nanoTime();
     try {
       await()
-          .atMost(HEALING_MAX)
+          .atMost(CONVERGENCE_MAX)
           .ignoreExceptionsInstanceOf(KvException.class)
           .until(() -> areEqual(admin));
     } catch (ConditionTimeoutException _) {
       violations.add(
           "the replicas are not equal %d s after the last fault"
-              .formatted(HEALING_MAX.toSeconds()));
+              .formatted(CONVERGENCE_MAX.toSeconds()));
     }
     return Duration.ofNanos(System.nanoTime() - began);
   }
@@ -255,7 +255,7 @@ final class AvailableRun {
     }
   }
 
-  private Result judge(List<FaultLog.Event> faults, Duration healing) throws IOException {
+  private Result judge(List<FaultLog.Event> faults, Duration convergence) throws IOException {
     progress.phase("judging %,d operations".formatted(history.size()));
     Iterable<String> lines = () -> history.stream().map(step -> step.json().toString()).iterator();
     Files.write(plan.out().resolve("history.jsonl"), lines);
@@ -278,7 +278,7 @@ final class AvailableRun {
         history.stream().filter(step -> step.result() == AvailableOperation.Result.UNKNOWN).count(),
         byKey.size(),
         history.stream().mapToInt(step -> step.shown().size()).max().orElse(0),
-        healing,
+        convergence,
         plan.faults(),
         faults.stream()
             .filter(fault -> !fault.failed())

@@ -50,7 +50,7 @@ final class StrongRun {
   private static final Duration CALM = Duration.ofSeconds(3);
 
   /// The run's length divided by this number is its final phase, which has load but no faults.
-  private static final int PARTS_HEALED = 12;
+  private static final int FINAL_PHASE_DIVISOR = 12;
 
   /// A run this long is inconclusive unless a cross-shard transaction and a snapshot read succeed.
   private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
@@ -280,18 +280,18 @@ final class StrongRun {
         var nemesis = testbed.nemesis(plan, faults, recording, watcher);
         var stalls = new StallSampler(testbed.cluster(), faults)) {
       stalls.start();
-      stop.whenAsked(nemesis::hurry);
+      stop.whenAsked(nemesis::beginShutdown);
       load.start();
-      Duration healed = plan.length.dividedBy(PARTS_HEALED);
+      Duration finalPhase = plan.length.dividedBy(FINAL_PHASE_DIVISOR);
       if (stop.sleep(CALM)) {
         watcher.phase("letting things go wrong");
         nemesis.start();
-        stop.sleep(plan.length.minus(CALM).minus(healed));
+        stop.sleep(plan.length.minus(CALM).minus(finalPhase));
         awaitEachKind(nemesis);
       }
       watcher.phase("healing everything");
       nemesis.stop();
-      if (!stop.sleep(healed)) {
+      if (!stop.sleep(finalPhase)) {
         voidReasons.add(EarlyStop.reason(plan.length));
       }
       end(load, transactions);

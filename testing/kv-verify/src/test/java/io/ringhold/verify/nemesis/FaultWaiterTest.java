@@ -42,7 +42,7 @@ class FaultWaiterTest {
 
   @Test
   void theClusterHasNinetySecondsAfterAllWasHealed() {
-    atSecond.put(40L, waiter::healed);
+    atSecond.put(40L, waiter::faultsEnded);
     GaveUp gaveUp = waitInVain(On.CLUSTER);
     assertThat(gaveUp)
         .hasMessage(
@@ -56,7 +56,7 @@ class FaultWaiterTest {
 
   @Test
   void aWaitThatBeginsLaterHasAllItsTime() {
-    waiter.healed();
+    waiter.faultsEnded();
     pass(Duration.ofSeconds(80));
     assertThat(waitInVain(On.CLUSTER)).hasMessageStartingWith("waited 90 s");
   }
@@ -69,21 +69,21 @@ class FaultWaiterTest {
 
   @Test
   void norForAWaitOnAnotherFault() {
-    waiter.healed();
+    waiter.faultsEnded();
     assertThat(waitInVain(On.ANOTHER_FAULT).clusterHadItsTime()).isFalse();
   }
 
   @Test
   void norWhenTheRunIsEndedEarly() {
-    waiter.healed();
-    waiter.hurry();
+    waiter.faultsEnded();
+    waiter.beginShutdown();
     assertThat(waitInVain(On.CLUSTER).clusterHadItsTime()).isFalse();
-    assertThat(now).isEqualTo(FaultWaiter.IN_A_HURRY);
+    assertThat(now).isEqualTo(FaultWaiter.SHUTDOWN_GRACE);
   }
 
   @Test
   void aFaultThatHasNoVictimYetIsCalledOffWhenAllIsHealed(@TempDir Path root) throws Exception {
-    atSecond.put(5L, waiter::healed);
+    atSecond.put(5L, waiter::faultsEnded);
     try (var cluster = new ProcessCluster(root, 3, 1);
         var client = cluster.client()) {
       assertThatThrownBy(

@@ -6,8 +6,8 @@ import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 
 /// A caller that waits a minute for each answer.
-public record PatientLine(ResponseMemory memory) implements CallContext {
-  public PatientLine() {
+public record LongDeadlineContext(ResponseMemory memory) implements CallContext {
+  public LongDeadlineContext() {
     this(WithCallMemory.oneCall().memory());
   }
 
@@ -23,6 +23,6 @@ public record PatientLine(ResponseMemory memory) implements CallContext {
 
   @Override
   public <T> T within(BlockingTask<T> work) throws InterruptedException {
-    return work.make();
+    return work.call();
   }
 }

@@ -4,10 +4,11 @@ import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 
-/// Of a caller who waits for 100 ms.
-public record HastyLine(Deadline deadline, ResponseMemory memory) implements CallContext {
-  public HastyLine() {
-    this(Deadline.in(Duration.ofMillis(100)), new PatientLine().memory());
+/// The context of a call whose deadline is 100 ms away.
+public record ShortDeadlineContext(Deadline deadline, ResponseMemory memory)
+    implements CallContext {
+  public ShortDeadlineContext() {
+    this(Deadline.in(Duration.ofMillis(100)), new LongDeadlineContext().memory());
   }
 
   @Override
@@ -17,6 +18,6 @@ public record HastyLine(Deadline deadline, ResponseMemory memory) implements Cal
 
   @Override
   public <T> T within(BlockingTask<T> work) throws InterruptedException {
-    return work.make();
+    return work.call();
   }
 }
