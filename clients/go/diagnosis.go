@@ -40,6 +40,7 @@ type failure struct {
 	message    string
 	metadata   map[string]string
 	retryAfter time.Duration
+	isFromNode bool // A node has made the error, and not gRPC or a proxy.
 }
 
 var clientClosed = failure{reason: "CLOSED", message: "the client is closed; connect a new one"}
@@ -82,7 +83,7 @@ func diagnose(err error, sent bool, address string) failure {
 		switch detail := detail.(type) {
 		case *errdetails.ErrorInfo:
 			if detail.Domain == errorDomain {
-				f.reason, f.metadata = Reason(detail.Reason), detail.Metadata
+				f.reason, f.metadata, f.isFromNode = Reason(detail.Reason), detail.Metadata, true
 			}
 		case *errdetails.RetryInfo:
 			mayRetry, f.retryAfter = true, detail.RetryDelay.AsDuration()
@@ -99,14 +100,6 @@ func diagnose(err error, sent bool, address string) failure {
 		f.verdict = refused
 	}
 	return f
-}
-
-// isFromNode reports whether a node has made the error, and not gRPC or a proxy.
-func isFromNode(err error) bool {
-	return slices.ContainsFunc(status.Convert(err).Details(), func(detail any) bool {
-		info, _ := detail.(*errdetails.ErrorInfo)
-		return info.GetDomain() == errorDomain
-	})
 }
 
 func diagnoseTransport(answer *status.Status, sent bool, address string) failure {

@@ -239,7 +239,7 @@ func (c *sharedCall) receive() error {
 			return errUnshared
 		case first || diagnose(err, true, "").verdict == inDoubt:
 			return err
-		case isFromNode(err): // The node has answered all that it began. The rest may succeed in a new call, with a new token.
+		case diagnose(err, true, "").isFromNode: // The node has answered all that it began. The rest may succeed in a new call, with a new token.
 			return errUnshared
 		default: // A proxy can end a call with such a refusal after the node has begun its requests.
 			return status.Error(codes.Internal, status.Convert(err).Message())
@@ -254,7 +254,7 @@ func (c *sharedCall) receive() error {
 // refusesMethod recognizes an older node, and a proxy that permits only a list of methods.
 func refusesMethod(err error) bool {
 	code := status.Code(err)
-	return code == codes.Unimplemented || code == codes.PermissionDenied && !isFromNode(err)
+	return code == codes.Unimplemented || code == codes.PermissionDenied && !diagnose(err, true, "").isFromNode
 }
 
 func (c *sharedCall) answer(one *api.PipelineResponse_One) {

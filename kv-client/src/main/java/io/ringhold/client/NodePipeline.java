@@ -1,6 +1,7 @@
 package io.ringhold.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ringhold.api.status.StatusDetails;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
@@ -322,19 +323,10 @@ final class NodePipeline {
           case EDIT -> answer.complete(one.getEdit());
           case TXN -> answer.complete(one.getTxn());
           case SIBLINGS -> answer.complete(one.getSiblings());
-          case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(error(one), true));
+          case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(StatusDetails.decode(one.getError()), true));
         }
       }
       onAnswer.run();
-    }
-
-    private static StatusRuntimeException error(PipelineResponse.One answer) {
-      try {
-        return StatusProto.toStatusRuntimeException(
-            com.google.rpc.Status.parseFrom(answer.getError()));
-      } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-        return Status.INTERNAL.withCause(e).asRuntimeException();
-      }
     }
 
     @Override

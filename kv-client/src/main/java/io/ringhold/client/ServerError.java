@@ -1,12 +1,9 @@
 package io.ringhold.client;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
-import io.grpc.protobuf.StatusProto;
+import io.ringhold.api.status.StatusDetails;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The details that a Ringhold server attaches to a gRPC error: its reason and retry delay.
@@ -17,23 +14,12 @@ record ServerError(ErrorInfo info, Duration retryAfter) {
 
   /// Extracts the details of an error, or returns null if it is not from a Ringhold server.
   static @Nullable ServerError of(Exception thrown) {
-    var status = StatusProto.fromThrowable(thrown);
-    ErrorInfo info = null;
-    var retryAfter = Duration.ZERO;
-    try {
-      for (Any detail : status == null ? List.<Any>of() : status.getDetailsList()) {
-        if (detail.is(ErrorInfo.class)) {
-          info = detail.unpack(ErrorInfo.class);
-        } else if (detail.is(RetryInfo.class)) {
-          var delay = detail.unpack(RetryInfo.class).getRetryDelay();
-          retryAfter = Duration.ofSeconds(delay.getSeconds(), delay.getNanos());
-        }
-      }
-    } catch (InvalidProtocolBufferException e) {
+    ErrorInfo info = StatusDetails.find(thrown, ErrorInfo.class).orElse(null);
+    if (info == null || !info.getDomain().equals(DOMAIN)) {
       return null;
     }
-    return info == null || !info.getDomain().equals(DOMAIN)
-        ? null
-        : new ServerError(info, retryAfter);
+    var retry = StatusDetails.find(thrown, RetryInfo.class).orElse(RetryInfo.getDefaultInstance());
+    var delay = retry.getRetryDelay();
+    return new ServerError(info, Duration.ofSeconds(delay.getSeconds(), delay.getNanos()));
   }
 }

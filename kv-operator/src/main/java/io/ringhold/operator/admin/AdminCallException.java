@@ -1,13 +1,11 @@
 package io.ringhold.operator.admin;
 
 import com.google.common.base.Throwables;
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
+import io.ringhold.api.status.StatusDetails;
 import java.time.Duration;
 
 /// Signals that the cluster refused an admin RPC of the operator, or that no member responded.
@@ -56,18 +54,8 @@ public final class AdminCallException extends Exception {
   }
 
   private static String reason(StatusRuntimeException e) {
-    com.google.rpc.Status status = StatusProto.fromThrowable(e);
-    if (status != null) {
-      for (Any detail : status.getDetailsList()) {
-        if (detail.is(ErrorInfo.class)) {
-          try {
-            return detail.unpack(ErrorInfo.class).getReason();
-          } catch (InvalidProtocolBufferException _) {
-            break;
-          }
-        }
-      }
-    }
-    return e.getStatus().getCode().name();
+    return StatusDetails.find(e, ErrorInfo.class)
+        .map(ErrorInfo::getReason)
+        .orElse(e.getStatus().getCode().name());
   }
 }

@@ -10,8 +10,8 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.AskShardsRequest;
 import io.ringhold.api.peer.v1.AskShardsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.server.time.BatchingScope;
-import io.ringhold.server.wire.ErrorReader;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +98,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
   private void complete(AskShardsResponse answer) {
     var response = parts.get(answer.getRequest()).response();
     if (answer.hasError()) {
-      response.completeExceptionally(ErrorReader.decode(answer.getError()));
+      response.completeExceptionally(StatusDetails.decode(answer.getError()));
     } else {
       response.complete(Optional.of(answer));
     }

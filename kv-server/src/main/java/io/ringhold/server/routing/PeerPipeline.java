@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
@@ -17,7 +18,6 @@ import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.PeerBatcher;
 import io.ringhold.server.time.Time;
-import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ final class PeerPipeline {
     private void complete(One answer) {
       var response = requireNonNull(unanswered.remove(answer.getRequest())).response();
       if (answer.hasError()) {
-        response.completeExceptionally(ErrorReader.decode(answer.getError()));
+        response.completeExceptionally(StatusDetails.decode(answer.getError()));
       } else {
         response.complete(answer);
       }

@@ -3,17 +3,12 @@ package io.ringhold.server.wire;
 import com.google.common.base.Enums;
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
-import com.google.protobuf.Any;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
-import com.google.rpc.Status;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Outcome;
@@ -30,33 +25,7 @@ public final class ErrorReader {
 
   /// Returns the error's `ErrorInfo`, or empty if the error does not come from Ringhold.
   public static Optional<ErrorInfo> info(Throwable e) {
-    return detail(e, ErrorInfo.class);
-  }
-
-  private static <T extends Message> Optional<T> detail(Throwable e, Class<T> kind) {
-    Status status = StatusProto.fromThrowable(e);
-    if (status == null) {
-      return Optional.empty();
-    }
-    for (Any detail : status.getDetailsList()) {
-      if (detail.is(kind)) {
-        try {
-          return Optional.of(detail.unpack(kind));
-        } catch (InvalidProtocolBufferException _) {
-          return Optional.empty();
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  /// Reads the error of one request in a shared call, as a call of its own would have thrown it.
-  public static StatusRuntimeException decode(ByteString status) {
-    try {
-      return StatusProto.toStatusRuntimeException(Status.parseFrom(status));
-    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      return io.grpc.Status.INTERNAL.withCause(e).asRuntimeException();
-    }
+    return StatusDetails.find(e, ErrorInfo.class);
   }
 
   /// Returns the write outcome that an error stands for; empty if none does, as for invalid input.
@@ -152,7 +121,8 @@ public final class ErrorReader {
 
   /// Returns the delay before a retry, or empty unless the same request can safely be sent again.
   private static Optional<Long> retryAfterMs(Throwable e) {
-    return detail(e, RetryInfo.class).map(retry -> Durations.toMillis(retry.getRetryDelay()));
+    return StatusDetails.find(e, RetryInfo.class)
+        .map(retry -> Durations.toMillis(retry.getRetryDelay()));
   }
 
   /// Returns an error's reason, such as `NOT_LEADER`, or its gRPC code if it has no `ErrorInfo`.

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.Throwables;
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Channel;
@@ -18,13 +16,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.api.v1.KvGrpc;
@@ -179,17 +177,7 @@ final class AdminRpcClient implements AutoCloseable {
 
   /// Returns the error details that a node has attached, or empty if the error is not a node's.
   private static Optional<ErrorInfo> errorInfo(StatusRuntimeException e) {
-    try {
-      for (Any detail :
-          StatusProto.fromStatusAndTrailers(e.getStatus(), e.getTrailers()).getDetailsList()) {
-        if (detail.is(ErrorInfo.class)) {
-          return Optional.of(detail.unpack(ErrorInfo.class));
-        }
-      }
-      return Optional.empty();
-    } catch (InvalidProtocolBufferException _) {
-      return Optional.empty();
-    }
+    return StatusDetails.find(e, ErrorInfo.class);
   }
 
   /// Returns the node's error message, or a plain one in place of a message of gRPC or Netty.
@@ -243,10 +231,7 @@ final class AdminRpcClient implements AutoCloseable {
 
   /// Whether the node asks for a retry, as when a stream's token has expired and may be renewed.
   private static boolean asksForRetry(StatusRuntimeException e) {
-    return StatusProto.fromStatusAndTrailers(e.getStatus(), e.getTrailers())
-        .getDetailsList()
-        .stream()
-        .anyMatch(detail -> detail.is(RetryInfo.class));
+    return StatusDetails.find(e, RetryInfo.class).isPresent();
   }
 
   ClusterResponse cluster() throws IOException, InterruptedException {

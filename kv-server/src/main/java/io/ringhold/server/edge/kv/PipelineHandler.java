@@ -2,8 +2,8 @@ package io.ringhold.server.edge.kv;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
@@ -19,7 +19,6 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.wire.GrpcErrors;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -189,7 +188,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onError(Throwable error) {
-      answer.setError(Objects.requireNonNull(StatusProto.fromThrowable(error)).toByteString());
+      answer.setError(StatusDetails.encode(error));
       finish(error);
     }
 

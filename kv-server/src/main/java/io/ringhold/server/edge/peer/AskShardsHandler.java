@@ -1,8 +1,5 @@
 package io.ringhold.server.edge.peer;
 
-import static java.util.Objects.requireNonNull;
-
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls.UnaryMethod;
 import io.grpc.stub.StreamObserver;
@@ -16,6 +13,7 @@ import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.peer.v1.TransactResponse;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.time.BatchingScope;
@@ -100,7 +98,7 @@ record AskShardsHandler(
 
         @Override
         public void onError(Throwable error) {
-          reply.setError(requireNonNull(StatusProto.fromThrowable(error)).toByteString());
+          reply.setError(StatusDetails.encode(error));
           onCompleted();
         }
 

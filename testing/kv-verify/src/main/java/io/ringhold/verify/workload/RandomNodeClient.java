@@ -1,7 +1,5 @@
 package io.ringhold.verify.workload;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -9,8 +7,8 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
@@ -25,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Sends an RPC once to a random node, which may be a follower or a leader that does not know it
 /// was deposed. The client library would find the leader and retry.
@@ -112,7 +109,7 @@ public final class RandomNodeClient implements AutoCloseable {
   /// error leaves that open, unless nothing was sent.
   static KvException failure(StatusRuntimeException e, boolean sent) {
     String message = String.valueOf(e.getMessage());
-    ErrorInfo info = info(e);
+    ErrorInfo info = StatusDetails.find(e, ErrorInfo.class).orElse(null);
     if (info != null) {
       String reason = info.getReason();
       Kind kind = reason.equals("INDETERMINATE") ? Kind.INDETERMINATE : Kind.REFUSED;
@@ -121,20 +118,6 @@ public final class RandomNodeClient implements AutoCloseable {
     return sent
         ? new KvException(Kind.INDETERMINATE, e.getStatus().getCode().name(), message, Map.of(), e)
         : new KvException(Kind.UNAVAILABLE, "UNREACHABLE", message, Map.of(), e);
-  }
-
-  private static @Nullable ErrorInfo info(StatusRuntimeException e) {
-    var status = StatusProto.fromThrowable(e);
-    try {
-      for (Any detail : status == null ? List.<Any>of() : status.getDetailsList()) {
-        if (detail.is(ErrorInfo.class)) {
-          return detail.unpack(ErrorInfo.class);
-        }
-      }
-    } catch (InvalidProtocolBufferException _) {
-      // An error without readable details says nothing about the write.
-    }
-    return null;
   }
 
   @Override
