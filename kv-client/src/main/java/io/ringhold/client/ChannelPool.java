@@ -141,7 +141,7 @@ final class ChannelPool implements AutoCloseable {
       NodePipeline node = link.to(target);
       R answer =
           traceparent.isEmpty()
-              ? node.call(method, request, timeout)
+              ? node.call(method, request, timeout, target.paced())
               : node.alone(method, request, timeout, traceparent);
       link.sent();
       link.heard();

@@ -31,12 +31,14 @@ final class ClusterMapCache {
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
   private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
   private final Set<String> withoutNode = ConcurrentHashMap.newKeySet();
-  private final Set<String> formerMembers = new HashSet<>();
   private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
 
   /// The recent failures of each address. Callers share them, so that a caller that times out while
   /// it waits for another caller's fetch can still name the cause.
   private final Map<String, FailureHistory> histories = new ConcurrentHashMap<>();
+
+  /// The configured endpoints that no map has listed as a node's address, such as load balancers.
+  private final Set<String> proxies;
 
   private volatile boolean reached;
   private volatile @Nullable String stickyAddress;
@@ -46,6 +48,7 @@ final class ClusterMapCache {
     this.channels = channels;
     this.epochs = epochs;
     this.endpoints = endpoints;
+    proxies = new HashSet<>(endpoints);
     reachability = new NodeReachability(endpoints, System::nanoTime);
     epochs.whenOutdated(this::refresh);
   }
@@ -127,23 +130,22 @@ final class ClusterMapCache {
     ClusterMap adopted = old == null ? news : old.updatedBy(news);
     known = adopted;
     epochs.use(adopted.epoch());
-    channels.setMembers(
-        adopted.nodes().stream().map(ClusterMap.Node::address).collect(Collectors.toSet()));
-    // Another thread may have chosen a node just before it left, and connected to it again.
-    if (old != null && (!old.nodes().equals(adopted.nodes()) || formerMembers.contains(from))) {
-      forgetNodesThatLeft(old, adopted);
+    var members =
+        adopted.nodes().stream().map(ClusterMap.Node::address).collect(Collectors.toSet());
+    channels.setMembers(members);
+    proxies.removeAll(members);
+    // A node that has left may still be asked: as an endpoint, or by a thread with the older map.
+    boolean isFromFormerMember = !members.contains(from) && !proxies.contains(from);
+    if (old != null && (!old.nodes().equals(adopted.nodes()) || isFromFormerMember)) {
+      forgetAllBut(members);
     }
     return adopted;
   }
 
-  /// Closes the connections to nodes that have left the cluster, and forgets their failures. A
-  /// configured endpoint that is no node's own address, such as a load balancer, is kept.
-  private void forgetNodesThatLeft(ClusterMap old, ClusterMap map) {
-    old.nodes().forEach(node -> formerMembers.add(node.address()));
-    map.nodes().forEach(node -> formerMembers.remove(node.address()));
-    var kept = new HashSet<>(endpoints);
-    kept.removeAll(formerMembers);
-    map.nodes().forEach(node -> kept.add(node.address()));
+  /// Closes the connections to nodes that have left the cluster, and forgets their failures.
+  private void forgetAllBut(Set<String> members) {
+    var kept = new HashSet<>(proxies);
+    kept.addAll(members);
     channels.retain(kept);
     reachability.retain(kept);
     histories.keySet().retainAll(kept);

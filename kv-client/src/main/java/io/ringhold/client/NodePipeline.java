@@ -1,19 +1,16 @@
 package io.ringhold.client;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.ringhold.api.status.StatusDetails;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.ringhold.api.status.StatusDetails;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.EditRequest;
 import io.ringhold.api.v1.GetRequest;
-import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
@@ -39,10 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// Sends requests to one node. Small concurrent requests are batched into one RPC, whose overhead
 /// costs both sides more than they do. A request goes alone if no other is in flight.
 final class NodePipeline {
-  /// A copy of the `Get` descriptor. It marks a transaction's read that may wait to be batched.
-  static final MethodDescriptor<GetRequest, GetResponse> PACED_GET =
-      KvGrpc.getGetMethod().toBuilder().build();
-
   private static final int REQUESTS_MAX = 256;
   private static final int REQUEST_BYTES_MAX = 16 * 1024;
 
@@ -113,13 +106,15 @@ final class NodePipeline {
   }
 
   /// Sends a request, in one RPC with other small ones if possible, and waits for its response.
-  <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout)
+  ///
+  /// @param isTxnRead whether it is a transaction's read that the [TxnPacer] may hold back
+  <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout, boolean isTxnRead)
       throws AttemptException {
     CallerContext.requireActive();
     boolean isAlone = underWay.getAndIncrement() == 0;
     try {
       boolean isPaced =
-          (request instanceof TxnRequest || method.equals(PACED_GET))
+          (request instanceof TxnRequest || isTxnRead)
               && timeout.compareTo(this.timeout) <= 0
               && pacer.paces(timeout);
       PipelineRequest.One small = (isAlone && !isPaced) || isUnsupported ? null : small(request);
@@ -323,7 +318,8 @@ final class NodePipeline {
           case EDIT -> answer.complete(one.getEdit());
           case TXN -> answer.complete(one.getTxn());
           case SIBLINGS -> answer.complete(one.getSiblings());
-          case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(StatusDetails.decode(one.getError()), true));
+          case ERROR, RESPONSE_NOT_SET ->
+              answer.completeExceptionally(failed(StatusDetails.decode(one.getError()), true));
         }
       }
       onAnswer.run();

@@ -63,10 +63,15 @@ final class ShardCaller {
 
   /// Runs a call that changes nothing, and so can be retried freely.
   <Q, R> R read(MethodDescriptor<Q, R> method, Routing routing, Q request) {
+    return read(method, routing, request, /* paced= */ false);
+  }
+
+  /// @param paced whether it is a transaction's read that the [TxnPacer] may hold back
+  <Q, R> R read(MethodDescriptor<Q, R> method, Routing routing, Q request, boolean paced) {
     return withPermit(
         () -> request,
         (connection, deadline) ->
-            retryLoop(connection, routing, false, deadline).run(method, request));
+            retryLoop(connection, routing, false, deadline).run(method, request, paced));
   }
 
   /// Like [#read], but takes no concurrency permit, because the call waits for other calls of this

@@ -70,12 +70,18 @@ final class ShardRetryLoop {
   }
 
   <Q, R> R run(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+    return run(method, request, /* paced= */ false);
+  }
+
+  <Q, R> R run(MethodDescriptor<Q, R> method, Q request, boolean paced)
+      throws InterruptedException {
     while (true) {
       shard = routing.shard(mapCache.clusterMap(deadline));
       RpcTarget target = mapCache.target(shard, avoid);
       beganAtNanos = System.nanoTime();
       try {
-        R answer = channels.call(target, method, request, timeout(method));
+        var attempt = new RpcTarget(target.address(), target.direct(), paced);
+        R answer = channels.call(attempt, method, request, timeout(method));
         mapCache.answered(target);
         budget.answered();
         timeouts.answeredAfter(System.nanoTime() - beganAtNanos);

@@ -60,8 +60,8 @@ final class TxnQueueClient {
     get.getLevelBuilder().setLeader(true);
     // A long function would run out of time in the rounds, and one in a queue would hold up others.
     boolean isPaced = ++reads <= TxnPacer.READ_ROUNDS_MAX && joined.isEmpty();
-    var method = isPaced ? NodePipeline.PACED_GET : KvGrpc.getGetMethod();
-    GetResponse answer = timer.client().calls().read(method, to(key), get.build());
+    GetResponse answer =
+        timer.client().calls().read(KvGrpc.getGetMethod(), to(key), get.build(), isPaced);
     if (step != null || hasFailed || answer.getTicket() == 0) {
       return answer;
     }
