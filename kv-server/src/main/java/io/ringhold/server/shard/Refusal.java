@@ -71,7 +71,8 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     return key == null ? "a key" : "the key '%.100s'".formatted(StorageKeys.userKey(key));
   }
 
-  /// Returns this refusal with the locked key's name in its message replaced by "a key".
+  /// Returns this refusal with the locked key's name in its message replaced by "a key". It edits
+  /// the text, because a refusal that another node has sent has the key nowhere else.
   public Refusal withoutKey() {
     return new Refusal(reason, message.replaceFirst("the key '.*'", name(null)), leader);
   }

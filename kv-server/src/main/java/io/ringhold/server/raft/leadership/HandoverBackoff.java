@@ -20,11 +20,8 @@ final class HandoverBackoff {
     this.timing = timing;
   }
 
-  /// Whether a slow leader may hand over: it has led for a while, has stopped applying entries, or
-  /// keeps clients waiting for seconds. Each call records its progress. It is not thread-safe.
-  ///
-  /// @param clientsWait how long requests queue on the node. A hung node may still commit entries
-  boolean allows(long currentTerm, long currentIndex, Duration clientsWait, long nowNanos) {
+  /// Records the leader's progress. It is not thread-safe.
+  void poll(long currentTerm, long currentIndex, long nowNanos) {
     if (currentTerm != term || currentIndex != appliedIndex) {
       appliedIndex = currentIndex;
       appliedAtNanos = nowNanos;
@@ -33,8 +30,16 @@ final class HandoverBackoff {
       term = currentTerm;
       termBeganAtNanos = nowNanos;
     }
+  }
+
+  /// Whether a slow leader may hand over: it has led for a while, has stopped applying entries, or
+  /// keeps clients waiting for seconds. A term that no poll has seen yet has only just begun.
+  ///
+  /// @param clientsWait how long requests queue on the node. A hung node may still commit entries
+  boolean allows(long currentTerm, Duration clientsWait, long nowNanos) {
     return clientsWait.compareTo(CLIENTS_WAIT_MAX) >= 0
-        || nowNanos - termBeganAtNanos >= timing.betweenHandovers().toNanos()
-        || nowNanos - appliedAtNanos >= timing.handover().toNanos();
+        || (currentTerm == term
+            && (nowNanos - termBeganAtNanos >= timing.betweenHandovers().toNanos()
+                || nowNanos - appliedAtNanos >= timing.handover().toNanos()));
   }
 }

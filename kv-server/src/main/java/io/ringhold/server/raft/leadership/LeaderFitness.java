@@ -35,11 +35,16 @@ public final class LeaderFitness {
     this.node = node;
   }
 
-  /// Samples the node's responsiveness and each replica's lag. Call it on [#whyStuck]'s thread.
+  /// Samples the node's responsiveness, each replica's lag and each leader's progress. Call it on
+  /// [#whyStuck]'s thread.
   void poll(Iterable<Replica> replicas) {
     pollsWithoutServing = node.servesClients() ? 0 : pollsWithoutServing + 1;
     for (Replica replica : replicas) {
       lag(replica).poll(replica.appliedIndex(), heldByOthers(replica), System.nanoTime());
+      long term = replica.term();
+      if (replica.view().stillLeads(term)) {
+        backoff(replica).poll(term, replica.appliedIndex(), System.nanoTime());
+      }
     }
   }
 
@@ -63,6 +68,10 @@ public final class LeaderFitness {
     return lags.computeIfAbsent(replica.shard(), _ -> new ApplyLagTracker());
   }
 
+  private HandoverBackoff backoff(Replica replica) {
+    return backoffs.computeIfAbsent(replica.shard(), _ -> new HandoverBackoff(timing));
+  }
+
   public WarmUpPacer.Progress progress(Replica replica) {
     return new WarmUpPacer.Progress(
         replica.shard(),
@@ -80,13 +89,9 @@ public final class LeaderFitness {
   }
 
   /// Returns why another replica should lead in place of this one, or empty if nothing is wrong.
-  /// Call it at each poll of a leader, because it also records the leader's progress.
   Optional<String> whyStuck(Replica replica) {
-    boolean mayHandOver =
-        backoffs
-            .computeIfAbsent(replica.shard(), _ -> new HandoverBackoff(timing))
-            .allows(replica.term(), replica.appliedIndex(), node.clientsWait(), System.nanoTime());
-    if (mayHandOver && pollsWithoutServing >= POLLS_UNTIL_STUCK) {
+    if (pollsWithoutServing >= POLLS_UNTIL_STUCK
+        && backoff(replica).allows(replica.term(), node.clientsWait(), System.nanoTime())) {
       return Optional.of("does not get to its clients' requests");
     }
     long unapplied = heldByOthers(replica) - replica.appliedIndex();
