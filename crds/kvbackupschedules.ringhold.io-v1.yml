@@ -56,12 +56,12 @@ spec:
                 minimum: 1.0
                 type: "integer"
               keepDays:
-                description: "The backups and the log also stay that are needed to restore this many days. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
+                description: "The repository also keeps the backups and the log that a restore to any moment of this many past days needs. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
                 maximum: 36500.0
                 minimum: 1.0
                 type: "integer"
               mibPerSecond:
-                description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
+                description: "The backup runs at this fixed speed, and 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
                 type: "integer"
               repository:
@@ -90,7 +90,7 @@ spec:
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
                   url:
-                    description: "For example s3://backups/orders."
+                    description: "The URL names the bucket and a prefix in it, for example s3://backups/orders."
                     maxLength: 1024
                     pattern: "^s3://[^/]+.*$"
                     type: "string"
@@ -106,13 +106,13 @@ spec:
                 description: "A volume on which the job rebuilds the data. It is deleted with the job's pod. If not set, the job uses the disk of its machine, where Kubernetes may evict it for using too much."
                 properties:
                   size:
-                    description: "Room for 2 shards and the log, for example 20Gi."
+                    description: "The size of the volume, for example 20Gi. It needs room for 2 shards and the log."
                     anyOf:
                     - type: "integer"
                     - type: "string"
                     x-kubernetes-int-or-string: true
                   storageClassName:
-                    description: "Storage class of the volume. If not set, the default class of Kubernetes."
+                    description: "Storage class of the volume. If not set, Kubernetes uses its default class."
                     maxLength: 253
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
@@ -138,7 +138,7 @@ spec:
             description: "What the jobs of this resource have done."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:

@@ -48,7 +48,7 @@ spec:
                 - "Strong"
                 type: "string"
               policy:
-                description: "What becomes of concurrent writes in an Available keyspace. If not set, Siblings. You cannot change it later.\nSiblings: A read returns all of them.\nLastWriteWinsMayLoseData: The latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
+                description: "What becomes of concurrent writes in an Available keyspace. If not set, the policy is Siblings. You cannot change it later.\nSiblings: A read returns all of them.\nLastWriteWinsMayLoseData: The latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
                 enum:
                 - "AddWinsSet"
                 - "Counter"
@@ -122,7 +122,7 @@ spec:
             description: "Whether the cluster has the keyspace as this resource describes it."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:

@@ -46,10 +46,10 @@ spec:
                 items:
                   properties:
                     from:
-                      description: "Only the keys from this one on."
+                      description: "The grant covers only the keys from this one on."
                       type: "string"
                     keyspace:
-                      description: "Name of a keyspace, or * for all. If not set, the keyspace default."
+                      description: "Name of a keyspace, or * for all. If not set, the grant is for the keyspace named default."
                       type: "string"
                     permissions:
                       description: "What a grant allows.\nRead: Get and scan keys.\nWrite: Put keys. Deletes and conditions also need Read.\nAudit: Allows nothing, but logs each read and write of the keys.\nObserve: See nodes, shards, keyspaces and their health.\nAdmin: Everything."
@@ -65,10 +65,10 @@ spec:
                       minItems: 1
                       type: "array"
                     prefix:
-                      description: "Only the keys that begin with this text."
+                      description: "The grant covers only the keys that begin with this text."
                       type: "string"
                     to:
-                      description: "Only the keys before this one."
+                      description: "The grant covers only the keys before this one."
                       type: "string"
                   required:
                   - "permissions"
@@ -90,7 +90,7 @@ spec:
             description: "Whether the cluster has the user or the role as this resource describes it."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:

@@ -49,7 +49,7 @@ spec:
       name: "Operation"
       priority: 0
       type: "string"
-      description: "For example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
+      description: "The kind of operation, for example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
     - jsonPath: ".status.conditions[?(@.type==\"Available\")].status"
       name: "Available"
       priority: 0
@@ -89,7 +89,7 @@ spec:
                     - "Local"
                     type: "string"
                   loadBalancerClass:
-                    description: "Implementation of the load balancer. If not set, that of your cloud."
+                    description: "Implementation of the load balancer. If not set, that of your cloud is used."
                     maxLength: 253
                     type: "string"
                   loadBalancerSourceRanges:
@@ -607,7 +607,7 @@ spec:
                     maxProperties: 32
                     type: "object"
                   priorityClassName:
-                    description: "Name of the PriorityClass of the pods. If not set, the default class of Kubernetes."
+                    description: "Name of the PriorityClass of the pods. If not set, Kubernetes uses its default class."
                     maxLength: 253
                     type: "string"
                   sidecars:
@@ -2162,7 +2162,7 @@ spec:
                         pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                         type: "string"
                       url:
-                        description: "For example s3://backups/orders."
+                        description: "The URL names the bucket and a prefix in it, for example s3://backups/orders."
                         maxLength: 1024
                         pattern: "^s3://[^/]+.*$"
                         type: "string"
@@ -2174,13 +2174,13 @@ spec:
                     description: "A volume on which the job rebuilds the data. It is deleted with the job's pod. If not set, the job uses the disk of its machine, where Kubernetes may evict it for using too much."
                     properties:
                       size:
-                        description: "Room for 2 shards and the log, for example 20Gi."
+                        description: "The size of the volume, for example 20Gi. It needs room for 2 shards and the log."
                         anyOf:
                         - type: "integer"
                         - type: "string"
                         x-kubernetes-int-or-string: true
                       storageClassName:
-                        description: "Storage class of the volume. If not set, the default class of Kubernetes."
+                        description: "Storage class of the volume. If not set, Kubernetes uses its default class."
                         maxLength: 253
                         pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                         type: "string"
@@ -2196,7 +2196,7 @@ spec:
                     pattern: "^log/[-0-9a-z]+$"
                     type: "string"
                   time:
-                    description: "For example 2026-12-17T07:00:00Z."
+                    description: "The cluster is restored as it was at this time, for example 2026-12-17T07:00:00Z."
                     maxLength: 64
                     type: "string"
                     format: "date-time"
@@ -2260,7 +2260,7 @@ spec:
                     minItems: 1
                     type: "array"
                   logFormat:
-                    description: "Format of the members' logs.\nText: For people.\nJson: One JSON object on each line."
+                    description: "Format of the members' logs.\nText: The log is plain text for people.\nJson: One JSON object on each line."
                     enum:
                     - "Json"
                     - "Text"
@@ -2292,7 +2292,7 @@ spec:
                     - type: "string"
                     x-kubernetes-int-or-string: true
                   storageClassName:
-                    description: "Storage class of the volumes. If not set, the default class of Kubernetes. You cannot change it later."
+                    description: "Storage class of the volumes. If not set, Kubernetes uses its default class. You cannot change it later."
                     maxLength: 253
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
@@ -2526,10 +2526,10 @@ spec:
                     type: "string"
                     format: "date-time"
                   target:
-                    description: "The member or volume that it changes. Can be empty."
+                    description: "The member or volume that it changes. It can be empty."
                     type: "string"
                   type:
-                    description: "For example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
+                    description: "The kind of operation, for example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
                     type: "string"
                 type: "object"
               phase:
@@ -2684,7 +2684,7 @@ spec:
                 - "Strong"
                 type: "string"
               policy:
-                description: "What becomes of concurrent writes in an Available keyspace. If not set, Siblings. You cannot change it later.\nSiblings: A read returns all of them.\nLastWriteWinsMayLoseData: The latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
+                description: "What becomes of concurrent writes in an Available keyspace. If not set, the policy is Siblings. You cannot change it later.\nSiblings: A read returns all of them.\nLastWriteWinsMayLoseData: The latest one stays, and the others are lost.\nCounter: Each value is a counter.\nAddWinsSet: Each value is a set, in which an addition wins over a concurrent removal."
                 enum:
                 - "AddWinsSet"
                 - "Counter"
@@ -2758,7 +2758,7 @@ spec:
             description: "Whether the cluster has the keyspace as this resource describes it."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:
@@ -2841,10 +2841,10 @@ spec:
                 items:
                   properties:
                     from:
-                      description: "Only the keys from this one on."
+                      description: "The grant covers only the keys from this one on."
                       type: "string"
                     keyspace:
-                      description: "Name of a keyspace, or * for all. If not set, the keyspace default."
+                      description: "Name of a keyspace, or * for all. If not set, the grant is for the keyspace named default."
                       type: "string"
                     permissions:
                       description: "What a grant allows.\nRead: Get and scan keys.\nWrite: Put keys. Deletes and conditions also need Read.\nAudit: Allows nothing, but logs each read and write of the keys.\nObserve: See nodes, shards, keyspaces and their health.\nAdmin: Everything."
@@ -2860,10 +2860,10 @@ spec:
                       minItems: 1
                       type: "array"
                     prefix:
-                      description: "Only the keys that begin with this text."
+                      description: "The grant covers only the keys that begin with this text."
                       type: "string"
                     to:
-                      description: "Only the keys before this one."
+                      description: "The grant covers only the keys before this one."
                       type: "string"
                   required:
                   - "permissions"
@@ -2885,7 +2885,7 @@ spec:
             description: "Whether the cluster has the user or the role as this resource describes it."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:
@@ -2994,7 +2994,7 @@ spec:
             description: "Whether the cluster has the user or the role as this resource describes it."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:
@@ -3070,7 +3070,7 @@ spec:
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               mibPerSecond:
-                description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
+                description: "The backup runs at this fixed speed, and 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
                 type: "integer"
               repository:
@@ -3099,7 +3099,7 @@ spec:
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
                   url:
-                    description: "For example s3://backups/orders."
+                    description: "The URL names the bucket and a prefix in it, for example s3://backups/orders."
                     maxLength: 1024
                     pattern: "^s3://[^/]+.*$"
                     type: "string"
@@ -3118,7 +3118,7 @@ spec:
             description: "What the jobs of this resource have done."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:
@@ -3220,12 +3220,12 @@ spec:
                 minimum: 1.0
                 type: "integer"
               keepDays:
-                description: "The backups and the log also stay that are needed to restore this many days. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
+                description: "The repository also keeps the backups and the log that a restore to any moment of this many past days needs. Upgrade the cluster first: the jobs run its image, and fail if its kv does not know --keep-for."
                 maximum: 36500.0
                 minimum: 1.0
                 type: "integer"
               mibPerSecond:
-                description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
+                description: "The backup runs at this fixed speed, and 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
                 type: "integer"
               repository:
@@ -3254,7 +3254,7 @@ spec:
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
                   url:
-                    description: "For example s3://backups/orders."
+                    description: "The URL names the bucket and a prefix in it, for example s3://backups/orders."
                     maxLength: 1024
                     pattern: "^s3://[^/]+.*$"
                     type: "string"
@@ -3270,13 +3270,13 @@ spec:
                 description: "A volume on which the job rebuilds the data. It is deleted with the job's pod. If not set, the job uses the disk of its machine, where Kubernetes may evict it for using too much."
                 properties:
                   size:
-                    description: "Room for 2 shards and the log, for example 20Gi."
+                    description: "The size of the volume, for example 20Gi. It needs room for 2 shards and the log."
                     anyOf:
                     - type: "integer"
                     - type: "string"
                     x-kubernetes-int-or-string: true
                   storageClassName:
-                    description: "Storage class of the volume. If not set, the default class of Kubernetes."
+                    description: "Storage class of the volume. If not set, Kubernetes uses its default class."
                     maxLength: 253
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
@@ -3302,7 +3302,7 @@ spec:
             description: "What the jobs of this resource have done."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:

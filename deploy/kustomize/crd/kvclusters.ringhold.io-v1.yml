@@ -41,7 +41,7 @@ spec:
       name: "Operation"
       priority: 0
       type: "string"
-      description: "For example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
+      description: "The kind of operation, for example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
     - jsonPath: ".status.conditions[?(@.type==\"Available\")].status"
       name: "Available"
       priority: 0
@@ -81,7 +81,7 @@ spec:
                     - "Local"
                     type: "string"
                   loadBalancerClass:
-                    description: "Implementation of the load balancer. If not set, that of your cloud."
+                    description: "Implementation of the load balancer. If not set, that of your cloud is used."
                     maxLength: 253
                     type: "string"
                   loadBalancerSourceRanges:
@@ -599,7 +599,7 @@ spec:
                     maxProperties: 32
                     type: "object"
                   priorityClassName:
-                    description: "Name of the PriorityClass of the pods. If not set, the default class of Kubernetes."
+                    description: "Name of the PriorityClass of the pods. If not set, Kubernetes uses its default class."
                     maxLength: 253
                     type: "string"
                   sidecars:
@@ -2154,7 +2154,7 @@ spec:
                         pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                         type: "string"
                       url:
-                        description: "For example s3://backups/orders."
+                        description: "The URL names the bucket and a prefix in it, for example s3://backups/orders."
                         maxLength: 1024
                         pattern: "^s3://[^/]+.*$"
                         type: "string"
@@ -2166,13 +2166,13 @@ spec:
                     description: "A volume on which the job rebuilds the data. It is deleted with the job's pod. If not set, the job uses the disk of its machine, where Kubernetes may evict it for using too much."
                     properties:
                       size:
-                        description: "Room for 2 shards and the log, for example 20Gi."
+                        description: "The size of the volume, for example 20Gi. It needs room for 2 shards and the log."
                         anyOf:
                         - type: "integer"
                         - type: "string"
                         x-kubernetes-int-or-string: true
                       storageClassName:
-                        description: "Storage class of the volume. If not set, the default class of Kubernetes."
+                        description: "Storage class of the volume. If not set, Kubernetes uses its default class."
                         maxLength: 253
                         pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                         type: "string"
@@ -2188,7 +2188,7 @@ spec:
                     pattern: "^log/[-0-9a-z]+$"
                     type: "string"
                   time:
-                    description: "For example 2026-12-17T07:00:00Z."
+                    description: "The cluster is restored as it was at this time, for example 2026-12-17T07:00:00Z."
                     maxLength: 64
                     type: "string"
                     format: "date-time"
@@ -2252,7 +2252,7 @@ spec:
                     minItems: 1
                     type: "array"
                   logFormat:
-                    description: "Format of the members' logs.\nText: For people.\nJson: One JSON object on each line."
+                    description: "Format of the members' logs.\nText: The log is plain text for people.\nJson: One JSON object on each line."
                     enum:
                     - "Json"
                     - "Text"
@@ -2284,7 +2284,7 @@ spec:
                     - type: "string"
                     x-kubernetes-int-or-string: true
                   storageClassName:
-                    description: "Storage class of the volumes. If not set, the default class of Kubernetes. You cannot change it later."
+                    description: "Storage class of the volumes. If not set, Kubernetes uses its default class. You cannot change it later."
                     maxLength: 253
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
@@ -2518,10 +2518,10 @@ spec:
                     type: "string"
                     format: "date-time"
                   target:
-                    description: "The member or volume that it changes. Can be empty."
+                    description: "The member or volume that it changes. It can be empty."
                     type: "string"
                   type:
-                    description: "For example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
+                    description: "The kind of operation, for example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
                     type: "string"
                 type: "object"
               phase:

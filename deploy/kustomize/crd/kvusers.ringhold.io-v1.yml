@@ -78,7 +78,7 @@ spec:
             description: "Whether the cluster has the user or the role as this resource describes it."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:

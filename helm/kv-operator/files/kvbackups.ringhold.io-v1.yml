@@ -42,7 +42,7 @@ spec:
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               mibPerSecond:
-                description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
+                description: "The backup runs at this fixed speed, and 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
                 type: "integer"
               repository:
@@ -71,7 +71,7 @@ spec:
                     pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
                   url:
-                    description: "For example s3://backups/orders."
+                    description: "The URL names the bucket and a prefix in it, for example s3://backups/orders."
                     maxLength: 1024
                     pattern: "^s3://[^/]+.*$"
                     type: "string"
@@ -90,7 +90,7 @@ spec:
             description: "What the jobs of this resource have done."
             properties:
               conditions:
-                description: "One condition, Ready. If it is false, its message says why."
+                description: "The only condition is Ready. If it is false, its message says why."
                 items:
                   properties:
                     lastTransitionTime:

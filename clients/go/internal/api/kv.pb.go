@@ -49,7 +49,7 @@ const (
 type BatchRequest_Scope int32
 
 const (
-	// Like ATOMIC, as long as the keys are in one shard. Otherwise the batch is refused with CROSS_SHARD_BATCH.
+	// The batch is atomic as long as the keys are in one shard. Otherwise the batch is refused with CROSS_SHARD_BATCH.
 	BatchRequest_SCOPE_UNSPECIFIED BatchRequest_Scope = 0
 	// Either all operations are applied, or none. With keys of different {tag}s, the batch is a transaction.
 	BatchRequest_ATOMIC BatchRequest_Scope = 1
@@ -386,7 +386,7 @@ type Fence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Lease []byte                 `protobuf:"bytes,1,opt,name=lease,proto3" json:"lease,omitempty"`
 	Token uint64                 `protobuf:"varint,2,opt,name=token,proto3" json:"token,omitempty"`
-	// For a put: the key is deleted when the lease ends, unless it is written again without this flag.
+	// If a put sets it, the key is deleted when the lease ends, unless it is written again without this flag.
 	Attach        bool `protobuf:"varint,3,opt,name=attach,proto3" json:"attach,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -587,9 +587,9 @@ type Entry struct {
 	Version uint64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
 	// When the value expires, by the time of the key's shard; 0 = never.
 	ExpiresAtMs int64 `protobuf:"varint,4,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
-	// In an AVAILABLE keyspace: the further values of the key, if it has several. The version is 0 there.
+	// The further values of a key that has several. Only an AVAILABLE keyspace has them, and the version is 0 there.
 	Siblings [][]byte `protobuf:"bytes,5,rep,name=siblings,proto3" json:"siblings,omitempty"`
-	// Only in a scan: the key is a lease, or is attached to one.
+	// Whether the key is a lease, or is attached to one. Only a scan sets it.
 	Leased        bool `protobuf:"varint,6,opt,name=leased,proto3" json:"leased,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -872,7 +872,7 @@ type GetResponse struct {
 	Entry *Entry `protobuf:"bytes,2,opt,name=entry,proto3,oneof" json:"entry,omitempty"`
 	// The time left until the entry expires, at least 1. It is 0 if the entry never expires, and from older nodes.
 	TtlMs int64 `protobuf:"varint,3,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// Not 0 if the level was `leader` and transactions queue for the key. To join them, call Turn and then read again.
+	// The ticket is not 0 if the level was `leader` and transactions queue for the key. To join them, call Turn and then read again.
 	Ticket        int64 `protobuf:"varint,4,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1234,11 +1234,11 @@ func (x *BatchRequest) GetIdentity() *RequestIdentity {
 
 type BatchResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// One for each shard that the batch has changed.
+	// There is one receipt for each shard that the batch has changed.
 	Receipts []*Receipt `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts,omitempty"`
-	// One for each operation, in the order of the request.
+	// There is one version for each operation, in the order of the request.
 	Versions []uint64 `protobuf:"varint,2,rep,packed,name=versions,proto3" json:"versions,omitempty"`
-	// One for each operation: whether the key of a delete existed. Reliable from feature level 9 on, and so always for DeleteMany.
+	// There is one flag for each operation, which says whether the key of a delete existed. It is reliable from feature level 9 on, and so always for DeleteMany.
 	Existed       []bool `protobuf:"varint,3,rep,packed,name=existed,proto3" json:"existed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1295,11 +1295,11 @@ func (x *BatchResponse) GetExisted() []bool {
 	return nil
 }
 
-// It has up to 1,000 checks, 1,000 reads and 1,000 writes, and 3 MiB of keys and values. It reads a key once, and writes it once.
+// A transaction has up to 1,000 checks, 1,000 reads and 1,000 writes, and 3 MiB of keys and values. It reads a key once, and writes it once.
 type TxnRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Checks []*TxnRequest_Check    `protobuf:"bytes,1,rep,name=checks,proto3" json:"checks,omitempty"`
-	// They see the state before the writes, and may find up to 3 MiB.
+	// The reads see the state before the writes, and may find up to 3 MiB.
 	Reads         []*TxnRequest_Read  `protobuf:"bytes,2,rep,name=reads,proto3" json:"reads,omitempty"`
 	Writes        []*TxnRequest_Write `protobuf:"bytes,3,rep,name=writes,proto3" json:"writes,omitempty"`
 	Identity      *RequestIdentity    `protobuf:"bytes,4,opt,name=identity,proto3" json:"identity,omitempty"`
@@ -1367,15 +1367,15 @@ func (x *TxnRequest) GetIdentity() *RequestIdentity {
 
 type TxnResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Watchers find it in each of its changes.
+	// The id of the transaction. Watchers find it in each change that the transaction has made.
 	Transaction string `protobuf:"bytes,1,opt,name=transaction,proto3" json:"transaction,omitempty"`
-	// One for each read, in the order of the request.
+	// There is one answer for each read, in the order of the request.
 	Reads []*GetResponse `protobuf:"bytes,2,rep,name=reads,proto3" json:"reads,omitempty"`
-	// One for each write.
+	// There is one version for each write.
 	Versions []uint64 `protobuf:"varint,3,rep,packed,name=versions,proto3" json:"versions,omitempty"`
-	// One for each write: whether the key of a delete existed.
+	// There is one flag for each write, which says whether the key of a delete existed.
 	Existed []bool `protobuf:"varint,4,rep,packed,name=existed,proto3" json:"existed,omitempty"`
-	// One for each shard that has answered.
+	// There is one receipt for each shard that has answered.
 	Receipts      []*Receipt `protobuf:"bytes,5,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1998,7 +1998,7 @@ func (x *GetManyRequest) GetLevel() *ReadLevel {
 
 type GetManyResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// For the first keys, in their order. The node stops once the answers have 2 MiB: then ask again for the remaining keys.
+	// The answers are for the first keys of the request, in their order. The node stops once the answers have 2 MiB: then ask again for the remaining keys.
 	Answers       []*GetResponse `protobuf:"bytes,1,rep,name=answers,proto3" json:"answers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2046,7 +2046,7 @@ type DeleteManyRequest struct {
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
 	Keys     [][]byte               `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty"`
 	Identity *RequestIdentity       `protobuf:"bytes,3,opt,name=identity,proto3" json:"identity,omitempty"`
-	// As in Condition.
+	// This lease must still be held. Otherwise the call fails with FENCED.
 	Fence         *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2190,10 +2190,10 @@ func (x *CountRequest) GetSnapshot() string {
 type DeleteRangeRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
-	// As in ScanRequest.
+	// `start` and `end` bound the range as they do in ScanRequest.
 	Start []byte `protobuf:"bytes,2,opt,name=start,proto3" json:"start,omitempty"`
 	End   []byte `protobuf:"bytes,3,opt,name=end,proto3" json:"end,omitempty"`
-	// Required if both ends are empty, so that nobody empties a keyspace by mistake.
+	// This must be true if both ends are empty, so that nobody empties a keyspace by mistake.
 	All           bool `protobuf:"varint,4,opt,name=all,proto3" json:"all,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2263,7 +2263,7 @@ type RangeStep struct {
 	Keys uint64 `protobuf:"varint,1,opt,name=keys,proto3" json:"keys,omitempty"`
 	// Call again with this as `start`. Not set when the range is complete.
 	Resume []byte `protobuf:"bytes,2,opt,name=resume,proto3,oneof" json:"resume,omitempty"`
-	// Of a count, as in ScanPage.
+	// A count names the snapshot that it has read, as a ScanPage does.
 	Snapshot      string `protobuf:"bytes,3,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2322,7 +2322,7 @@ func (x *RangeStep) GetSnapshot() string {
 
 type PipelineRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 1,000.
+	// A message can have up to 1,000 requests.
 	Requests      []*PipelineRequest_One `protobuf:"bytes,1,rep,name=requests,proto3" json:"requests,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2421,9 +2421,9 @@ func (x *PipelineResponse) GetBusy() bool {
 type SqlRequest struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Statement string                 `protobuf:"bytes,1,opt,name=statement,proto3" json:"statement,omitempty"`
-	// From the last response to exactly this statement and these parameters; empty at first.
+	// Leave it empty at first. To continue, send the cursor of the last response to exactly this statement and these parameters.
 	Cursor string `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	// One for each ? in the statement, in their order. A node that does not know them refuses the ?.
+	// Send one value for each ? in the statement, in their order. A node that does not know them refuses the ?.
 	Parameters []*SqlValue `protobuf:"bytes,3,rep,name=parameters,proto3" json:"parameters,omitempty"`
 	// A SELECT reads one snapshot in all its calls. Send it with each of them.
 	Snapshot bool `protobuf:"varint,4,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
@@ -2501,15 +2501,15 @@ func (x *SqlRequest) GetEndSnapshot() bool {
 
 type SqlResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty for a statement that writes.
+	// A statement that writes has no columns.
 	Columns []string           `protobuf:"bytes,1,rep,name=columns,proto3" json:"columns,omitempty"`
 	Rows    []*SqlResponse_Row `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
 	// How many rows this call has read, and changed.
 	Read    uint64 `protobuf:"varint,3,opt,name=read,proto3" json:"read,omitempty"`
 	Changed uint64 `protobuf:"varint,4,opt,name=changed,proto3" json:"changed,omitempty"`
-	// Empty when the statement is complete. Otherwise send the statement again with it, also if there were no rows.
+	// The cursor is empty when the statement is complete. Otherwise send the statement again with it, also if there were no rows.
 	Cursor string `protobuf:"bytes,5,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	// For people: likely mistakes, such as a column that no row has. Only the last response has them.
+	// The notices tell people of likely mistakes, such as a column that no row has. Only the last response has them.
 	Notices []string `protobuf:"bytes,6,rep,name=notices,proto3" json:"notices,omitempty"`
 	// The rows are from a snapshot. An older node ignores the request for one, and leaves this false.
 	Snapshot      bool `protobuf:"varint,7,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
@@ -2598,7 +2598,7 @@ func (x *SqlResponse) GetSnapshot() bool {
 
 type SqlValue struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Not set for NULL.
+	// If no kind is set, the value is NULL.
 	//
 	// Types that are valid to be assigned to Kind:
 	//
@@ -2609,7 +2609,7 @@ type SqlValue struct {
 	//	*SqlValue_Binary
 	//	*SqlValue_Json
 	Kind isSqlValue_Kind `protobuf_oneof:"kind"`
-	// With `real`: the exact number, as it is written in JSON. Older nodes leave it empty. In a parameter it needs no `real`.
+	// Beside `real`, this holds the exact number, as it is written in JSON. Older nodes leave it empty. In a parameter it needs no `real`.
 	Decimal       string `protobuf:"bytes,7,opt,name=decimal,proto3" json:"decimal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2802,7 +2802,7 @@ type ClusterMapResponse struct {
 	// Where the arc of each shard begins on the ring of 64-bit key hashes, in the order of the shards. An arc ends where the next one begins.
 	// Empty as long as no shard was split: then all arcs are equally long.
 	ArcStarts []uint64 `protobuf:"fixed64,5,rep,packed,name=arc_starts,json=arcStarts,proto3" json:"arc_starts,omitempty"`
-	// Chosen at random when the cluster was created. Send it in the header ringhold-cluster-id. Empty from an older node.
+	// The id was chosen when the cluster was created. Send it in the header ringhold-cluster-id. An older node leaves it empty.
 	ClusterId     string `protobuf:"bytes,6,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2998,9 +2998,9 @@ type AcquireLeaseRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
 	Key      []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
-	// Usually the name or the address of the holder.
+	// The value is usually the name or the address of the holder.
 	Value []byte `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`
-	// From 1 s to 1 day.
+	// The time to live must be between 1 s and 1 day.
 	TtlMs int64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	// The node waits at most 5 s, and at most half of the time until the deadline.
 	WaitMs        int64            `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
@@ -3144,10 +3144,10 @@ func (x *RenewLeaseRequest) GetToken() uint64 {
 type WatchRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
-	// As in ScanRequest.
+	// `start` and `end` bound the range as they do in ScanRequest.
 	Start []byte `protobuf:"bytes,2,opt,name=start,proto3" json:"start,omitempty"`
 	End   []byte `protobuf:"bytes,3,opt,name=end,proto3" json:"end,omitempty"`
-	// From an earlier response. Empty = from now.
+	// To continue a watch, send the position of an earlier response. Without one, the watch begins now.
 	Position  string `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
 	OldValues bool   `protobuf:"varint,5,opt,name=old_values,json=oldValues,proto3" json:"old_values,omitempty"`
 	// Without a position: begin after the write with this version, not now. Each shard has its own versions, so the range must be one key,
@@ -3232,11 +3232,11 @@ func (x *WatchRequest) GetAfterVersion() uint64 {
 // The first response has no changes. After it there is one about every second, even if nothing changes.
 type WatchResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Of one shard, in the order in which it applied them.
+	// The changes are all from one shard, in the order in which it applied them.
 	Changes []*Change `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`
-	// Continues after these changes, on any node.
+	// A watch with this position continues after these changes, on any node.
 	Position string `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	// In the first response: the watch began at `after_version`. An older node does not know that field, and begins now.
+	// In the first response, this confirms that the watch began at `after_version`. An older node does not know that field, and begins now.
 	BeganAfterVersion bool `protobuf:"varint,3,opt,name=began_after_version,json=beganAfterVersion,proto3" json:"began_after_version,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
@@ -3296,20 +3296,20 @@ func (x *WatchResponse) GetBeganAfterVersion() bool {
 type Change struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Key   []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	// Not set for a delete.
+	// A delete has no value.
 	Value   []byte `protobuf:"bytes,2,opt,name=value,proto3,oneof" json:"value,omitempty"`
 	Version uint64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
-	// By the time of the shard.
+	// When the change was written, by the clock of the shard.
 	WrittenAtMs int64 `protobuf:"varint,4,opt,name=written_at_ms,json=writtenAtMs,proto3" json:"written_at_ms,omitempty"`
-	// 0 = never. There is no further change when the value expires.
+	// When the value expires, or 0 if it never does. There is no further change when the value expires.
 	ExpiresAtMs int64 `protobuf:"varint,5,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
-	// Set if old values were asked for, and the key existed.
+	// The old value is set if old values were asked for, and the key existed.
 	OldValue []byte `protobuf:"bytes,6,opt,name=old_value,json=oldValue,proto3,oneof" json:"old_value,omitempty"`
 	// The key is a lease, or is attached to one.
 	Leased bool `protobuf:"varint,7,opt,name=leased,proto3" json:"leased,omitempty"`
 	// Old values were asked for, but the shard has not recorded this one.
 	OldValueUnknown bool `protobuf:"varint,8,opt,name=old_value_unknown,json=oldValueUnknown,proto3" json:"old_value_unknown,omitempty"`
-	// The same in all changes of one transaction, in all shards. Empty for other writes.
+	// All changes of one transaction have the same id, in all shards. Other writes leave it empty.
 	Transaction   string `protobuf:"bytes,9,opt,name=transaction,proto3" json:"transaction,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3483,9 +3483,9 @@ type UpdateRequest struct {
 	//	*UpdateRequest_Add
 	//	*UpdateRequest_Remove
 	Change isUpdateRequest_Change `protobuf_oneof:"change"`
-	// From the last answer for this key. A put, delete or remove supersedes what that answer showed. A put without it adds a sibling.
+	// Send the context of the last answer for this key. A put, delete or remove supersedes what that answer showed. A put without it adds a sibling.
 	Context string `protobuf:"bytes,8,opt,name=context,proto3" json:"context,omitempty"`
-	// Instead of a context: the node reads the key first, from R replicas or from `w` if that is fewer, and supersedes what it finds.
+	// Set this instead of a context. Then the node reads the key first, from R replicas or from `w` if that is fewer, and supersedes what it finds.
 	// A delete or remove without a context does so too.
 	Replace bool `protobuf:"varint,9,opt,name=replace,proto3" json:"replace,omitempty"`
 	// How many replicas must have it on disk. 0 = the W of the keyspace.
@@ -3649,7 +3649,7 @@ type Siblings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The concurrent values, or the elements of a set, or the count of a counter in decimal digits. None if the key does not exist.
 	Values [][]byte `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty"`
-	// For the next update of this key.
+	// Send this with the next update of the key.
 	Context       string `protobuf:"bytes,2,opt,name=context,proto3" json:"context,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3819,7 +3819,7 @@ func (x *BatchOperation_Delete) GetCondition() *Condition {
 	return nil
 }
 
-// As in EditRequest. A batch with an edit is atomic whatever its scope, and may not write the edited key a second time.
+// The fields mean what those of EditRequest do. A batch with an edit is atomic whatever its scope, and may not write the edited key a second time.
 type BatchOperation_Edit struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Key       []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
@@ -4703,7 +4703,7 @@ func (x *SqlResponse_Row) GetValues() []*SqlValue {
 type ClusterMapResponse_Node struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// host:port for gRPC.
+	// The node takes gRPC calls at this host:port.
 	Address       string `protobuf:"bytes,2,opt,name=address,proto3" json:"address,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4758,11 +4758,11 @@ type ClusterMapResponse_Shard struct {
 	Shard uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
 	// Names of the nodes that hold a replica.
 	Replicas []string `protobuf:"bytes,2,rep,name=replicas,proto3" json:"replicas,omitempty"`
-	// Empty if the answering node knows no leader.
+	// The name of the leader. It is empty if the answering node knows none.
 	Leader string `protobuf:"bytes,3,opt,name=leader,proto3" json:"leader,omitempty"`
 	// The Raft term of the leader.
 	Term uint64 `protobuf:"varint,4,opt,name=term,proto3" json:"term,omitempty"`
-	// The node to try if `leader` is empty. It should not replace a leader that the client has learned. Empty from an older node.
+	// The node to try if `leader` is empty. It should not replace a leader that the client has learned. An older node leaves it empty.
 	GuessedLeader string `protobuf:"bytes,5,opt,name=guessed_leader,json=guessedLeader,proto3" json:"guessed_leader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

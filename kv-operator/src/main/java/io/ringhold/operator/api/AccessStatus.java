@@ -5,6 +5,6 @@ import java.util.List;
 
 /// Whether the cluster has the user or the role as this resource describes it.
 public sealed class AccessStatus permits KeyspaceStatus {
-  /// One condition, Ready. If it is false, its message says why.
+  /// The only condition is Ready. If it is false, its message says why.
   public List<Condition> conditions = List.of();
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Where the backups of one cluster are stored.
 public final class BackupRepository {
-  /// For example s3://backups/orders.
+  /// The URL names the bucket and a prefix in it, for example s3://backups/orders.
   @Required
   @Pattern("^s3://[^/]+.*$")
   @Size(max = 1024)

@@ -20,6 +20,6 @@ public final class BackupStatus {
   /// the backups, and later ones.
   public @Nullable String restorableUntil;
 
-  /// One condition, Ready. If it is false, its message says why.
+  /// The only condition is Ready. If it is false, its message says why.
   public List<Condition> conditions = List.of();
 }

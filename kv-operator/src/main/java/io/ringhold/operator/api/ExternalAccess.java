@@ -30,7 +30,7 @@ public final class ExternalAccess {
   @Size(max = 32)
   public Map<String, String> annotations = Map.of();
 
-  /// Implementation of the load balancer. If not set, that of your cloud.
+  /// Implementation of the load balancer. If not set, that of your cloud is used.
   @Size(max = 253)
   public @Nullable String loadBalancerClass;
 

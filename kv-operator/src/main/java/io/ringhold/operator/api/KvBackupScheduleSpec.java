@@ -18,7 +18,8 @@ public final class KvBackupScheduleSpec {
 
   @Required public BackupRepository repository = new BackupRepository();
 
-  /// A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy.
+  /// The backup runs at this fixed speed, and 0 means no limit. By default a backup slows down when
+  /// the nodes are busy.
   @Min(0)
   public @Nullable Integer mibPerSecond;
 
@@ -37,8 +38,9 @@ public final class KvBackupScheduleSpec {
   @Min(1)
   public int keep = 7;
 
-  /// The backups and the log also stay that are needed to restore this many days. Upgrade the
-  /// cluster first: the jobs run its image, and fail if its kv does not know --keep-for.
+  /// The repository also keeps the backups and the log that a restore to any moment of this many
+  /// past days needs. Upgrade the cluster first: the jobs run its image, and fail if its kv does
+  /// not know --keep-for.
   @Min(1)
   @Max(36500)
   public @Nullable Integer keepDays;

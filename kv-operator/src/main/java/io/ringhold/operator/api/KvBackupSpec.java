@@ -18,7 +18,8 @@ public final class KvBackupSpec {
 
   @Required public BackupRepository repository = new BackupRepository();
 
-  /// A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy.
+  /// The backup runs at this fixed speed, and 0 means no limit. By default a backup slows down when
+  /// the nodes are busy.
   @Min(0)
   public @Nullable Integer mibPerSecond;
 }

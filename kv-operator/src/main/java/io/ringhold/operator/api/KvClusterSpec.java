@@ -243,8 +243,8 @@ public final class KvClusterSpec {
     /// volume, `status.volumeSize`.
     @Required public Quantity size = new Quantity("10Gi");
 
-    /// Storage class of the volumes. If not set, the default class of Kubernetes. You cannot change
-    /// it later.
+    /// Storage class of the volumes. If not set, Kubernetes uses its default class. You cannot
+    /// change it later.
     @Pattern(ObjectName.OR_EMPTY)
     @Size(max = 253)
     public @Nullable String storageClassName;

@@ -168,11 +168,11 @@ public final class KvClusterStatus {
 
   /// What the operator is doing. It does one thing at a time.
   public static final class Operation {
-    /// For example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown:
-    /// the operator cannot get the state of the cluster, and changes nothing.
+    /// The kind of operation, for example ScaleOut, Rollout or Replace. Blocked: you have to decide
+    /// something. Unknown: the operator cannot get the state of the cluster, and changes nothing.
     public String type = "";
 
-    /// The member or volume that it changes. Can be empty.
+    /// The member or volume that it changes. It can be empty.
     public String target = "";
 
     /// The current step.

@@ -36,8 +36,8 @@ public final class KvKeyspaceSpec {
   @Default("Strong")
   public KeyspaceMode mode = KeyspaceMode.Strong;
 
-  /// What becomes of concurrent writes in an Available keyspace. If not set, Siblings. You cannot
-  /// change it later.
+  /// What becomes of concurrent writes in an Available keyspace. If not set, the policy is
+  /// Siblings. You cannot change it later.
   public @Nullable Policy policy;
 
   public @Nullable Quorums quorums;

@@ -37,16 +37,16 @@ public final class KvRoleSpec {
     @Size(min = 1, max = 5)
     public List<Permission> permissions = List.of();
 
-    /// Name of a keyspace, or * for all. If not set, the keyspace default.
+    /// Name of a keyspace, or * for all. If not set, the grant is for the keyspace named default.
     public @Nullable String keyspace;
 
-    /// Only the keys that begin with this text.
+    /// The grant covers only the keys that begin with this text.
     public @Nullable String prefix;
 
-    /// Only the keys from this one on.
+    /// The grant covers only the keys from this one on.
     public @Nullable String from;
 
-    /// Only the keys before this one.
+    /// The grant covers only the keys before this one.
     public @Nullable String to;
   }
 

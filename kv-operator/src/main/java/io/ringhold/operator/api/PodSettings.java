@@ -65,7 +65,7 @@ public final class PodSettings {
   @Size(max = 32)
   public List<Toleration> tolerations = List.of();
 
-  /// Name of the PriorityClass of the pods. If not set, the default class of Kubernetes.
+  /// Name of the PriorityClass of the pods. If not set, Kubernetes uses its default class.
   @Size(max = 253)
   public @Nullable String priorityClassName;
 

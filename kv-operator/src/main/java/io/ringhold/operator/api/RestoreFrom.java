@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreFrom {
   @Required public BackupRepository repository = new BackupRepository();
 
-  /// For example 2026-12-17T07:00:00Z.
+  /// The cluster is restored as it was at this time, for example 2026-12-17T07:00:00Z.
   @Size(max = 64)
   public @Nullable String time;
 

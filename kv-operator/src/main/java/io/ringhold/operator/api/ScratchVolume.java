@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
         "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))",
     message = "scratch.size is an amount of bytes, for example 10Gi")
 public final class ScratchVolume {
-  /// Room for 2 shards and the log, for example 20Gi.
+  /// The size of the volume, for example 20Gi. It needs room for 2 shards and the log.
   @Required public Quantity size = new Quantity("10Gi");
 
-  /// Storage class of the volume. If not set, the default class of Kubernetes.
+  /// Storage class of the volume. If not set, Kubernetes uses its default class.
   @Pattern(ObjectName.OR_EMPTY)
   @Size(max = 253)
   public @Nullable String storageClassName;

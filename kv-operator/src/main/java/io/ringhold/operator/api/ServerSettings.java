@@ -51,7 +51,7 @@ public final class ServerSettings {
 
   /// How log lines are written.
   public enum LogFormat {
-    /// For people.
+    /// The log is plain text for people.
     Text,
     /// One JSON object on each line.
     Json
