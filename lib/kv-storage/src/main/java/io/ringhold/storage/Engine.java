@@ -2,6 +2,7 @@ package io.ringhold.storage;
 
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.sstable.BlockCache;
+import io.ringhold.storage.sstable.TableCache;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// The LSM storage engine of a node. It opens the shards in one directory, and owns what they
-/// share: memory budgets, the block cache and background threads.
+/// share: memory budgets, the block cache, the table cache and background threads.
 public final class Engine implements AutoCloseable {
   private static final String LOCK_NAME = "LOCK";
 
@@ -25,6 +26,13 @@ public final class Engine implements AutoCloseable {
   /// The memory for all shards' caches of key metadata: room for a transaction's 1,000 4-KiB keys.
   private static final long LIVE_KEY_CACHE_BYTES = 16 << 20;
 
+  /// The least heap for open tables: room for those of 100 GiB. It grows with the block cache.
+  private static final long TABLE_CACHE_BYTES_MIN = 32 << 20;
+
+  /// Tables get one in this many of the process's files. The rest is for a node's other engine, its
+  /// connections and its logs.
+  private static final int OPEN_FILES_SHARE = 4;
+
   private static final Pattern SHARD_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
   private final FileSystem files;
@@ -33,6 +41,7 @@ public final class Engine implements AutoCloseable {
   private final EngineListener listener;
   private final Closeable lock;
   private final BlockCache cache;
+  private final TableCache tableCache;
   private final LiveKeyBudget liveKeyBudget = new LiveKeyBudget(LIVE_KEY_CACHE_BYTES);
   private final BackgroundScheduler background;
   private final WriteRateLimiter writeRate;
@@ -56,6 +65,10 @@ public final class Engine implements AutoCloseable {
     this.background = background;
     this.lock = lock;
     cache = new BlockCache(options.blockCacheBytes());
+    tableCache =
+        new TableCache(
+            files.openFilesMax() / OPEN_FILES_SHARE,
+            Math.max(TABLE_CACHE_BYTES_MIN, options.blockCacheBytes() / 2));
     writeRate =
         new WriteRateLimiter(options.bytesPerSecond(), System::nanoTime, LockSupport::parkNanos);
   }
@@ -110,7 +123,7 @@ public final class Engine implements AutoCloseable {
       if (!files.exists(directory)) {
         ShardFiles.create(files, directory);
       }
-      var shard = new Shard(name, this, ShardFiles.open(files, directory, cache), kept);
+      var shard = new Shard(name, this, ShardFiles.open(files, directory, cache, tableCache), kept);
       shards.put(name, shard);
       return shard;
     } catch (IOException e) {

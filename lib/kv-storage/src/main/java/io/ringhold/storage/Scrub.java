@@ -1,7 +1,7 @@
 package io.ringhold.storage;
 
 import io.ringhold.storage.manifest.Version;
-import io.ringhold.storage.sstable.TableId;
+import io.ringhold.storage.sstable.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,7 +23,7 @@ final class Scrub {
   /// The pause between two rounds, without which a small store would be read every few seconds.
   private static final Duration REST = Duration.ofMinutes(1);
 
-  private record Unread(Shard shard, TableId table) {}
+  private record Unread(Shard shard, Table table) {}
 
   private final Collection<Shard> shards;
 
@@ -53,7 +53,7 @@ final class Scrub {
   private void add(Shard shard) {
     var version = retained(shard);
     if (version != null) {
-      version.tables().forEach(table -> unread.add(new Unread(shard, table.info().id())));
+      version.tables().forEach(table -> unread.add(new Unread(shard, table)));
       version.release();
     }
   }
@@ -61,24 +61,20 @@ final class Scrub {
   /// Verifies a table and returns its size, or 0 if the table is gone or damaged.
   private long read(Unread next) {
     var shard = next.shard();
-    var version = retained(shard);
-    if (version == null) {
+    var table = next.table();
+    if (!shard.isOpen() || !table.tryRetainLive()) {
       return 0;
     }
     try {
-      var table = version.tables().filter(one -> one.info().id().equals(next.table())).findFirst();
-      if (table.isEmpty()) {
-        return 0;
-      }
-      table.get().check();
-      return table.get().info().bytes();
+      table.check();
+      return table.info().bytes();
     } catch (IOException e) {
       return failed(shard, StorageException.of(e, rereading(shard)));
     } catch (RuntimeException e) {
       // This is a bug, but it must not end the scrub of the other shards.
       return failed(shard, new StorageException.Failed(rereading(shard), e));
     } finally {
-      version.release();
+      table.release();
     }
   }
 

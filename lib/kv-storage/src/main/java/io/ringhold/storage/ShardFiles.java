@@ -9,18 +9,20 @@ import io.ringhold.storage.manifest.VersionEdit;
 import io.ringhold.storage.sstable.BlockCache;
 import io.ringhold.storage.sstable.CacheWarmer;
 import io.ringhold.storage.sstable.Table;
+import io.ringhold.storage.sstable.TableCache;
 import io.ringhold.storage.sstable.TableDirectory;
 import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Manages the manifest and table files of one shard. Only one thread at a time may call [#commit]
 /// and [#close].
@@ -34,16 +36,21 @@ final class ShardFiles {
   private final BlockCache cache;
   private final Manifest manifest;
   private final AtomicLong nextNumber;
-  private Map<Long, Table> tables = new HashMap<>();
+  private final Map<Long, Table> tables = new HashMap<>();
 
   /// The directories of checkpoints. Their owners delete or rename them without telling the shard.
   private final Set<Path> checkpoints = ConcurrentHashMap.newKeySet();
 
   private ShardFiles(
-      FileSystem files, Path directory, BlockCache cache, Manifest manifest, long nextNumber) {
+      FileSystem files,
+      Path directory,
+      BlockCache cache,
+      TableCache tableCache,
+      Manifest manifest,
+      long nextNumber) {
     this.files = files;
     this.directory = directory;
-    tableDirectory = new TableDirectory(files, directory);
+    tableDirectory = new TableDirectory(files, directory, tableCache);
     this.cache = cache;
     this.manifest = manifest;
     this.nextNumber = new AtomicLong(nextNumber);
@@ -60,18 +67,20 @@ final class ShardFiles {
 
   /// Reads the manifest, checks that its tables exist without opening them, and deletes the table
   /// and manifest files that are not live.
-  static ShardFiles open(FileSystem files, Path directory, BlockCache cache) throws IOException {
+  static ShardFiles open(FileSystem files, Path directory, BlockCache cache, TableCache tableCache)
+      throws IOException {
     var manifest = Manifest.open(files, directory);
     try {
       var names = files.list(directory);
+      var unlisted = new HashSet<>(names);
       for (var added : manifest.live().tables()) {
-        if (!names.contains(added.table().fileName())) {
+        if (!unlisted.remove(added.table().fileName())) {
           throw new CorruptFileException(
               directory.resolve(added.table().fileName()), 0, "the manifest lists it, it is gone");
         }
       }
-      deleteUnknown(files, directory, names, manifest);
-      return new ShardFiles(files, directory, cache, manifest, 1 + lastNumber(names));
+      deleteUnknown(files, directory, names.stream().filter(unlisted::contains).toList(), manifest);
+      return new ShardFiles(files, directory, cache, tableCache, manifest, 1 + lastNumber(names));
     } catch (IOException e) {
       manifest.close();
       throw e;
@@ -106,6 +115,14 @@ final class ShardFiles {
   /// @return the version after the edit, which the caller must release
   Version commit(VersionEdit edit, List<CacheWarmer> warmers) throws IOException {
     manifest.commit(edit);
+    var removed = new HashSet<>(edit.removed());
+    // A table that only moves to another level is removed and added by the same edit.
+    edit.added().forEach(added -> removed.remove(added.table().number()));
+    for (long number : removed) {
+      if (tables.remove(number) instanceof Table table) {
+        table.becomeObsolete();
+      }
+    }
     for (var warmer : warmers) {
       tables.put(warmer.table().info().number(), warmer.table());
     }
@@ -114,25 +131,13 @@ final class ShardFiles {
 
   /// Returns the set of tables that the manifest lists. The caller must release it.
   Version version() {
-    var next = new HashMap<Long, Table>();
-    var levels = new ArrayList<List<Table>>();
-    for (int level = 0; level < Version.LEVELS; level++) {
-      levels.add(new ArrayList<>());
-    }
-    for (var added : manifest.live().tables()) {
-      var info = added.table();
-      var known = tables.get(info.number());
-      var table = known != null ? known : table(info);
-      next.put(info.number(), table);
-      levels.get(added.level()).add(table);
-    }
-    for (var table : tables.values()) {
-      if (!next.containsKey(table.info().number())) {
-        table.becomeObsolete();
-      }
-    }
-    tables = next;
-    return Version.of(levels);
+    return Version.of(IntStream.range(0, Version.LEVELS).mapToObj(this::level).toList());
+  }
+
+  private List<Table> level(int level) {
+    return manifest.live().level(level).stream()
+        .map(info -> tables.computeIfAbsent(info.number(), _ -> table(info)))
+        .toList();
   }
 
   /// Hard-links tables into a new directory and writes a manifest for them there. The directory
@@ -197,11 +202,12 @@ final class ShardFiles {
     }
   }
 
+  /// @param unlisted the names in the directory, without those of the live tables
   private static void deleteUnknown(
-      FileSystem files, Path directory, List<String> names, Manifest manifest) throws IOException {
-    var live = manifest.live().tables().stream().map(added -> added.table().fileName()).toList();
-    for (var name : names) {
-      boolean orphan = TABLE_NAME.matcher(name).matches() && !live.contains(name);
+      FileSystem files, Path directory, List<String> unlisted, Manifest manifest)
+      throws IOException {
+    for (var name : unlisted) {
+      boolean orphan = TABLE_NAME.matcher(name).matches();
       boolean stale = Manifest.owns(name) && !name.equals(manifest.fileName());
       if (orphan || stale) {
         files.delete(directory.resolve(name));

@@ -23,7 +23,9 @@ final class History {
   private static final int STEPS_WITH_A_FAULT = 15;
   private static final List<Fault> FAULTS = List.of(Fault.values());
 
-  final MemoryFileSystem files = new MemoryFileSystem();
+  /// The limit is so low that table files are closed and opened again all the time.
+  final MemoryFileSystem files = new MemoryFileSystem().withOpenFilesMax(12);
+
   private final Random random;
   private final BackgroundInTurns background;
   private final List<Replica> replicas = new ArrayList<>();

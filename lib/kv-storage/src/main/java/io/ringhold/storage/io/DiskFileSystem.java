@@ -10,11 +10,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// The operating system's file system.
 public final class DiskFileSystem implements FileSystem {
   private static final int ZEROS_AT_ONCE = 1 << 20;
   private static final String NO_SPACE = noSpace();
+
+  private static final Pattern OPEN_FILES_LIMIT = Pattern.compile("Max open files +(\\d{1,18}) ");
+
+  /// The limit that is assumed where there is no `/proc`, as on macOS.
+  private static final long OPEN_FILES_ASSUMED = 4_096;
 
   private final boolean isScratch;
 
@@ -140,6 +146,16 @@ public final class DiskFileSystem implements FileSystem {
   public long usableBytes(Path directory) {
     // Avoids FileStore, whose lookup fails where the mount table does not list the directory.
     return directory.toFile().getUsableSpace();
+  }
+
+  @Override
+  public long openFilesMax() {
+    try {
+      var limit = OPEN_FILES_LIMIT.matcher(Files.readString(Path.of("/proc/self/limits")));
+      return limit.find() ? Long.parseLong(limit.group(1)) : OPEN_FILES_ASSUMED;
+    } catch (IOException _) {
+      return OPEN_FILES_ASSUMED;
+    }
   }
 
   @Override

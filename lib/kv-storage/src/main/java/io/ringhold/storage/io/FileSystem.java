@@ -51,6 +51,9 @@ public interface FileSystem {
 
   long usableBytes(Path directory) throws IOException;
 
+  /// Returns how many files and sockets the process may have open at once.
+  long openFilesMax();
+
   /// Locks a file against every other process and engine, until the result is closed.
   ///
   /// @throws LockedException when the file is locked already

@@ -90,6 +90,11 @@ record PooledFileSystem(FileSystem files, ReadPool pool) implements FileSystem {
   }
 
   @Override
+  public long openFilesMax() {
+    return files.openFilesMax();
+  }
+
+  @Override
   public Closeable lock(Path file) throws IOException {
     return files.lock(file);
   }

@@ -19,6 +19,8 @@ final class ManifestReader {
   private final Path path;
   private final long number;
   private final byte[] bytes;
+  private final BulkVersionEdit edits = new BulkVersionEdit();
+  private int lastEditAt;
 
   private ManifestReader(Path path, long number, byte[] bytes) {
     this.path = path;
@@ -41,21 +43,20 @@ final class ManifestReader {
     if (frame(Manifest.HEADER_BYTES) == null) {
       throw new CorruptFileException(path, Manifest.HEADER_BYTES, "the first edit");
     }
-    var live = LiveTables.none();
     int at = Manifest.HEADER_BYTES;
     while (at < bytes.length) {
       var payload = frame(at);
       if (payload == null) {
-        return torn(live, at);
+        return torn(at);
       }
-      live = apply(live, payload, at);
+      accumulate(payload, at);
       at += Manifest.FRAME_HEADER_BYTES + payload.length;
       if (!isSeal(at)) {
-        return torn(live, at);
+        return torn(at);
       }
       at += Manifest.SEAL_BYTES;
     }
-    return new Replay(live, true);
+    return result(true);
   }
 
   private void checkHeader() throws IOException {
@@ -87,21 +88,30 @@ final class ManifestReader {
     return Arrays.copyOfRange(bytes, payloadAt, payloadAt + length);
   }
 
-  private LiveTables apply(LiveTables live, byte[] payload, int at) throws IOException {
+  private void accumulate(byte[] payload, int at) throws IOException {
     try {
-      return live.with(VersionEdit.read(payload));
+      edits.accumulate(VersionEdit.read(payload));
+      lastEditAt = at;
     } catch (IllegalStateException | IndexOutOfBoundsException | IllegalArgumentException e) {
       throw new CorruptFileException(path, at, String.valueOf(e.getMessage()));
     }
   }
 
-  private Replay torn(LiveTables live, int bad) throws IOException {
+  private Replay result(boolean sealed) throws IOException {
+    try {
+      return new Replay(edits.result(), sealed);
+    } catch (IllegalStateException e) {
+      throw new CorruptFileException(path, lastEditAt, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Replay torn(int bad) throws IOException {
     for (int at = bad; at <= bytes.length - Manifest.SEAL_BYTES; at++) {
       if (isSeal(at)) {
         throw new CorruptFileException(path, bad, "a sealed edit");
       }
     }
-    return new Replay(live, false);
+    return result(false);
   }
 
   private boolean isSeal(int at) {

@@ -48,7 +48,8 @@ public final class Version {
 
   /// Creates a version of these tables, with one reference that the caller must release.
   ///
-  /// @param levels the tables of each level in any order; those below level 0 must not overlap
+  /// @param levels the tables of each level in any order; those below level 0 must not overlap. If
+  ///   those are in key order, this takes linear time
   public static Version of(List<List<Table>> levels) {
     var sorted = new Table[LEVELS][];
     for (int level = 0; level < LEVELS; level++) {

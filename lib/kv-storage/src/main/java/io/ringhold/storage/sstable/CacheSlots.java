@@ -71,6 +71,11 @@ abstract class CacheSlots<T> {
 
   abstract int bytesOf(T value);
 
+  /// Returns the memory that the empty slots take.
+  final long slotBytes() {
+    return slots.length * (Integer.BYTES + 1L);
+  }
+
   @SuppressWarnings("unchecked") // only put fills the slots
   final @Nullable T get(int number, CachePolicy policy) {
     Object found = SLOT.getAcquire(slots, number);

@@ -18,6 +18,9 @@ final class OpenTable implements Closeable {
   /// first loading the table's filter, which saves reads only for absent keys.
   private static final int FOUND_IN_A_ROW_MAX = 4;
 
+  /// The estimated memory of the objects of an open table, and of its entries in the table cache.
+  private static final int OVERHEAD_BYTES = 800;
+
   private final PartReader parts;
   private final TableInfo info;
   private final @Nullable PagedFilter filter;
@@ -56,14 +59,18 @@ final class OpenTable implements Closeable {
   /// Reads a table's metadata from the file itself, without a manifest. Its number is given as 0.
   static TableInfo describe(FileSystem files, Path path) throws IOException {
     try (var file = files.open(path)) {
-      long footerAt = file.size() - Footer.BYTES;
-      if (footerAt < 0) {
-        throw new CorruptFileException(path, 0, "no table: it has " + file.size() + " bytes");
-      }
-      var footer = footer(path, file, footerAt);
+      var footer = footer(path, file);
       var properties = properties(new PartReader(path, file, footer.id()), footer);
       return new TableInfo(0, footer.id(), file.size(), properties);
     }
+  }
+
+  static Footer footer(Path path, ReadFile file) throws IOException {
+    long size = file.size();
+    if (size < Footer.BYTES) {
+      throw new CorruptFileException(path, 0, "no table: it has " + size + " bytes");
+    }
+    return footer(path, file, size - Footer.BYTES);
   }
 
   private static Footer footer(Path path, ReadFile file, long at) throws IOException {
@@ -82,7 +89,8 @@ final class OpenTable implements Closeable {
         });
   }
 
-  private static OpenTable read(Path path, ReadFile file, TableInfo info, BlockCache cache)
+  /// Does what [#open] does, with a file that the caller owns.
+  static OpenTable read(Path path, ReadFile file, TableInfo info, BlockCache cache)
       throws IOException {
     long size = file.size();
     if (size != info.bytes() || size < Footer.BYTES) {
@@ -199,9 +207,18 @@ final class OpenTable implements Closeable {
     return info.covers(key) && index.pageOf(key) == page.number() && page.floor(key) == slot;
   }
 
+  /// Returns the estimated memory that the open table takes outside of the block cache.
+  long heapBytes() {
+    return OVERHEAD_BYTES + index.heapBytes() + (filter == null ? 0 : filter.heapBytes());
+  }
+
+  void leaveBlockCache() {
+    cache.dropped(index.clear() + (filter == null ? 0 : filter.clear()));
+  }
+
   @Override
   public void close() throws IOException {
-    cache.dropped(index.clear() + (filter == null ? 0 : filter.clear()));
+    leaveBlockCache();
     parts.file().close();
   }
 }

@@ -29,6 +29,10 @@ final class PageReader {
     }
   }
 
+  long heapBytes() {
+    return ((long) starts.length + checksums.length) * Integer.BYTES;
+  }
+
   byte[] read(int page) throws IOException {
     long at = partAt + starts[page];
     byte[] bytes =

@@ -31,6 +31,11 @@ final class PagedFilter extends CacheSlots<byte[]> {
     return Math.ceilDiv(end - FuseFilter.HEADER_BYTES, PAGE_BYTES);
   }
 
+  /// Returns the memory that the filter takes outside of the block cache.
+  long heapBytes() {
+    return slotBytes() + pages.heapBytes();
+  }
+
   /// Tests the hash of a key against the filter without I/O, using only the cached pages.
   Answer askCache(long hash) {
     long mixed = shape.mixed(hash);

@@ -7,16 +7,16 @@ import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.io.ReadMode;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A reference-counted SSTable. It is opened at its first read, closed when the last version that
-/// lists it is gone, and then deleted if a durable edit has removed it.
-public final class Table {
+/// A reference-counted SSTable. It is opened when it is read, and closed by the [TableCache] or
+/// when the last version that lists it is gone. In the latter case it is deleted if a durable edit
+/// has removed it.
+public final class Table extends ClockCache.Member {
   private final TableDirectory directory;
-  private final Path path;
+  private final TableFile file;
   private final TableInfo info;
   private final BlockCache cache;
   private final AtomicInteger holders = new AtomicInteger();
@@ -30,14 +30,14 @@ public final class Table {
 
   private Table(TableDirectory directory, TableInfo info, Path path, BlockCache cache) {
     this.directory = directory;
-    this.path = path;
+    file = new TableFile(directory, path, info.id());
     this.info = info;
     this.cache = cache;
   }
 
   /// Returns the table in a file of any name, with metadata from the file instead of a manifest.
   public static Table of(FileSystem files, Path file) throws IOException {
-    var directory = new TableDirectory(files, file.resolveSibling(""));
+    var directory = new TableDirectory(files, file.resolveSibling(""), TableCache.unbounded());
     return new Table(directory, OpenTable.describe(files, file), file, new BlockCache(0));
   }
 
@@ -46,7 +46,7 @@ public final class Table {
   }
 
   public Path path() {
-    return path;
+    return file.path();
   }
 
   /// Looks for a key, deletes included.
@@ -55,6 +55,7 @@ public final class Table {
   /// @return whether the table has the key, whose entry `found` then points at
   /// @throws TableGoneException when the caller did not retain the table and it has been deleted
   public boolean get(byte[] key, long hash, Entry found) throws IOException {
+    markUsed();
     var table = open;
     // Ask the filter first, because that is faster than comparing keys and mostly says no.
     var answer = table == null ? PagedFilter.Answer.NOT_CACHED : table.askCache(hash);
@@ -64,7 +65,7 @@ public final class Table {
     try {
       return opened().get(key, hash, answer, found);
     } catch (IOException e) {
-      throw gone ? new TableGoneException(path) : e;
+      throw gone ? new TableGoneException(path()) : e;
     }
   }
 
@@ -87,7 +88,7 @@ public final class Table {
   ///
   /// @throws CorruptFileException when something in it is not what was written
   public void check() throws IOException {
-    try (var again = OpenTable.open(directory.files(), path, info, new BlockCache(0))) {
+    try (var again = OpenTable.open(directory.files(), path(), info, new BlockCache(0))) {
       for (int number = 0; number < again.index().pages(); number++) {
         var page = again.index().page(number, CachePolicy.ONCE);
         for (int slot = 0; slot < page.count(); slot++) {
@@ -106,6 +107,11 @@ public final class Table {
     holders.incrementAndGet();
   }
 
+  /// Retains the table if its shard still lists it, and returns whether it did.
+  public boolean tryRetainLive() {
+    return !obsolete && holders.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+  }
+
   public void release() {
     if (holders.decrementAndGet() == 0) {
       dispose();
@@ -117,44 +123,49 @@ public final class Table {
     obsolete = true;
   }
 
+  /// Returns the open table. It stays readable after an eviction, because it reads through `file`.
   OpenTable opened() throws IOException {
-    var table = open;
-    if (table != null) {
-      return table;
-    }
-    ReadMode.requireDiskAccess(); // before the monitor, whose holder may wait for the disk
-    return openOnce();
-  }
-
-  private synchronized OpenTable openOnce() throws IOException {
-    if (gone) {
-      throw new TableGoneException(path);
-    }
+    markUsed();
     var table = open;
     if (table == null) {
-      try {
-        table = OpenTable.open(directory.files(), path, info, cache);
-      } catch (NoSuchFileException | CorruptFileException e) {
-        if (directory.isLeft()) {
-          throw new TableGoneException(path);
-        }
-        throw e instanceof CorruptFileException
-            ? e
-            : new CorruptFileException(path, 0, "the manifest lists it, but there is no such file");
-      }
-      open = table;
+      ReadMode.requireDiskAccess(); // before the monitor, whose holder may wait for the disk
+      table = openOnce();
+      directory.tableCache().tables().shrink();
     }
     return table;
   }
 
+  private synchronized OpenTable openOnce() throws IOException {
+    var table = open;
+    if (table == null) {
+      try {
+        table = OpenTable.read(path(), file, info, cache);
+      } catch (CorruptFileException e) {
+        throw directory.isLeft() ? new TableGoneException(path()) : e;
+      }
+      open = table;
+      directory.tableCache().tables().add(this, table.heapBytes());
+    }
+    return table;
+  }
+
+  @Override
+  synchronized void evict() {
+    var table = open;
+    open = null;
+    if (table != null) {
+      table.leaveBlockCache();
+    }
+  }
+
   private synchronized void dispose() {
     gone = true;
+    directory.tableCache().tables().remove(this);
+    evict();
+    file.close();
     try {
-      if (open != null) {
-        open.close();
-      }
       if (obsolete) {
-        directory.delete(path);
+        directory.delete(path());
       }
     } catch (IOException e) {
       // Nobody reads it any more, and the next start of the shard deletes what no manifest lists.

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 public final class TableDirectory {
   private final FileSystem files;
   private final Path path;
+  private final TableCache tableCache;
   private boolean left;
 
-  public TableDirectory(FileSystem files, Path path) {
+  public TableDirectory(FileSystem files, Path path, TableCache tableCache) {
     this.files = files;
     this.path = path;
+    this.tableCache = tableCache;
   }
 
   /// Marks the shard as closed. After this returns, no table file is deleted through this object.
@@ -34,6 +36,10 @@ public final class TableDirectory {
 
   FileSystem files() {
     return files;
+  }
+
+  TableCache tableCache() {
+    return tableCache;
   }
 
   Path path() {

@@ -39,6 +39,7 @@ public final class MemoryFileSystem implements FileSystem {
   private boolean forGood;
   private Fault fault = Fault.IO_ERROR;
   private int openFiles;
+  private long openFilesMax = Long.MAX_VALUE;
 
   public MemoryFileSystem() {
     this(new MemoryDirectory());
@@ -83,6 +84,17 @@ public final class MemoryFileSystem implements FileSystem {
 
   public synchronized void setFreeBytes(long bytes) {
     freeBytes = bytes;
+  }
+
+  /// Sets the limit that this disk reports. It refuses no file beyond it.
+  public synchronized MemoryFileSystem withOpenFilesMax(long limit) {
+    openFilesMax = limit;
+    return this;
+  }
+
+  @Override
+  public synchronized long openFilesMax() {
+    return openFilesMax;
   }
 
   public synchronized long operations() {

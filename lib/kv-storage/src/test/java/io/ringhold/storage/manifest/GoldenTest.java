@@ -7,6 +7,7 @@ import io.ringhold.storage.entry.Span;
 import io.ringhold.storage.io.MemoryFileSystem;
 import io.ringhold.storage.sstable.BlockCache;
 import io.ringhold.storage.sstable.Table;
+import io.ringhold.storage.sstable.TableCache;
 import io.ringhold.storage.sstable.TableDirectory;
 import io.ringhold.storage.sstable.TableId;
 import io.ringhold.storage.sstable.TableInfo;
@@ -36,7 +37,11 @@ class GoldenTest {
     var info = writeTable();
     assertThat(hex("000007.sst")).isEqualTo(golden("000007.sst"));
     var cursor =
-        new Table(new TableDirectory(files, DIRECTORY), info, new BlockCache(0)).cursor(Span.all());
+        new Table(
+                new TableDirectory(files, DIRECTORY, TableCache.unbounded()),
+                info,
+                new BlockCache(0))
+            .cursor(Span.all());
     var found = new ArrayList<String>();
     while (cursor.next()) {
       found.add(

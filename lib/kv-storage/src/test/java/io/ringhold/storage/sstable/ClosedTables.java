@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /// Tables without a file, for those who look at what is known of a table only.
 public final class ClosedTables {
   private static final TableDirectory NOWHERE =
-      new TableDirectory(new MemoryFileSystem(), Path.of("/nowhere"));
+      new TableDirectory(new MemoryFileSystem(), Path.of("/nowhere"), TableCache.unbounded());
   private static final BlockCache NO_CACHE = new BlockCache(0);
 
   private ClosedTables() {}

@@ -187,7 +187,8 @@ class PagedTableTest {
         entry.at(Entry.put(1), key.array(), 0, key.length(), key.array(), 0, 0);
         writer.add(entry);
       }
-      return new Table(new TableDirectory(files, DIRECTORY), writer.finish(0), cache);
+      return new Table(
+          new TableDirectory(files, DIRECTORY, TableCache.unbounded()), writer.finish(0), cache);
     }
   }
 
