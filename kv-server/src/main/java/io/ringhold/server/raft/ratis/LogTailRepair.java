@@ -12,10 +12,10 @@ import java.util.zip.CRC32C;
 ///
 /// Ratis 3.3.0 writes zeros ahead of its records and syncs up to
 /// [RaftSettings#ENTRIES_PER_SYNC_MAX] records at once. After a power cut, any sector after the
-/// last sync may read as zeros, even before intact records. This replica acknowledged none of that,
-/// but Ratis refuses the log. Any other damage may have hit acknowledged entries, so the log is
-/// refused and the replica must be replaced. The segment cannot show whether its last entries were
-/// synced, so the caller has to say that.
+/// last sync may read as zeros, even before intact records, and the file may end anywhere after
+/// that sync. This replica acknowledged none of that, but Ratis refuses the log. Any other damage
+/// may have hit acknowledged entries, so the log is refused and the replica must be replaced. The
+/// segment cannot show whether its last entries were synced, so the caller has to say that.
 ///
 /// After a header of 8 bytes, each record is `length varint | entry | CRC-32C of both, big-endian`.
 /// An entry begins with its term and its index.

@@ -28,6 +28,13 @@ public final class RaftSettings {
   /// where small entries take several times their size. A larger entry is still written whole.
   public static final int SEGMENT_BYTES = 2 * 1024 * 1024;
 
+  /// How far Ratis fills a segment with zeros ahead of its entries. Those zeros are synced, so the
+  /// disk writes their place twice. In return, the syncs of small entries need not grow the file.
+  ///
+  /// Ratis fills the place of a larger entry too, whatever this says, and so meets a full disk
+  /// before it writes a part of the entry. The entry replaces those zeros in the page cache.
+  private static final int PREALLOCATED_BYTES = 32 * 1024;
+
   /// The most entries per request. A follower must sync them within 3 s, even on a slow disk.
   private static final int ENTRIES_PER_APPEND_MAX = 64 * ENTRIES_PER_SYNC_MAX;
 
@@ -84,7 +91,7 @@ public final class RaftSettings {
 
   private static void log(RaftProperties settings) {
     RaftServerConfigKeys.Log.setSegmentSizeMax(settings, SizeInBytes.valueOf(SEGMENT_BYTES));
-    RaftServerConfigKeys.Log.setPreallocatedSize(settings, SizeInBytes.valueOf("1MB"));
+    RaftServerConfigKeys.Log.setPreallocatedSize(settings, SizeInBytes.valueOf(PREALLOCATED_BYTES));
     // The purge gap counts entries, which may have megabytes each.
     RaftServerConfigKeys.Log.setPurgeGap(settings, 1);
   }

@@ -179,6 +179,21 @@ class LogTailRepairTest {
     }
   }
 
+  /// The sync of a large entry also grows the file, so a power cut may leave it at any length.
+  @Test
+  void aFileThatEndsAnywhereInTheLastBatchKeepsWhatWasSyncedAndCanBeRead() throws IOException {
+    for (int history = 0; history < 3_000; history++) {
+      History log = new History(random);
+      byte[] torn = Arrays.copyOf(log.bytes, random.nextInt(log.synced, log.ends.getLast()));
+      for (int sector = 0; sector <= torn.length / LogRecords.SECTOR_BYTES; sector++) {
+        if (random.nextInt(4) == 0) {
+          LogRecords.loseSector(torn, sector, log.synced);
+        }
+      }
+      assertMended(log, torn);
+    }
+  }
+
   private static void assertMended(History log, byte[] torn) {
     long known = log.random.nextLong(-1, log.syncedEntries);
     LogTailRepair.Tail tail = LogTailRepair.examine(torn, 0, known);
