@@ -2,8 +2,8 @@
 //
 // Each argument is one cluster: its endpoints, separated by commas. Each line of the input is a command:
 //
-//	put N C   starts N callers on C of the clients of each cluster; so do get and mix. Without
-//	          the numbers, it starts as many as -callers says, on all clients
+//	put N C   starts N callers on C of the clients of each cluster; so do get, mix and
+//	          increment. Without the numbers, it starts as many as -callers says, on all clients
 //	fill N C  likewise, but the callers write each record once, and stop waits for that
 //	measure   begins to count
 //	progress  prints a line with the successful and the failed requests since the program began, and
@@ -15,6 +15,7 @@ package main
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"encoding/binary"
 	"flag"
 	"fmt"
@@ -30,6 +31,7 @@ import (
 const (
 	clientsPerNode  = 2
 	fillFailuresMax = 5
+	counterSuffix   = "/n"
 )
 
 var (
@@ -44,6 +46,8 @@ var (
 	keyFormat      = flag.String("key-format", "%d", "makes a key of a record's number")
 	scatter        = flag.Bool("scatter", false, "puts the keys of consecutive records far apart")
 	valueBytes     = flag.Int("value-bytes", 256, "size of a value")
+	counterEvery   = flag.Int("counter-every", 0, "fill writes a counter beside every so many records, for increment")
+	increments     atomic.Int64
 	firstFailure   sync.Once
 	requests       progress
 )
@@ -103,14 +107,34 @@ type caller struct {
 
 func (c *caller) request(workload string, record int) (err error) {
 	defer func() { requests.count(err) }()
+	if workload == "increment" {
+		return c.incrementNext()
+	}
 	key := keyOf(record)
-	if workload == "put" || workload == "mix" && rand.IntN(2) == 0 {
+	if workload == "fill" && *counterEvery > 0 && record%*counterEvery == 0 {
+		if err := c.store.put(key+counterSuffix, []byte("1")); err != nil {
+			return err
+		}
+	}
+	if workload == "put" || workload == "fill" || workload == "mix" && rand.IntN(2) == 0 {
 		value := make([]byte, *valueBytes)
 		c.random.Read(value)
 		return c.store.put(key, value)
 	}
 	found, err := c.store.get(key)
 	if err == nil && !found {
+		return fmt.Errorf("lost: %s", key)
+	}
+	return err
+}
+
+// incrementNext takes the counters in turn, because a random choice would often find one in the
+// memtable.
+func (c *caller) incrementNext() error {
+	counters := (*keys-1) / *counterEvery + 1
+	key := keyOf(int(increments.Add(1))%counters**counterEvery) + counterSuffix
+	sum, err := c.store.(ringholdStore).keys.Increment(context.Background(), key, 1)
+	if err == nil && sum < 2 {
 		return fmt.Errorf("lost: %s", key)
 	}
 	return err
@@ -131,7 +155,7 @@ func (c *caller) loop(workload string, r *round) {
 // fill repeats a put that fails, because a cluster that has just started may not serve yet.
 func (c *caller) fill(first, step int) {
 	for record := first; record < *keys; {
-		if err := c.request("put", record); err == nil {
+		if err := c.request("fill", record); err == nil {
 			record += step
 		} else if c.failures++; c.failures > fillFailuresMax {
 			log.Fatal(err)
@@ -215,7 +239,7 @@ func main() {
 	current := &round{}
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		switch command, argument, _ := strings.Cut(input.Text(), " "); command {
-		case "put", "get", "mix", "fill":
+		case "put", "get", "mix", "increment", "fill":
 			var count, clientCount int
 			if _, err := fmt.Sscan(cmp.Or(argument, "0 0"), &count, &clientCount); err != nil {
 				log.Fatal(err)

@@ -51,7 +51,7 @@ final class BenchOptions {
       names = "--against",
       paramLabel = "DIR",
       description =
-          "Another checkout of Ringhold, measured beside this one and etcd, cell by cell. Can be repeated: the stores are named other, other2, and so on.")
+          "Another checkout of Ringhold, measured beside this one and etcd, cell by cell. Can be repeated: the stores are named other, other2, and so on. LARGE measures it first in each scenario of the disk.")
   List<Path> others = new ArrayList<>();
 
   @Option(
@@ -224,8 +224,8 @@ final class BenchOptions {
         runs(Part.SCALING) && (parts().size() > 1 || !others.isEmpty()),
         "scaling runs without other parts, and without --against");
     refuseIf(
-        runs(Part.LARGE) && (parts().size() > 1 || !others.isEmpty() || shards != null),
-        "large runs without other parts, and without --against or --shards");
+        runs(Part.LARGE) && (parts().size() > 1 || others.size() > 1 || shards != null),
+        "large runs without other parts and --shards, and with at most one --against");
     refuseIf(
         parts().equals(List.of(Part.YCSB)) && !workloads.isEmpty(),
         "ycsb alone takes no --workloads");

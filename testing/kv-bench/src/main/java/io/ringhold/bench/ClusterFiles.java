@@ -43,7 +43,15 @@ final class ClusterFiles {
 
   /// Returns the size of a running node's files, without `log/`. Hard links to a file count once.
   static long bytes(Path cluster, int node) throws IOException {
-    Path data = cluster.resolve(nodeName(node));
+    return bytes(cluster.resolve(nodeName(node)));
+  }
+
+  /// Returns the size of all files of a running node's storage engine, also of unfinished ones.
+  static long tableBytes(Path cluster, int node) throws IOException {
+    return bytes(cluster.resolve(nodeName(node), "shards"));
+  }
+
+  private static long bytes(Path data) throws IOException {
     Map<Object, Long> sizes = new HashMap<>();
     Files.walkFileTree(
         data,
@@ -78,7 +86,11 @@ final class ClusterFiles {
     }
   }
 
+  /// Deletes a directory with all that is in it, if it exists.
   static void delete(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
     try (var files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);

@@ -117,6 +117,11 @@ final class ClusterMonitor implements AutoCloseable {
         longestPause);
   }
 
+  /// Returns the successful requests of the writers, also those from before the monitor began.
+  long succeededInAll() {
+    return writesBefore.succeeded() + writes().succeeded();
+  }
+
   /// Scrapes all nodes, and returns the table bytes that they have sent and received since the
   /// monitor began, with the peaks of heap and disk use.
   LargeResult.Nodes nodes() {

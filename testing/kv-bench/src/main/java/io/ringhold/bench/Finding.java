@@ -9,7 +9,8 @@ sealed interface Finding
         Locks,
         WarmUp,
         ScalingRow,
-        LargeResult {
+        LargeResult,
+        DiskResult {
   String line();
 
   String json();

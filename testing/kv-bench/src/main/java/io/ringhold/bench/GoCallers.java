@@ -68,11 +68,16 @@ final class GoCallers implements Callers {
         home, 1, records.count(), Records.VALUE_BYTES, "-clients=" + clients, arguments);
   }
 
-  /// Starts the Go load generator with one client. Consecutive records get keys far apart.
-  static GoCallers scattered(Path home, List<String> endpoints, int records, int valueBytes)
+  /// Starts the Go load generator for a data set. Consecutive records get keys far apart.
+  static GoCallers scattered(Path home, List<String> endpoints, Dataset data, int clients)
       throws IOException {
     return new GoCallers(
-        home, 1, records, valueBytes, "-clients=1", arguments(endpoints, "-scatter"));
+        home,
+        1,
+        data.records(),
+        data.valueBytes(),
+        "-clients=" + clients,
+        arguments(endpoints, "-scatter", "-counter-every=" + data.counterEvery()));
   }
 
   static List<String> arguments(List<String> endpoints, String... flags) {

@@ -16,21 +16,30 @@ final class LargeOptions {
       names = "--large",
       split = ",",
       paramLabel = "SCENARIO",
+      converter = Scenario.Names.class,
+      completionCandidates = Scenario.Names.class,
       description =
-          "Run the part LARGE with these scenarios, in this order. Default: ${COMPLETION-CANDIDATES}.")
-  private List<LargeScenario> scenarios = List.of();
+          "Run the part LARGE with these scenarios, in this order, but those of the disk last. Default: ${COMPLETION-CANDIDATES}.")
+  private List<Scenario> scenarios = List.of();
 
   @Option(
       names = "--megabytes",
-      defaultValue = "4000",
-      description = "LARGE: the size of all keys and values. Default: ${DEFAULT-VALUE}.")
-  private int megabytes;
+      description =
+          "LARGE: the size of all keys and values. write-amplification-small has as many records, but smaller ones. Default: 680 in cold-reads, 6144 in the other scenarios of the disk, and 4000 in the rest.")
+  private @Nullable Integer megabytes;
+
+  @Option(
+      names = "--duration",
+      paramLabel = "SECONDS",
+      description =
+          "LARGE: how long a rate is measured. Default: 4 for each rate of cold-reads, and 120 in slow-disk-puts.")
+  private @Nullable Double duration;
 
   @Option(
       names = "--loaded",
       paramLabel = "DIR",
       description =
-          "LARGE: keep the loaded cluster in DIR, or use the one that is there. Scenarios run on copies of it.")
+          "LARGE: keep the loaded clusters in DIR, or use those that are there. Scenarios run on copies of them.")
   @Nullable Path loaded;
 
   @Option(
@@ -74,10 +83,11 @@ final class LargeOptions {
     if (namesScenarios() && !runs) {
       throw new IllegalArgumentException("--large does not go with other parts");
     }
-    if (DoubleStream.of(megabytes, absence, rollAbsence, entries, baseline, giveUp)
+    if (DoubleStream.of(
+            records(1), duration(1).toNanos(), absence, rollAbsence, entries, baseline, giveUp)
         .anyMatch(number -> number <= 0)) {
       throw new IllegalArgumentException(
-          "--megabytes, --absence, --roll-absence, --entries, --baseline and --give-up must be more than 0");
+          "--megabytes, --duration, --absence, --roll-absence, --entries, --baseline and --give-up must be more than 0");
     }
   }
 
@@ -85,12 +95,19 @@ final class LargeOptions {
     return !scenarios.isEmpty();
   }
 
-  List<LargeScenario> scenarios() {
-    return namesScenarios() ? scenarios : List.of(LargeScenario.values());
+  /// Returns the chosen scenarios of one kind.
+  <S extends Scenario> List<S> scenarios(Class<S> kind) {
+    return (namesScenarios() ? scenarios : Scenario.all())
+        .stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  int records() {
-    return Math.toIntExact(megabytes * 1_000_000L / RECORD_BYTES);
+  int records(int defaultMegabytes) {
+    return Math.toIntExact(
+        (megabytes == null ? defaultMegabytes : megabytes) * 1_000_000L / RECORD_BYTES);
+  }
+
+  Duration duration(double defaultSeconds) {
+    return BenchOptions.duration(duration == null ? defaultSeconds : duration);
   }
 
   Duration absence() {

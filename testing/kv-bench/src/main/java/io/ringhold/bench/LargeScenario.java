@@ -2,8 +2,9 @@ package io.ringhold.bench;
 
 import java.util.Locale;
 
-/// The scenarios of the part `large`, in their default order. [LargeTrial] carries them out.
-enum LargeScenario {
+/// The scenarios of the part `large` in which nodes stop or join, in their default order.
+/// [LargeTrial] carries them out.
+enum LargeScenario implements Scenario {
   ABSENCE,
   ROLL,
   REBUILD,

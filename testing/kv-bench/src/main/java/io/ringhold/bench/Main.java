@@ -30,10 +30,12 @@ import picocli.CommandLine.Mixin;
       "  bench --go-clients 64,1,0 --outstanding 64,1",
       "Capacity of 3, 6 and 9 nodes, with a short warm-up:",
       "  bench --only scaling --server-flags=-XX:TieredStopAtLevel=1",
-      "Restarts, rebuilds and growth with 4 GB under load; a failed gate makes the exit code 1:",
+      "Restarts, rebuilds, growth and slow disks with gigabytes of data; a failed gate makes the exit code 1:",
       "  bench --only large",
       "Two of its scenarios, on data that is loaded only once:",
-      "  bench --large absence,rebuild-limited --loaded DIR"
+      "  bench --large absence,rebuild-limited --loaded DIR",
+      "Puts on a modelled network volume, beside those of another checkout:",
+      "  bench --large slow-disk-puts --against DIR"
     })
 final class Main implements Callable<Integer> {
   @Mixin private final BenchOptions options = new BenchOptions();

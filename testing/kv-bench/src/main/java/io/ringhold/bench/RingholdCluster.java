@@ -42,8 +42,15 @@ final class RingholdCluster implements Cluster {
   /// @param nodes the number of nodes after [#grow]
   /// @param shards empty to let the cluster choose
   /// @param jvmFlags the servers' JVM flags, separated by spaces
-  record Setup(int founders, int nodes, OptionalInt shards, String jvmFlags) {
+  /// @param variables further environment variables of the servers
+  record Setup(
+      int founders, int nodes, OptionalInt shards, String jvmFlags, Map<String, String> variables) {
+    Setup(int founders, int nodes, OptionalInt shards, String jvmFlags) {
+      this(founders, nodes, shards, jvmFlags, Map.of());
+    }
+
     void applyTo(Map<String, String> environment) {
+      environment.putAll(variables);
       environment.remove("RINGHOLD_SHARDS");
       shards.ifPresent(count -> environment.put("RINGHOLD_SHARDS", Integer.toString(count)));
       if (!jvmFlags.isEmpty()) {

@@ -1,0 +1,170 @@
+package io.ringhold.bench;
+
+import io.ringhold.bench.DiskModel.Volume;
+import io.ringhold.bench.DiskResult.Row;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+
+/// Carries out the scenario `cold-reads` on a loaded cluster whose servers have the disk model.
+///
+/// The JVMs still get faster meanwhile. So the denominator of a ratio is measured after its
+/// numerator, and that drift counts against the gate.
+final class ColdReadsTrial {
+  static final int CLIENTS = 64;
+
+  private static final long PAGE_CACHE_BYTES = 32 << 20;
+  private static final Volume SLOW =
+      new Volume(DiskBench.BYTES_PER_SECOND, Duration.ofMillis(4), PAGE_CACHE_BYTES);
+  private static final Volume USUAL =
+      new Volume(DiskBench.BYTES_PER_SECOND, Duration.ofMillis(1), PAGE_CACHE_BYTES);
+  private static final int CALLERS = 16;
+  private static final Cell ONE_GET = new Cell(Workload.GET, 1, 1);
+
+  /// @param diskReads the reads of all nodes' disks for one operation
+  private record Rate(double perSecond, double p99Millis, double diskReads) {
+    private String details() {
+      return "a second, p99 %s ms".formatted(DiskResult.number(p99Millis))
+          + (diskReads > 0 ? ", %s disk reads each".formatted(DiskResult.number(diskReads)) : "");
+    }
+
+    Row over(Rate base, String name, String baseName) {
+      return Row.of(
+          name,
+          perSecond / base.perSecond,
+          "times %s: %s %s".formatted(baseName, DiskResult.number(perSecond), details()));
+    }
+
+    Row row(String name) {
+      return Row.of(name, perSecond, details());
+    }
+  }
+
+  private final RingholdCluster cluster;
+  private final DiskModel disk;
+  private final GoCallers cold;
+  private final GoCallers cached;
+  private final Duration measured;
+  private final List<Row> rows = new ArrayList<>();
+  private long failed;
+
+  /// @param cold callers of all records, with [#CLIENTS] clients
+  /// @param cached callers of one record
+  /// @param measured the time for each rate
+  ColdReadsTrial(
+      RingholdCluster cluster,
+      DiskModel disk,
+      GoCallers cold,
+      GoCallers cached,
+      Duration measured) {
+    this.cluster = cluster;
+    this.disk = disk;
+    this.cold = cold;
+    this.cached = cached;
+    this.measured = measured;
+  }
+
+  List<Row> run(Dataset data, Duration warmUp)
+      throws IOException, InterruptedException, ExecutionException {
+    var _ = rate(cold, new Cell(Workload.INCREMENT, CALLERS, CALLERS), warmUp.dividedBy(4));
+    var _ = rate(cold, new Cell(Workload.GET, CALLERS, 1), warmUp.dividedBy(4));
+    var _ = rate(cold, new Cell(Workload.GET, CALLERS, CALLERS), warmUp.dividedBy(4));
+    cluster.awaitBalance();
+    long termsBefore = terms();
+    disk.set(SLOW);
+    Rate lone = gainOfCallers(Workload.GET, 10);
+    rows.add(Row.of("disk-reads", lone.diskReads(), "for each get of 1 caller").targetAtMost(1));
+    cachedKey();
+    var _ = gainOfCallers(Workload.INCREMENT, 5);
+    shareOfPageCache(1);
+    shareOfPageCache(CLIENTS);
+    long blockCache =
+        cluster.metrics().stream()
+            .mapToLong(page -> page.sum("ringhold_storage_cache_bytes"))
+            .max()
+            .orElseThrow();
+    rows.add(
+        Row.of(
+                "data",
+                (double) data.bytes() / (blockCache + PAGE_CACHE_BYTES),
+                "times the block cache and the page cache of a node")
+            .targetAtLeast(10));
+    rows.add(Row.of("leader-changes", terms() - termsBefore, "terms began").atMost(0));
+    rows.add(Row.of("failed", failed, "requests").atMost(0));
+    return rows;
+  }
+
+  /// Compares 16 callers with one, and returns the rate of the one.
+  private Rate gainOfCallers(Workload workload, double gainMin)
+      throws InterruptedException, ExecutionException {
+    Rate shared = rate(cold, new Cell(workload, CALLERS, 1), measured);
+    Rate apart = rate(cold, new Cell(workload, CALLERS, CALLERS), measured);
+    Rate lone = rate(cold, new Cell(workload, 1, 1), measured);
+    rows.add(lone.row(workload + "-1-caller"));
+    rows.add(shared.over(lone, workload + "-16-callers", "1 caller").atLeast(gainMin));
+    rows.add(apart.over(lone, workload + "-16-clients", "1 caller").atLeast(gainMin));
+    return lone;
+  }
+
+  private void cachedKey() throws InterruptedException, ExecutionException {
+    Rate besideShared = cachedBeside(CALLERS, 1);
+    Rate besideApart = cachedBeside(CALLERS, CALLERS);
+    disk.set(USUAL);
+    Rate besideMany = cachedBeside(CLIENTS, CLIENTS);
+    disk.set(SLOW);
+    Rate alone = rate(cached, ONE_GET, measured);
+    rows.add(alone.row("cached-alone"));
+    rows.add(besideShared.over(alone, "cached-beside-16-callers", "alone").atLeast(0.25));
+    rows.add(besideApart.over(alone, "cached-beside-16-clients", "alone").atLeast(0.25));
+    rows.add(besideMany.over(alone, "cached-beside-64-clients-1ms", "alone"));
+  }
+
+  private Rate cachedBeside(int callers, int clients)
+      throws InterruptedException, ExecutionException {
+    RunningLoad others = cold.startLoad(new Cell(Workload.GET, callers, clients));
+    Rate rate = rate(cached, ONE_GET, measured);
+    others.stop();
+    failed += others.tally().allErrors;
+    // The reads of the disk were those of the other callers.
+    return new Rate(rate.perSecond(), rate.p99Millis(), 0);
+  }
+
+  private void shareOfPageCache(int clients) throws InterruptedException, ExecutionException {
+    var cell = new Cell(Workload.GET, CLIENTS, clients);
+    String name = clients == 1 ? "get-64-callers" : "get-64-clients";
+    disk.set(USUAL);
+    Rate modelled = rate(cold, cell, measured);
+    disk.set(Volume.UNMODELLED);
+    Rate unmodelled = rate(cold, cell, measured);
+    rows.add(unmodelled.row(name + "-page-cache"));
+    rows.add(modelled.over(unmodelled, name + "-1ms", "the page cache").targetAtLeast(0.7));
+  }
+
+  private Rate rate(GoCallers callers, Cell cell, Duration time)
+      throws InterruptedException, ExecutionException {
+    RunningLoad load = callers.startLoad(cell);
+    Thread.sleep(time.dividedBy(4));
+    DiskModel.Counters before = disk.counters();
+    long began = System.nanoTime();
+    load.measure();
+    Thread.sleep(time);
+    load.stop();
+    long nanos = System.nanoTime() - began;
+    long reads = disk.counters().since(before).reads();
+    Tally tally = load.tally();
+    failed += tally.allErrors;
+    long count = tally.nanos.getTotalCount();
+    return new Rate(
+        count * 1e9 / nanos, tally.nanos.getValueAtPercentile(99) / 1e6, (double) reads / count);
+  }
+
+  /// Returns the sum of the terms of all Raft groups, on the node where it is highest.
+  private long terms() throws IOException {
+    return cluster.metrics().stream()
+        .mapToLong(page -> page.sum("ringhold_raft_term"))
+        .max()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,131 @@
+package io.ringhold.bench;
+
+import io.ringhold.bench.DiskModel.Volume;
+import io.ringhold.bench.DiskResult.Row;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+
+/// Carries out a [DiskScenario]. It reads only metrics that older servers have too.
+record DiskBench(LargeOptions options, DiskModel disk) {
+  static final long BYTES_PER_SECOND = 125_000_000;
+
+  private static final Volume VOLUME =
+      new Volume(BYTES_PER_SECOND, Duration.ofMillis(1), 512 << 20);
+  private static final int COLD_MEGABYTES = 680;
+  private static final int COLD_SECONDS = 4;
+  private static final int RECORDS_PER_COUNTER = 4;
+  private static final int WRITTEN_MEGABYTES = 6_144;
+  private static final int SMALL_RECORD_BYTES = 100;
+  private static final int SUSTAINED_SECONDS = 120;
+
+  /// @param other the result of the checkout that this one is compared with
+  DiskResult run(DiskScenario scenario, LargeClusters clusters, Optional<DiskResult> other)
+      throws IOException, InterruptedException, ExecutionException {
+    List<Row> rows =
+        switch (scenario) {
+          case COLD_READS -> coldReads(clusters);
+          case WRITE_AMPLIFICATION -> writeAmplification(clusters);
+          case WRITE_AMPLIFICATION_SMALL ->
+              WriteGates.ofSmallRecords(
+                  clusters.load(onOneNode(SMALL_RECORD_BYTES - Records.KEY_BYTES)), other);
+          case SLOW_DISK_PUTS -> WriteGates.ofSustainedPuts(sustainedPuts(clusters), other);
+        };
+    return new DiskResult(clusters.store(), scenario, rows);
+  }
+
+  /// Each replica writes the same tables, so one node shows them at a third of the cost.
+  private Dataset onOneNode(int valueBytes) {
+    return new Dataset(1, options.records(WRITTEN_MEGABYTES), valueBytes, 0);
+  }
+
+  private List<Row> coldReads(LargeClusters clusters)
+      throws IOException, InterruptedException, ExecutionException {
+    var data =
+        new Dataset(
+            RingholdCluster.NODES,
+            options.records(COLD_MEGABYTES),
+            LargeOptions.VALUE_BYTES,
+            RECORDS_PER_COUNTER);
+    var firstRecord = new Dataset(data.nodes(), 1, data.valueBytes(), 0);
+    RingholdCluster cluster = clusters.startLoaded("cold-reads", data, disk.variables());
+    try (var cold = clusters.callers(cluster, data, ColdReadsTrial.CLIENTS);
+        var cached = clusters.callers(cluster, firstRecord, 1)) {
+      System.err.println("bench: " + clusters.store() + " cold-reads: warming up and measuring");
+      return new ColdReadsTrial(cluster, disk, cold, cached, options.duration(COLD_SECONDS))
+          .run(data, options.baseline().multipliedBy(2));
+    } finally {
+      disk.set(Volume.UNMODELLED);
+      clusters.remove(cluster);
+    }
+  }
+
+  private List<Row> writeAmplification(LargeClusters clusters)
+      throws IOException, InterruptedException {
+    Dataset data = onOneNode(LargeOptions.VALUE_BYTES);
+    TableWrites load = clusters.load(data);
+    System.err.printf(
+        "bench: %s load: wrote %s times the records%n",
+        clusters.store(), DiskResult.number(load.amplification()));
+    RingholdCluster cluster = clusters.startLoaded("overwrite", data, Map.of());
+    try (var writers = clusters.callers(cluster, data, 1)) {
+      writers.startPuts(LargeClusters.WRITERS);
+      TableWrites overwrite =
+          TableWrites.measure(
+              clusters.store() + " overwrite",
+              cluster,
+              writers,
+              data,
+              options.giveUp(),
+              clusters.logs());
+      return WriteGates.ofLargeRecords(load, overwrite, data.bytes());
+    } finally {
+      clusters.remove(cluster);
+    }
+  }
+
+  private WriteGates.SustainedPuts sustainedPuts(LargeClusters clusters)
+      throws IOException, InterruptedException {
+    Dataset data = onOneNode(LargeOptions.VALUE_BYTES);
+    String label = clusters.store() + " slow-disk-puts";
+    Duration half = options.duration(SUSTAINED_SECONDS).dividedBy(2);
+    RingholdCluster cluster = clusters.startLoaded("slow-disk-puts", data, disk.variables());
+    try (var writers = clusters.callers(cluster, data, 1)) {
+      disk.set(VOLUME);
+      writers.startPuts(LargeClusters.WRITERS);
+      try (var monitor =
+          new ClusterMonitor(label + ", warm-up", cluster, writers, clusters.logs())) {
+        monitor.sleep(options.baseline().multipliedBy(2));
+      }
+      long tablesBefore = TableWrites.written(cluster);
+      DiskModel.Counters diskBefore = disk.counters();
+      ClusterMonitor.Writes first;
+      ClusterMonitor.Writes middle;
+      ClusterMonitor.Writes last;
+      try (var monitor = new ClusterMonitor(label, cluster, writers, clusters.logs())) {
+        first = monitor.writes();
+        monitor.sleep(half);
+        middle = monitor.writes();
+        monitor.sleep(half);
+        last = monitor.writes();
+      }
+      DiskModel.Counters used = disk.counters().since(diskBefore);
+      long tableBytes = TableWrites.written(cluster) - tablesBefore;
+      double seconds = (last.atNanos() - first.atNanos()) / 1e9;
+      return new WriteGates.SustainedPuts(
+          last.rateSince(first),
+          last.rateSince(middle),
+          tableBytes / seconds,
+          used.writtenBytes() / seconds,
+          used.readBytes() / seconds,
+          last.longestPause(),
+          writers.stop().getFirst().allErrors);
+    } finally {
+      disk.set(Volume.UNMODELLED);
+      clusters.remove(cluster);
+    }
+  }
+}
