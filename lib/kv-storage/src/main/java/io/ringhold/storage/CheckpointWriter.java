@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// Makes a [Checkpoint] from entries in the order of their keys, without an engine. Its tables need
 /// no compaction. It has no log position before [CheckpointEdits#placeAt].
 public final class CheckpointWriter implements Closeable {
-  private static final int LEVEL_RATIO = 10;
-
   /// Receives each file of the checkpoint as soon as the file is complete, and may delete it.
   public interface Output {
     void take(Path file) throws IOException;
@@ -73,7 +71,6 @@ public final class CheckpointWriter implements Closeable {
   /// Writes the last table and the manifest, whose last sequence is the highest of all entries.
   public void finish() throws IOException {
     endTable();
-    int level = levelWithRoom();
     long lastSequence =
         tables.stream().mapToLong(one -> one.properties().sequenceMax()).max().orElse(0);
     try (var manifest = Manifest.create(files, directory, LiveTables.none())) {
@@ -81,24 +78,11 @@ public final class CheckpointWriter implements Closeable {
           new VersionEdit(
               new DurableState(0, 0, 0, lastSequence, new byte[0]),
               List.of(),
-              tables.stream().map(one -> new VersionEdit.Added(level, one)).toList()));
+              tables.stream().map(one -> new VersionEdit.Added(Version.LEVELS - 1, one)).toList()));
       for (String name : manifest.fileNames()) {
         output.take(directory.resolve(name));
       }
     }
-  }
-
-  /// Returns the first level from 1 on that has room for all tables. The last level is avoided,
-  /// because new values would never get there to replace the old ones.
-  private int levelWithRoom() {
-    long bytes = tables.stream().mapToLong(TableInfo::bytes).sum();
-    int level = 1;
-    for (long room = options.levelOneBytesMax();
-        room <= bytes && level < Version.LEVELS - 1;
-        room *= LEVEL_RATIO) {
-      level++;
-    }
-    return level;
   }
 
   @Override

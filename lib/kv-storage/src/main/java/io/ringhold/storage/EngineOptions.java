@@ -9,9 +9,10 @@ import java.time.Duration;
 /// @param memtableBudgetBytes the limit for all memtables; near it, the largest should be flushed
 /// @param blockCacheBytes the size of the cache for table blocks and for index and filter pages
 /// @param blockBytesMin a table block ends with the entry that reaches this size
-/// @param tableBytesMax a table ends with the entry that makes it reach this size
+/// @param tableBytesMax a compacted table ends with the entry that makes it reach this size
 /// @param levelZeroTablesMax the number of tables in level 0 that triggers a compaction
-/// @param levelOneBytesMax the target size of level 1; each further level has ten times as much
+/// @param partitionBytesMin the usual size of the key ranges that are compacted separately. They
+///   are larger in a large shard, and a shard up to this size is compacted as a whole
 /// @param diskFullPause how long to wait before a full disk is tried again
 /// @param threads the number of flush threads, and also of compaction threads
 /// @param bytesPerSecond the write rate of flushes and compactions together; 0 for no limit
@@ -22,7 +23,7 @@ public record EngineOptions(
     int blockBytesMin,
     long tableBytesMax,
     int levelZeroTablesMax,
-    long levelOneBytesMax,
+    long partitionBytesMin,
     Duration diskFullPause,
     int threads,
     long bytesPerSecond) {
@@ -32,6 +33,12 @@ public record EngineOptions(
 
   /// The heap size above which the block cache grows, by a quarter of the additional heap.
   private static final long SMALL_HEAP_BYTES = 512 * MIB;
+
+  /// The largest memtable and the largest budget. Larger ones would make a restart slow, and their
+  /// flushes would not fit into the reserve of a full disk.
+  private static final long MEMTABLE_BYTES_LIMIT = 64 * MIB;
+
+  private static final long MEMTABLE_BUDGET_LIMIT = 256 * MIB;
 
   /// The heap needed per background thread: the filter of a table can take dozens of MiB to build.
   private static final long HEAP_BYTES_PER_THREAD = 256 * MIB;
@@ -58,7 +65,7 @@ public record EngineOptions(
       int blockBytesMin,
       long tableBytesMax,
       int levelZeroTablesMax,
-      long levelOneBytesMax,
+      long partitionBytesMin,
       Duration diskFullPause) {
     this(
         memtableBytesMax,
@@ -67,26 +74,35 @@ public record EngineOptions(
         blockBytesMin,
         tableBytesMax,
         levelZeroTablesMax,
-        levelOneBytesMax,
+        partitionBytesMin,
         diskFullPause,
         1,
         0);
   }
 
-  /// Returns the defaults, with threads and block cache scaled to the node's processors and heap.
+  /// Returns the defaults, with threads, memtables and cache scaled to the node's processors and
+  /// heap.
   public static EngineOptions forNode(int processors, long heapBytes, long bytesPerSecond) {
     var small = defaults();
+    long budget = Math.clamp(heapBytes / 8, small.memtableBudgetBytes, MEMTABLE_BUDGET_LIMIT);
+    long memtable = Math.min(budget / 2, MEMTABLE_BYTES_LIMIT);
     return new EngineOptions(
-        small.memtableBytesMax,
-        small.memtableBudgetBytes,
+        memtable,
+        budget,
         small.blockCacheBytes + Math.max(0, heapBytes - SMALL_HEAP_BYTES) / 4,
         small.blockBytesMin,
         small.tableBytesMax,
         small.levelZeroTablesMax,
-        small.levelOneBytesMax,
+        small.levelZeroTablesMax * memtable,
         small.diskFullPause,
         Math.clamp(heapBytes / HEAP_BYTES_PER_THREAD, 1, Math.ceilDiv(processors, 2)),
         bytesPerSecond);
+  }
+
+  /// Returns the size at which a flush begins another table. It is far above [#tableBytesMax], so
+  /// that a memtable becomes one table, and the tables of level 0 count the flushes.
+  long flushedTableBytesMax() {
+    return Math.min(8 * tableBytesMax, TABLE_BYTES_LIMIT);
   }
 
   public EngineOptions withoutCache() {
@@ -97,7 +113,7 @@ public record EngineOptions(
         blockBytesMin,
         tableBytesMax,
         levelZeroTablesMax,
-        levelOneBytesMax,
+        partitionBytesMin,
         diskFullPause,
         threads,
         bytesPerSecond);
@@ -105,6 +121,6 @@ public record EngineOptions(
 
   public static EngineOptions defaults() {
     return new EngineOptions(
-        8 * MIB, 48 * MIB, 32 * MIB, 4 << 10, 16 * MIB, 4, 64 * MIB, Duration.ofSeconds(1));
+        24 * MIB, 48 * MIB, 32 * MIB, 4 << 10, 16 * MIB, 4, 96 * MIB, Duration.ofSeconds(1));
   }
 }

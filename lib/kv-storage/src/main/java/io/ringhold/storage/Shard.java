@@ -217,7 +217,7 @@ public final class Shard implements AutoCloseable {
   /// budget. Only the writer may call this.
   public boolean wantsRotation() {
     long bytes = activeBytes();
-    if (bytes >= engine.options().memtableBytesMax()) {
+    if (bytes >= memtableBytesMax()) {
       return true;
     }
     if (bytes < nextBudgetCheckBytes) {
@@ -226,6 +226,11 @@ public final class Shard implements AutoCloseable {
     boolean wanted = engine.wantsRotation(bytes);
     nextBudgetCheckBytes = wanted ? 0 : bytes + engine.bytesBetweenBudgetChecks();
     return wanted;
+  }
+
+  /// Returns the size at which a memtable is full.
+  public long memtableBytesMax() {
+    return engine.options().memtableBytesMax();
   }
 
   /// Freezes the memtable and flushes it in the background. The tables, the applied log position,

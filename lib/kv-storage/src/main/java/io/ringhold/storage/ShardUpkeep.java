@@ -68,13 +68,15 @@ final class ShardUpkeep {
     this.files = files;
     this.kept = kept;
     var options = engine.options();
-    picker = new CompactionPicker(options.levelZeroTablesMax(), options.levelOneBytesMax());
+    picker =
+        new CompactionPicker(
+            options.levelZeroTablesMax(), options.partitionBytesMin(), options.tableBytesMax());
     var background = engine.background();
     var rate = engine.writeRate();
     compactor =
         new Compactor(
-            output(rate::flushed),
-            output(bytes -> rate.compacted(bytes, () -> !shard.isOpen())),
+            output(options.flushedTableBytesMax(), rate::flushed),
+            output(options.tableBytesMax(), bytes -> rate.compacted(bytes, () -> !shard.isOpen())),
             options.threads(),
             slice -> background.compact(slice, Duration.ZERO));
     reclaimer = new Reclaimer(compactor.merged(), options.tableBytesMax(), files::isInCheckpoint);
@@ -82,12 +84,12 @@ final class ShardUpkeep {
     compacting = new SerialTask(background::compact, this::compact);
   }
 
-  private TableOutput output(LongConsumer wrote) {
+  private TableOutput output(long tableBytesMax, LongConsumer wrote) {
     return new TableOutput(
         engine.files(),
         files.directory(),
         engine.options().blockBytesMin(),
-        engine.options().tableBytesMax(),
+        tableBytesMax,
         files::nextNumber,
         () -> !shard.isOpen(),
         wrote);
@@ -147,7 +149,8 @@ final class ShardUpkeep {
     // restarts could starve the shards that open last.
     hasYielded =
         !hasYielded
-            && engine.levelZeroTablesMost() > Math.max(stepTables(), shard.levelZeroTables());
+            && engine.levelZeroTablesMost()
+                > Math.max(picker.levelZeroStepTables(), shard.levelZeroTables());
     if (hasYielded) {
       compactSoon();
       return;
@@ -162,10 +165,6 @@ final class ShardUpkeep {
           waitsForRoom = true;
           compacting.ask(pause());
         });
-  }
-
-  private int stepTables() {
-    return 2 * engine.options().levelZeroTablesMax();
   }
 
   private Duration pause() {
@@ -290,16 +289,13 @@ final class ShardUpkeep {
     }
   }
 
-  private Finished merge(Version version, Compaction picked, Predicate<Entry> keys, long nowMs)
+  private Finished merge(Version version, Compaction compaction, Predicate<Entry> keys, long nowMs)
       throws IOException {
-    var options = engine.options();
-    var compaction =
-        picked.reduced(stepTables(), options.tableBytesMax() / 4, 2 * options.levelOneBytesMax());
     long reserved = compaction.onlyMoves() ? 0 : compaction.inputBytes();
     long ofAll = engine.mergingBytes().addAndGet(reserved);
     try {
       if (reserved > 0) {
-        checkRoomFor("a merge of tables", ofAll + options.memtableBudgetBytes());
+        checkRoomFor("a merge of tables", ofAll + engine.options().memtableBudgetBytes());
       }
       waitsForRoom = false;
       return new Finished(compaction, compactor.compact(version, compaction, keys, nowMs));

@@ -95,7 +95,7 @@ class CacheTest {
     int open = files.openFiles();
     readAll(1);
     assertThat(files.openFiles()).isEqualTo(open + 1);
-    assertThat(shard.stats().levels().get(1).tables()).isGreaterThan(1);
+    assertThat(shard.stats().levels().getLast().tables()).isGreaterThan(1);
   }
 
   /// Writes a few keys everywhere, so that all tables are merged with them.

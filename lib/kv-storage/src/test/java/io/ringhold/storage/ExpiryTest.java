@@ -144,14 +144,14 @@ class ExpiryTest {
     shard.write(new WriteBatch().delete(key(7)));
     flushAt(2);
     assertThat(shard.get(key(500))).isNotNull();
-    long levelOne = shard.stats().levels().get(1).bytes();
-    assertThat(levelOne).isPositive();
+    long deepest = shard.stats().levels().getLast().bytes();
+    assertThat(deepest).isPositive();
     flushAt(49 + WEEK_MS);
     assertThat(shard.get(key(500))).isNotNull();
     flushAt(50 + WEEK_MS);
     assertThat(shard.get(key(500))).isNull();
     assertThat(shard.get(key(502))).isNotNull();
-    assertThat(shard.stats().levels().get(1).bytes()).isBetween(1L, levelOne - 1);
+    assertThat(shard.stats().levels().getLast().bytes()).isBetween(1L, deepest - 1);
     long compactions = shard.stats().compactions();
     flushAt(51 + WEEK_MS);
     assertThat(shard.stats().compactions()).isEqualTo(compactions);

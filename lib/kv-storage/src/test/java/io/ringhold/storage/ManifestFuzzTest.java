@@ -54,7 +54,7 @@ class ManifestFuzzTest {
     write(model, 10);
     model.closeAndReopen();
     write(model, 2);
-    assertThat(model.shard().stats().levels().get(1).tables()).isPositive();
+    assertThat(model.shard().stats().levels().getLast().tables()).isPositive();
     model.engine().close();
     return model.files.copy();
   }

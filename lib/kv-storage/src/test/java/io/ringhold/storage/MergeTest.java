@@ -157,7 +157,7 @@ class MergeTest {
               Engine.open(files, Model.ROOT, small, EngineListener.NONE, () -> background);
           var shard = engine.openShard("s")) {
         assertThat(background.turn()).isTrue();
-        assertThat(shard.stats().bytesWritten()).isLessThan(2 * small.levelOneBytesMax());
+        assertThat(shard.stats().bytesWritten()).isLessThan(2 * small.partitionBytesMin());
         backlog = shard.levelZeroTables();
         for (int i = backlog < 4 ? 0 : life % 16; i < SCATTERED; i += backlog < 4 ? 1 : 16) {
           var found = shard.get(key(i));

@@ -116,11 +116,19 @@ class ThreadsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1,128,1,32", "2,512,1,32", "64,512,2,32", "8,4096,4,928"})
-  void threadsAndCacheFollowTheNode(int processors, long heapMib, int threads, long cacheMib) {
+  @CsvSource({
+    "1,128,1,32,24",
+    "2,384,1,32,24",
+    "2,512,1,32,32",
+    "64,512,2,32,32",
+    "8,4096,4,928,64"
+  })
+  void threadsAndMemoryFollowTheNode(
+      int processors, long heapMib, int threads, long cacheMib, long memtableMib) {
     var options = EngineOptions.forNode(processors, heapMib << 20, 0);
     assertThat(options.threads()).isEqualTo(threads);
     assertThat(options.blockCacheBytes()).isEqualTo(cacheMib << 20);
+    assertThat(options.memtableBytesMax()).isEqualTo(memtableMib << 20);
   }
 
   private void meet() {
@@ -131,11 +139,11 @@ class ThreadsTest {
     meeting.completeOnTimeout(false, 30, TimeUnit.SECONDS).join();
   }
 
-  /// Many old tables in level 1, and two in level 0 that have all keys anew.
+  /// Many old tables in the last level, and two in level 0 that have all keys anew.
   private void leaveAMergeIn(String name) {
     var turns = new BackgroundInTurns(new Random(1));
     var neverMerges =
-        new EngineOptions(1 << 20, 1 << 20, 0, 200, 1 << 20, 99, 1 << 20, Duration.ZERO);
+        new EngineOptions(1 << 20, 1 << 20, 0, 200, 1_000, 99, 1 << 20, Duration.ZERO);
     for (var options : List.of(TWO, neverMerges)) {
       try (var engine = Engine.open(files, Model.ROOT, options, EngineListener.NONE, () -> turns);
           var shard = engine.openShard(name)) {

@@ -3,10 +3,8 @@ package io.ringhold.server.raft.log;
 /// Counts what a replica has applied since its last flush, to decide when the next one is due.
 /// These entries must stay in the log, and be replayed after a restart before it can serve.
 final class ReplayBacklog {
-  private static final long BYTES_MAX = 24L * 1024 * 1024;
-
-  /// A flush is due after 1,000 writes that span 30 s. Slow, small writes take minutes to reach
-  /// [#BYTES_MAX], and a new JVM would take many seconds to replay that many.
+  /// A flush is due after 1,000 writes that span 30 s. Slow, small writes take minutes to fill a
+  /// memtable, and a new JVM would take many seconds to replay that many.
   private static final Limit SLOW_WRITES = new Limit(1_000, 30_000);
 
   /// A flush is also due after 10,000 writes that span 5 s, as 30 s of them would replay slowly.
@@ -29,8 +27,9 @@ final class ReplayBacklog {
     writes += entryWrites;
   }
 
-  boolean isTooLarge() {
-    return bytes >= BYTES_MAX;
+  /// Whether the entries would fill a memtable, even if they have left little in it.
+  boolean isTooLarge(long memtableBytesMax) {
+    return bytes >= memtableBytesMax;
   }
 
   boolean isSlowToReplay() {

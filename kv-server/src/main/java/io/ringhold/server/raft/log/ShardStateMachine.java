@@ -269,7 +269,7 @@ public final class ShardStateMachine extends BaseStateMachine
 
   private boolean isFlushDue() {
     return store.wantsRotation()
-        || backlog.isTooLarge()
+        || backlog.isTooLarge(store.memtableBytesMax())
         || (backlog.isSlowToReplay() && store.pressure() == 0); // else it could block
   }
 

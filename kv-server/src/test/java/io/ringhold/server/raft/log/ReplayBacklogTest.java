@@ -23,7 +23,7 @@ class ReplayBacklogTest {
       unflushed.add(bytes, writes, 1_700_000_000_000L + i * apartMs);
     }
 
-    assertThat(unflushed.isTooLarge()).as(load).isEqualTo(large);
+    assertThat(unflushed.isTooLarge(24 << 20)).as(load).isEqualTo(large);
     assertThat(unflushed.isSlowToReplay()).as(load).isEqualTo(slow);
   }
 }

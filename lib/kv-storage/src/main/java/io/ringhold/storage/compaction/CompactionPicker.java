@@ -3,106 +3,231 @@ package io.ringhold.storage.compaction;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.sstable.Table;
+import io.ringhold.storage.sstable.TableInfo;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the next leveled compaction: each level may hold ten times the bytes of the one above.
-/// It decides from the list of live tables, without reading them.
+/// Chooses the next compaction of a shard, which is size-tiered within each [Partition] (ADR 51).
 ///
-/// @param levelZeroTablesMax level 0 is merged when it has so many tables
-/// @param levelOneBytesMax target of level 1
-public record CompactionPicker(int levelZeroTablesMax, long levelOneBytesMax) {
-  private static final int RATIO = 10;
+/// Level 0 is merged into one new run in each partition, without rewriting older data. Runs are
+/// merged when a partition has no free level left, or when old versions take too much space. The
+/// picker reads no table, and its time is linear in their number. One thread at a time may use it.
+public final class CompactionPicker {
+  /// Partitions are merged while all of them are larger than their live data by this factor.
+  private static final double SPACE_AMPLIFICATION_MAX = 1.4;
 
-  /// Returns the most urgent compaction, or null if no level is too large, no table is due to lose
-  /// its tombstones and expired values, and `kept` accepts the first and last key of every table.
+  /// For each byte that leaves level 0, compactions may read this many to free space before level 0
+  /// has its next turn. That is enough for steady writes, and a large delete does not stop them.
+  private static final int SPACE_CREDIT_PER_BYTE = 3;
+
+  /// A large shard has about this many partitions, so that new runs are not cut into tiny tables.
+  private static final int PARTITIONS = 128;
+
+  /// A partition is split before it is merged if it has grown to this multiple of the usual size.
+  private static final int OVERSIZE = 4;
+
+  private final int levelZeroTablesMax;
+  private final long partitionBytesMin;
+  private final long smallTableBytes;
+  private final DeadEntryPicker deadEntries = new DeadEntryPicker();
+  private long spaceCreditBytes;
+
+  /// The highest sequence in the last merge of small partitions.
+  private long smallMergedSequence;
+
+  /// @param levelZeroTablesMax level 0 is merged when it has so many tables
+  /// @param partitionBytesMin a shard up to this size is merged as a whole
+  /// @param tableBytesMax the size of a full table
+  public CompactionPicker(int levelZeroTablesMax, long partitionBytesMin, long tableBytesMax) {
+    this.levelZeroTablesMax = levelZeroTablesMax;
+    this.partitionBytesMin = partitionBytesMin;
+    smallTableBytes = Math.max(1, tableBytesMax / 4);
+  }
+
+  /// Returns the most tables of level 0 that are merged at once, so that a restart loses little
+  /// work.
+  public int levelZeroStepTables() {
+    return 2 * levelZeroTablesMax;
+  }
+
+  /// Returns the most urgent compaction, or null if none is due.
+  ///
+  /// @param kept accepts the keys that may still be read
   public @Nullable Compaction pick(Version version, Predicate<Entry> kept, long nowMs) {
-    int level = mostOverfull(version);
-    if (level < 0) {
-      return pickForDeadEntries(version, kept, nowMs);
-    }
-    var upper = level == 0 ? version.level(0) : List.of(leastOverlapping(version, level));
-    return down(version, level, upper, false);
+    var partitions = Partition.allOf(version);
+    var levelZero = version.level(0);
+    boolean hasDead =
+        levelZero.stream().anyMatch(table -> DeadEntryPicker.isDue(table, kept, nowMs));
+    boolean isLevelZeroDue = hasDead || levelZero.size() >= levelZeroTablesMax;
+    long partitionBytes = Math.max(partitionBytesMin, bytes(partitions) / PARTITIONS);
+    return moveDown(partitions)
+        .or(() ->
+            isLevelZeroDue && spaceCreditBytes <= 0
+                ? Optional.empty()
+                : freeSpace(partitions, partitionBytes))
+        .or(() ->
+            isLevelZeroDue
+                ? Optional.of(ofLevelZero(version, partitions, partitionBytes, hasDead))
+                : Optional.empty())
+        .or(() -> deadEntries.pick(partitions, kept, nowMs))
+        .or(() -> mergeSmallNeighbours(partitions, partitionBytes))
+        .orElse(null);
   }
 
-  /// Returns a compaction of the first table that is due to lose its tombstones and expired values,
-  /// or null. Such a table moves down until nothing lies below it, and then they can go. Level 0
-  /// moves as a whole, since its tables may overlap. Keys that `kept` rejects are dropped in place.
-  private static @Nullable Compaction pickForDeadEntries(
-      Version version, Predicate<Entry> kept, long nowMs) {
-    for (int level = 0; level < Version.LEVELS; level++) {
-      for (var table : version.level(level)) {
-        boolean dead = table.info().properties().mergeAtMs() <= nowMs;
-        if (dead || !table.info().endsIn(kept)) {
-          var upper = level == 0 ? version.level(0) : List.of(table);
-          return level == 0 || (dead && version.mayHoldBelow(level, table.info()))
-              ? down(version, level, upper, true)
-              : new Compaction(level, level, upper, List.of(), true);
+  /// Moves runs of one level into the free levels below them, so that the free ones are on top.
+  private static Optional<Compaction> moveDown(List<Partition> partitions) {
+    var runs = partitions.stream().flatMap(Partition::runAboveFreeLevel).toList();
+    return runs.stream()
+        .map(Partition.Run::level)
+        .max(Integer::compare)
+        .map(level ->
+            Compaction.move(
+                level,
+                runs.stream()
+                    .filter(run -> run.level() == level)
+                    .flatMap(run -> run.tables().stream())
+                    .toList()));
+  }
+
+  /// Splits an oversized partition, or merges the one with the largest share of old versions if the
+  /// shard has too many. The others then collect more of them, and their merges free more.
+  private Optional<Compaction> freeSpace(List<Partition> partitions, long partitionBytes) {
+    long liveBytes = partitions.stream().mapToLong(Partition::liveBytesEstimate).sum();
+    var picked =
+        partitions.stream()
+            .flatMap(partition -> split(partition, partitionBytes).stream())
+            .findFirst();
+    if (picked.isEmpty() && bytes(partitions) > SPACE_AMPLIFICATION_MAX * liveBytes) {
+      picked =
+          partitions.stream()
+              .min(
+                  Comparator.comparingDouble(one -> (double) one.liveBytesEstimate() / one.bytes()))
+              .map(partition -> Compaction.merge(partition.runs()));
+    }
+    spaceCreditBytes -= picked.map(Compaction::inputBytes).orElse(0L);
+    return picked;
+  }
+
+  /// Returns the next step that divides an oversized partition: the rewrite of a table that crosses
+  /// its first border. Leveled compactions of older releases leave one partition for a whole shard.
+  private static Optional<Compaction> split(Partition partition, long partitionBytes) {
+    if (partition.bytes() <= OVERSIZE * partitionBytes) {
+      return Optional.empty();
+    }
+    var borders = partition.borders(partitionBytes);
+    return borders.isEmpty()
+        ? Optional.empty()
+        : partition.runs().stream()
+            .flatMap(run ->
+                run.tables().stream()
+                    .filter(table -> crosses(table.info(), borders.getFirst()))
+                    .map(table -> Compaction.rewrite(run.level(), List.of(table), borders)))
+            .findFirst();
+  }
+
+  private static boolean crosses(TableInfo table, Border border) {
+    return table.covers(border.key()) && !Arrays.equals(table.firstKey(), border.key());
+  }
+
+  /// Returns a compaction of the oldest tables of level 0, or first one that makes room for them.
+  private Compaction ofLevelZero(
+      Version version, List<Partition> partitions, long partitionBytes, boolean hasDead) {
+    var movable = oldest(version.level(0), Long.MAX_VALUE);
+    if (!hasDead && overlapNothing(movable, version)) {
+      return Compaction.move(0, movable);
+    }
+    var oldest = oldest(version.level(0), 2 * partitionBytes);
+    if (bytes(partitions) <= partitionBytesMin) {
+      // Reads are fastest with one run, and a small shard can afford that.
+      var newest = new Partition.Run(0, oldest, Compaction.bytes(oldest));
+      return Compaction.merge(Stream.concat(Stream.of(newest), runs(partitions)).toList());
+    }
+    for (var partition : partitions) {
+      if (partition.isFull()) {
+        var merge = Compaction.merge(partition.runs().subList(0, partition.runsWorthMerging()));
+        return merge.inputBytes() <= OVERSIZE * partitionBytes
+            ? merge
+            : split(partition, partitionBytes).orElse(merge);
+      }
+    }
+    spaceCreditBytes = SPACE_CREDIT_PER_BYTE * Compaction.bytes(oldest);
+    return Compaction.rewrite(0, oldest, bordersBetween(partitions, partitionBytes));
+  }
+
+  /// Returns the oldest tables of level 0 that fit into one step, but at least one. It adds all
+  /// with the same highest sequence, or a table that stays could be older than one that moves down.
+  private List<Table> oldest(List<Table> newestFirst, long stepBytes) {
+    int first = Math.max(0, newestFirst.size() - levelZeroStepTables());
+    while (first < newestFirst.size() - 1
+        && Compaction.bytes(newestFirst.subList(first, newestFirst.size())) > stepBytes) {
+      first++;
+    }
+    long newest = Compaction.sequenceMaxOf(newestFirst.get(first));
+    return newestFirst.stream().filter(table -> Compaction.sequenceMaxOf(table) <= newest).toList();
+  }
+
+  /// Whether these tables of level 0 overlap neither each other nor a table of a deeper level.
+  private static boolean overlapNothing(List<Table> tables, Version version) {
+    var sorted = tables.stream().map(Table::info).sorted(TableInfo.BY_FIRST_KEY).toList();
+    for (int i = 0; i < sorted.size(); i++) {
+      if ((i > 0 && sorted.get(i - 1).overlaps(sorted.get(i)))
+          || version.deepestFreeLevel(0, sorted.get(i)) < Version.LEVELS - 1) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns where a new run is cut into tables. A table that crossed from one partition into the
+  /// next would join them, so only small tables may, and only up to the usual size of a partition.
+  private List<Border> bordersBetween(List<Partition> partitions, long partitionBytes) {
+    var borders = new ArrayList<Border>();
+    long joinedBytes = 0;
+    for (var partition : partitions) {
+      boolean fits = joinedBytes + partition.bytes() <= partitionBytes;
+      borders.add(new Border(partition.firstKey(), fits ? smallTableBytes : 0));
+      joinedBytes = partition.bytes() + (fits ? joinedBytes : 0);
+    }
+    return borders;
+  }
+
+  /// Merges adjacent partitions that are all small, or appended keys would pile up in tiny tables.
+  /// It takes only those with newer writes than its last merge, because data that compresses very
+  /// well gives several small tables again.
+  private Optional<Compaction> mergeSmallNeighbours(
+      List<Partition> partitions, long partitionBytes) {
+    var merges = new ArrayList<Compaction>();
+    for (int from = 0, to; from < partitions.size(); from = Math.max(from + 1, to)) {
+      long bytes = 0;
+      for (to = from; to < partitions.size() && bytes < partitionBytes; to++) {
+        if (partitions.get(to).bytes() >= smallTableBytes) {
+          break;
         }
+        bytes += partitions.get(to).bytes();
+      }
+      if (to - from > 1) {
+        merges.add(Compaction.merge(runs(partitions.subList(from, to)).toList()));
       }
     }
-    return null;
+    var picked =
+        merges.stream()
+            .filter(merge -> merge.sequenceMax() > smallMergedSequence)
+            .min(Comparator.comparingLong(Compaction::sequenceMax));
+    picked.ifPresent(merge -> smallMergedSequence = merge.sequenceMax());
+    return picked;
   }
 
-  private static Compaction down(Version version, int level, List<Table> upper, boolean dropsDead) {
-    int target = level + 1;
-    return new Compaction(
-        level, target, upper, overlapping(version.level(target), upper), dropsDead);
+  private static Stream<Partition.Run> runs(List<Partition> partitions) {
+    return partitions.stream().flatMap(partition -> partition.runs().stream());
   }
 
-  /// Returns the tables of a level that overlap the key range of `upper`. Those in its gaps count
-  /// too, because a merged table may span any gap.
-  private static List<Table> overlapping(List<Table> level, List<Table> upper) {
-    var first =
-        upper.stream()
-            .map(table -> table.info().firstKey())
-            .min(Arrays::compareUnsigned)
-            .orElseThrow();
-    var last =
-        upper.stream()
-            .map(table -> table.info().lastKey())
-            .max(Arrays::compareUnsigned)
-            .orElseThrow();
-    return level.stream().filter(table -> table.info().overlaps(first, last)).toList();
-  }
-
-  /// Returns the level that is furthest over its target size, or -1. The last level has no target.
-  private int mostOverfull(Version version) {
-    int worst = -1;
-    double worstScore = 1;
-    for (int level = 0; level < Version.LEVELS - 1; level++) {
-      double score = score(version, level);
-      if (score >= worstScore) {
-        worst = level;
-        worstScore = score;
-      }
-    }
-    return worst;
-  }
-
-  private double score(Version version, int level) {
-    return level == 0
-        ? (double) version.level(0).size() / levelZeroTablesMax
-        : version.bytes(level) / (levelOneBytesMax * Math.pow(RATIO, level - 1));
-  }
-
-  /// Returns the table of a level that overlaps the fewest bytes below, relative to its own size.
-  private static Table leastOverlapping(Version version, int level) {
-    var below = version.level(level + 1);
-    return version.level(level).stream()
-        .min(Comparator.comparingDouble(table -> overlapRatio(table, below)))
-        .orElseThrow();
-  }
-
-  private static double overlapRatio(Table table, List<Table> below) {
-    long overlapping =
-        below.stream()
-            .filter(other -> other.info().overlaps(table.info()))
-            .mapToLong(other -> other.info().bytes())
-            .sum();
-    return (double) overlapping / table.info().bytes();
+  private static long bytes(List<Partition> partitions) {
+    return partitions.stream().mapToLong(Partition::bytes).sum();
   }
 }

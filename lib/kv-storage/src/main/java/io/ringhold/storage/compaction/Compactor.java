@@ -7,6 +7,7 @@ import io.ringhold.storage.entry.Span;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.manifest.VersionEdit;
 import io.ringhold.storage.memtable.Memtable;
+import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,23 +36,33 @@ public record Compactor(TableOutput flushed, TableOutput merged, int threads, Ex
       Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
       throws IOException {
     var removed = compaction.inputs().map(table -> table.info().number()).toList();
-    int target = compaction.target();
-    if (compaction.onlyMoves()) {
-      var moved = compaction.upper().stream().map(table -> table.info()).toList();
-      return new VersionEdit(null, removed, at(target, moved));
-    }
-    var borders = compaction.borders();
+    var tables =
+        compaction.onlyMoves()
+            ? compaction.inputs().map(Table::info).toList()
+            : merge(version, compaction, kept, nowMs);
+    var added =
+        tables.stream()
+            .map(table ->
+                new VersionEdit.Added(
+                    version.deepestFreeLevel(compaction.baseLevel(), table), table))
+            .toList();
+    return new VersionEdit(null, removed, added);
+  }
+
+  private List<TableInfo> merge(
+      Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
+      throws IOException {
     var slices = new ArrayList<Subcompaction>();
     for (var span : compaction.slices(threads)) {
       slices.add(
           new Subcompaction(() ->
-              merged.write(living(version, compaction, span, kept, nowMs), borders, true, nowMs)));
+              merged.write(
+                  living(version, compaction, span, kept, nowMs),
+                  compaction.borders(),
+                  true,
+                  nowMs)));
     }
-    var added =
-        Subcompaction.writeAll(slices, others, merged).stream()
-            .map(table -> new VersionEdit.Added(compaction.levelOf(table.firstKey()), table))
-            .toList();
-    return new VersionEdit(null, removed, added);
+    return Subcompaction.writeAll(slices, others, merged);
   }
 
   /// Returns a cursor over the entries to write. An expired value becomes a tombstone, and a
@@ -86,7 +97,7 @@ public record Compactor(TableOutput flushed, TableOutput merged, int threads, Ex
       }
 
       private boolean hidesOlder(byte[] key) {
-        return version.mayHoldBelow(compaction.levelOf(key), key);
+        return version.mayHoldBelow(compaction.baseLevel(), key);
       }
     };
   }

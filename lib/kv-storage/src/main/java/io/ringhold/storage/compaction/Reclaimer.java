@@ -1,9 +1,11 @@
 package io.ringhold.storage.compaction;
 
 import io.ringhold.storage.entry.Entry;
+import io.ringhold.storage.entry.Span;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.manifest.VersionEdit;
 import io.ringhold.storage.sstable.Table;
+import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,9 +109,9 @@ public final class Reclaimer {
       for (var table : tables) {
         if (!table.info().endsIn(kept) || mayHaveDeadEntries(table, above, nowMs)) {
           return measure(
-              new Compaction(level, level, tables, List.of(), true),
+              Compaction.rewrite(level, tables, List.of()),
               new LiveEntryCursor(version, level, tables, kept, nowMs),
-              above.stream().mapToLong(Compaction::sequenceMax).max().orElse(0));
+              above.stream().mapToLong(Compaction::sequenceMaxOf).max().orElse(0));
         }
       }
     }
@@ -123,10 +125,22 @@ public final class Reclaimer {
         clean.getOrDefault(
             table, new Clean(0, properties.mergeAtMs() == Entry.NEVER ? Entry.NEVER : 0));
     var newer =
-        above.stream().filter(other -> Compaction.sequenceMax(other) > known.sequence()).toList();
+        above.stream().filter(other -> Compaction.sequenceMaxOf(other) > known.sequence()).toList();
     return properties.tombstones() > 0
         || known.firstExpiryMs() <= nowMs
-        || Compaction.haveKeyIn(newer, table.info());
+        || haveKeyIn(newer, table.info());
+  }
+
+  private static boolean haveKeyIn(List<Table> tables, TableInfo range) throws IOException {
+    for (var table : tables) {
+      if (table.info().overlaps(range)) {
+        var keys = table.cursorPastCache(new Span(range.firstKey(), null, Span.Way.ASCENDING));
+        if (keys.next() && keys.compareKey(range.lastKey()) <= 0) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private @Nullable Rewrite measure(Compaction compaction, LiveEntryCursor live, long sequence)
@@ -151,7 +165,7 @@ public final class Reclaimer {
       wasPassCostly |= isCostly;
       return new Rewrite(compaction, Math.min(liveBytes, compaction.inputBytes()));
     }
-    for (var table : compaction.upper()) {
+    for (var table : compaction.base()) {
       clean.put(table, new Clean(sequence, firstExpiryMs));
     }
     return null;
@@ -162,9 +176,9 @@ public final class Reclaimer {
       Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
       throws IOException {
     int level = compaction.level();
-    var live = new LiveEntryCursor(version, level, compaction.upper(), kept, nowMs);
+    var live = new LiveEntryCursor(version, level, compaction.base(), kept, nowMs);
     var added = Compactor.at(level, output.write(live, List.of(), true, nowMs));
-    replaced.addAll(compaction.upper());
+    replaced.addAll(compaction.base());
     return new VersionEdit(
         null, compaction.inputs().map(table -> table.info().number()).toList(), added);
   }

@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Writes the output of a flush or compaction into as many tables as it takes. When it returns, the
 /// tables and their names are durable.
@@ -34,12 +34,12 @@ public record TableOutput(
 
   /// Writes all entries of a cursor to new tables, and returns those tables.
   ///
-  /// @param borders ascending keys that no table may span
+  /// @param borders where new tables begin, in ascending order
   /// @param compress whether to compress blocks; not worth it for tables that are soon merged
   /// @param nowMs the time from which the age of the tombstones is counted
   /// @throws NoSpaceException after the tables written so far are deleted
   public List<TableInfo> write(
-      EntryCursor newest, List<byte[]> borders, boolean compress, long nowMs) throws IOException {
+      EntryCursor newest, List<Border> borders, boolean compress, long nowMs) throws IOException {
     var finished = new ArrayList<TableInfo>();
     var begun = new ArrayList<Path>();
     try {
@@ -58,7 +58,7 @@ public record TableOutput(
 
   private void writeAll(
       EntryCursor newest,
-      List<byte[]> borders,
+      List<Border> borders,
       boolean compress,
       long nowMs,
       List<TableInfo> finished,
@@ -66,9 +66,7 @@ public record TableOutput(
       throws IOException {
     var ahead = new ArrayDeque<>(borders);
     for (boolean more = newest.next(); more; ) {
-      while (isPast(newest, ahead.peek())) {
-        ahead.remove();
-      }
+      var _ = passBorders(newest, ahead, 0);
       try (var writer = begin(compress, begun)) {
         long told = 0;
         do {
@@ -84,15 +82,20 @@ public record TableOutput(
         } while (more
             && writer.bytes() < tableBytesMax
             && !writer.isFull()
-            && !isPast(newest, ahead.peek()));
+            && !passBorders(newest, ahead, writer.bytes()));
         finished.add(writer.finish(nowMs));
         wrote.accept(Math.max(0, finished.getLast().bytes() - told));
       }
     }
   }
 
-  private static boolean isPast(EntryCursor entry, byte @Nullable [] border) {
-    return border != null && entry.compareKey(border) > 0;
+  /// Removes the borders up to the entry's key, and returns whether one ends a table of this size.
+  private static boolean passBorders(EntryCursor entry, Deque<Border> ahead, long tableBytes) {
+    boolean endsTable = false;
+    while (!ahead.isEmpty() && entry.compareKey(ahead.getFirst().key()) >= 0) {
+      endsTable |= tableBytes >= ahead.removeFirst().tableBytesMin();
+    }
+    return endsTable;
   }
 
   private TableWriter begin(boolean compress, List<Path> begun) throws IOException {

@@ -154,12 +154,17 @@ public final class Version {
     return false;
   }
 
-  /// Whether a level deeper than `level` could hold a key between the table's first and last.
-  public boolean mayHoldBelow(int level, TableInfo table) {
-    return Stream.of(levels)
-        .skip(level + 1L)
-        .flatMap(Stream::of)
-        .anyMatch(deeper -> deeper.info().overlaps(table));
+  /// Returns the deepest level to which a table can move from `level` without reaching one that it
+  /// overlaps. That is `level` itself if the next one has such a table.
+  public int deepestFreeLevel(int level, TableInfo table) {
+    for (int deeper = level + 1; deeper < LEVELS; deeper++) {
+      var tables = levels[deeper];
+      int at = firstNotEndingBefore(tables, table.firstKey());
+      if (at < tables.length && tables[at].info().overlaps(table)) {
+        return deeper - 1;
+      }
+    }
+    return LEVELS - 1;
   }
 
   /// Returns the tables of a sorted, disjoint level that overlap a key range, which is not empty.

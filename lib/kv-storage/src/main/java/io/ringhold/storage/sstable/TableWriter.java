@@ -21,7 +21,7 @@ public final class TableWriter implements Closeable {
   private static final long DEAD_MS_MAX = Duration.ofDays(7).toMillis();
 
   /// This many tombstones in a row slow down scans, and so make the table due for compaction.
-  private static final int TOMBSTONE_RUN_MAX = 1_000;
+  public static final int TOMBSTONE_RUN_MAX = 1_000;
 
   /// After this many blocks in a row did not compress, only one block in this many is tried.
   private static final int TRY_EVERY = 16;

@@ -13,48 +13,60 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// `compaction-picks.txt`: levels with their tables, and below each `pick` what is compacted. A
-/// table is `first-last`, with `:bytes` (else 10), and `@ms` when it is due for what is dead in it.
-/// Nobody keeps keys that begin with a capital. With `-Dringhold.rewrite=true` it is written anew.
+/// Checks the cases of `compaction-picks.txt`, which also explains their notation. With
+/// `-Dringhold.rewrite=true` the results in that file are written anew.
 class CompactionPickerTest {
   private static final Path PICKS = Path.of("src/test/resources/compaction-picks.txt");
   private static final Pattern TABLE =
-      Pattern.compile("(?<first>\\w+)-(?<last>\\w+)(:(?<bytes>\\d+))?(@(?<due>\\d+))?");
-  private static final CompactionPicker PICKER = new CompactionPicker(4, 100);
+      Pattern.compile(
+          "(?<first>\\w+)-(?<last>\\w+)(:(?<bytes>\\d+))?(/(?<tombstones>\\d+))?(@(?<due>\\d+))?");
   private static final long NOW_MS = 1_000;
 
   private final Map<Integer, List<Table>> levels = new TreeMap<>();
+  private CompactionPicker picker = newPicker();
   private long tables = 1_000;
 
   @Test
   void picksAsWritten() throws IOException {
     var lines = new ArrayList<String>();
     for (String line : Files.readAllLines(PICKS)) {
-      if (line.equals("pick")) {
-        lines.add(line);
-        lines.add("  " + pick());
-        levels.clear();
-      } else if (!line.startsWith("  ")) {
-        lines.add(line);
-        if (line.startsWith("level ")) {
-          var words = line.split(" ", 3);
-          levels.put(Integer.parseInt(words[1]), tables(words[2]));
+      if (line.startsWith("  ")) {
+        continue;
+      }
+      lines.add(line);
+      var words = line.split(" ", 3);
+      switch (words[0]) {
+        case "" -> {
+          levels.clear();
+          picker = newPicker();
+          tables = 1_000;
         }
+        case "level" -> levels.put(Integer.parseInt(words[1]), tables(words[2]));
+        case "pick" -> lines.add("  " + pick(words.length > 1 ? Long.parseLong(words[2]) : NOW_MS));
+        default -> assertThat(line).startsWith("#");
       }
     }
     String picked = String.join("\n", lines) + "\n";
+
     if (Boolean.getBoolean("ringhold.rewrite")) {
       Files.writeString(PICKS, picked);
     }
     assertThat(PICKS).as("what is written, against what is picked").hasContent(picked);
   }
 
-  /// Newest first.
+  private static CompactionPicker newPicker() {
+    return new CompactionPicker(4, 100, 40);
+  }
+
+  /// Returns the tables of a line, of which the first is the newest.
   private List<Table> tables(String words) {
     return TABLE
         .matcher(words)
@@ -64,34 +76,53 @@ class CompactionPickerTest {
                 tables--,
                 table.group("first"),
                 table.group("last"),
-                table.group("bytes") == null ? 10 : Long.parseLong(table.group("bytes")),
-                table.group("due") == null ? Long.MAX_VALUE : Long.parseLong(table.group("due"))))
+                number(table, "bytes", 10),
+                number(table, "tombstones", 0),
+                number(table, "due", Long.MAX_VALUE)))
         .toList();
   }
 
-  private String pick() {
+  private static long number(MatchResult table, String group, long otherwise) {
+    return table.group(group) == null ? otherwise : Long.parseLong(table.group(group));
+  }
+
+  private String pick(long nowMs) {
     var version =
         Version.of(
             IntStream.range(0, Version.LEVELS)
                 .mapToObj(level -> levels.getOrDefault(level, List.of()))
                 .toList());
-    var compaction = PICKER.pick(version, entry -> entry.copyOfKey()[0] >= 'a', NOW_MS);
+    return describe(picker.pick(version, entry -> entry.copyOfKey()[0] >= 'a', nowMs));
+  }
+
+  private String describe(@Nullable Compaction compaction) {
     if (compaction == null) {
       return "nothing";
     }
-    String what = "level %d %s".formatted(compaction.level(), names(compaction.upper()));
-    if (!compaction.lower().isEmpty()) {
-      what += " and level %d %s".formatted(compaction.target(), names(compaction.lower()));
-    }
-    return "%s %s level %d"
-        .formatted(what, compaction.onlyMoves() ? "move to" : "merge into", compaction.target());
+    var inputs = compaction.inputs().toList();
+    var byLevel =
+        levels.entrySet().stream()
+            .filter(level -> level.getValue().stream().anyMatch(inputs::contains))
+            .map(level ->
+                "level %d %s"
+                    .formatted(
+                        level.getKey(), names(level.getValue().stream().filter(inputs::contains))));
+    var borders =
+        compaction.borders().stream()
+            .map(border -> " " + text(border.key()) + (border.isStrict() ? "" : "?"))
+            .collect(Collectors.joining());
+    return (compaction.onlyMoves() ? "move " : "merge ")
+        + byLevel.collect(Collectors.joining(", "))
+        + (borders.isEmpty() ? "" : "; cut before" + borders);
   }
 
-  private static String names(List<Table> tables) {
-    return tables.stream()
-        .map(Table::info)
-        .map(info ->
-            new String(info.firstKey(), US_ASCII) + "-" + new String(info.lastKey(), US_ASCII))
+  private static String names(Stream<Table> tables) {
+    return tables
+        .map(table -> text(table.info().firstKey()) + "-" + text(table.info().lastKey()))
         .collect(Collectors.joining(" "));
+  }
+
+  private static String text(byte[] key) {
+    return new String(key, US_ASCII);
   }
 }

@@ -137,7 +137,7 @@ class ManyTablesTest {
     return IntStream.range(0, count)
         .mapToObj(number -> {
           var key = Integer.toString(1_000_000 + places.get(number));
-          return ClosedTables.of(number, key, key + "z", 16 << 20, Long.MAX_VALUE).info();
+          return ClosedTables.of(number, key, key + "z", 16 << 20, 0, Long.MAX_VALUE).info();
         })
         .toList();
   }

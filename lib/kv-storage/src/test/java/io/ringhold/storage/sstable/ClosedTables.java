@@ -14,11 +14,13 @@ public final class ClosedTables {
   private ClosedTables() {}
 
   /// @param number also says how new its entries are
-  public static Table of(long number, String firstKey, String lastKey, long bytes, long mergeAtMs) {
+  /// @param bytes also the number of its entries
+  public static Table of(
+      long number, String firstKey, String lastKey, long bytes, long tombstones, long mergeAtMs) {
     var properties =
         new TableProperties(
-            1,
-            0,
+            bytes,
+            tombstones,
             mergeAtMs,
             number,
             number,
