@@ -115,6 +115,14 @@ public final class ChangeHistory {
     return 0;
   }
 
+  /// Whether a write of the key records the value that it replaces. Any thread may ask.
+  boolean wantsOldValue(Bytes key, long nowMs) {
+    return nowMs < asked.oldValuesUntilMs()
+        || (!keyspaces.isEmpty()
+            && keyspaces.of(StorageKeys.keyspace(key)) instanceof Recording recording
+            && nowMs < recording.oldValuesUntilMs());
+  }
+
   boolean hasReadersAt(long nowMs) {
     return nowMs < asked.untilMs() || keyspaces.anyLastsBeyond(nowMs);
   }
@@ -154,10 +162,7 @@ public final class ChangeHistory {
       if (!recordsAll && recording == null) {
         return;
       }
-      boolean wantsOld =
-          nowMs < asked.oldValuesUntilMs()
-              || (recording != null && nowMs < recording.oldValuesUntilMs());
-      boolean knowsOld = wantsOld && oldBytesInEntry < OLD_BYTES_PER_ENTRY;
+      boolean knowsOld = wantsOldValue(key, nowMs) && oldBytesInEntry < OLD_BYTES_PER_ENTRY;
       Optional<Bytes> old =
           knowsOld ? inBatch.put(key, Optional.ofNullable(value)) : Optional.empty();
       if (old == null) {

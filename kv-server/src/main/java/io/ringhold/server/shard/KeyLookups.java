@@ -2,37 +2,46 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.storage.CacheProbe;
 import io.ringhold.storage.LiveKey;
 import io.ringhold.storage.LiveKeyCache;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Versioned;
+import io.ringhold.storage.entry.Entry;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnCondition;
 import io.ringhold.txn.TxnLogCommand;
 import io.ringhold.txn.TxnWrite;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the keys and ranges that commands check.
 ///
-/// A small command can name a range with millions of deleted keys, or a thousand large values. The
-/// leader reads those on the request's own thread before it proposes the command, so the thread
-/// that applies the log finds them cached. That changes no outcome.
+/// A key can be on the disk only, and a small command can name a range with millions of deleted
+/// keys, or a thousand large values. Other threads read those beforehand, so the thread that
+/// applies the log finds them cached. That changes no outcome.
 public final class KeyLookups {
-  /// The most keys that are looked up without a prefetch. Even with the largest values, reading
-  /// them takes only some tens of milliseconds.
+  /// The most cached keys that are looked up without a prefetch. Even with the largest values,
+  /// reading them takes only some tens of milliseconds.
   private static final int KEYS_WITHOUT_PREFETCH_MAX = 32;
 
+  /// A log entry reads about this many bytes of values at most, and refuses the commands beyond.
+  private static final int PREFETCHED_VALUE_BYTES_MAX = 8 << 20;
+
   private final Shard store;
+  private final ChangeHistory history;
   private final LiveKeyCache cache;
 
   /// A second cache for counts at the latest possible time. While clocks differ, each range is
   /// counted at two times, and in one cache the two counts would keep replacing each other.
   private final LiveKeyCache cacheAtLatest;
 
-  KeyLookups(Shard store) {
+  KeyLookups(Shard store, ChangeHistory history) {
+    this.history = history;
     this.store = store;
     this.cache = store.newLiveKeyCache();
     this.cacheAtLatest = store.newLiveKeyCache();
@@ -44,63 +53,116 @@ public final class KeyLookups {
         || !(operation.condition() instanceof Condition.None);
   }
 
-  /// Whether the command checks a range or over 32 keys, which the leader should then prefetch.
-  public static boolean areManyFor(Command command) {
-    return (command instanceof Command.Transact step
-            && step.work() instanceof Txn work
-            && !work.ranges().isEmpty())
-        || (size(command) > KEYS_WITHOUT_PREFETCH_MAX
-            && keys(command).count() > KEYS_WITHOUT_PREFETCH_MAX);
-  }
-
-  private static int size(Command command) {
-    return switch (command) {
-      case Command.Write write -> write.operations().size();
-      case Command.Queued queued -> size(queued.write());
-      case Command.Transact step when step.work() instanceof Txn work ->
-          work.conditions().size() + work.writes().size();
-      default -> 0;
-    };
-  }
-
-  /// Returns the keys that a command looks up. A transaction's reads are left out, because they
-  /// stop at a limit of bytes.
-  private static Stream<Bytes> keys(Command command) {
-    return switch (command) {
-      case Command.Write write ->
-          write.operations().stream().filter(KeyLookups::isNeededBy).map(Operation::key);
-      case Command.Queued queued -> keys(queued.write());
-      case Command.Transact(TxnLogCommand.Prepare prepare) ->
-          // Each intent notes when the value of its key expires.
-          Stream.concat(
-              prepare.part().conditions().stream().map(TxnCondition::key),
-              prepare.part().writes().stream().map(TxnWrite::key));
-      case Command.Transact step when step.work() instanceof Txn work ->
-          Stream.concat(
-              work.conditions().stream().map(TxnCondition::key),
-              work.writes().stream()
-                  .filter(write -> !(write instanceof TxnWrite.Put))
-                  .map(TxnWrite::key));
-      default -> Stream.empty();
-    };
-  }
-
-  /// Reads what applying the command will look up. Any thread may call this, and it may take long.
-  ///
-  /// @param earliestMs the time that the command's log entry will have, or a little less
-  /// @param latestMs the latest that the true time can be then, if clocks differ
-  /// @param goesOn is polled every few milliseconds, and stops the prefetch when false
-  public void prefetch(Command command, long earliestMs, long latestMs, BooleanSupplier goesOn) {
-    long nowMs = Math.max(earliestMs, store.applied().timestampMs());
-    if (command instanceof Command.Transact step && step.work() instanceof Txn work) {
-      for (TxnCondition.IfCount is : work.ranges()) {
-        cache.prefetch(is.range(), is.count() + 1, nowMs, goesOn);
-        if (latestMs > nowMs) {
-          cacheAtLatest.prefetch(is.range(), is.count() + 1, latestMs, goesOn);
-        }
+  /// Whether the command checks a range or over 32 keys. That can take long even without the disk,
+  /// so the leader should prefetch them all.
+  public static boolean areMany(List<Lookup> lookups) {
+    int versions = 0;
+    for (Lookup lookup : lookups) {
+      if (!(lookup instanceof Lookup.Key key)
+          || (key.needsVersion() && ++versions > KEYS_WITHOUT_PREFETCH_MAX)) {
+        return true;
       }
     }
-    keys(command).takeWhile(_ -> goesOn.getAsBoolean()).forEach(key -> cache.prefetch(key, nowMs));
+    return false;
+  }
+
+  /// Returns what applying the commands will read, as far as the commands tell.
+  public List<Lookup> of(List<Command> commands) {
+    List<Lookup> lookups = new ArrayList<>();
+    for (Command command : commands) {
+      switch (command) {
+        case Command.Write write -> add(write, lookups);
+        case Command.Queued queued -> add(queued.write(), lookups);
+        case Command.Transact step when step.work() instanceof Txn work ->
+            add(work, step.step() instanceof TxnLogCommand.Prepare, lookups);
+        default -> {}
+      }
+    }
+    return lookups;
+  }
+
+  private void add(Command.Write write, List<Lookup> lookups) {
+    for (Operation operation : write.operations()) {
+      boolean editsValue =
+          operation instanceof Operation.Edit edit
+              && !(edit.rewrite() instanceof ReadModifyWrite.Value);
+      addWritten(operation.key(), isNeededBy(operation), editsValue, lookups);
+    }
+  }
+
+  private void add(Txn work, boolean prepares, List<Lookup> lookups) {
+    List<TxnCondition.IfCount> ranges = work.ranges();
+    if (!ranges.isEmpty()) {
+      lookups.add(new Lookup.Ranges(ranges));
+    }
+    for (TxnCondition condition : work.conditions()) {
+      lookups.add(new Lookup.Key(condition.key(), true, condition instanceof TxnCondition.IfValue));
+    }
+    for (TxnWrite write : work.writes()) {
+      // Each intent of a prepare notes when the value of its key expires.
+      boolean needsVersion = prepares || !(write instanceof TxnWrite.Put);
+      boolean editsValue = write instanceof TxnWrite.Increment || write instanceof TxnWrite.SetTtl;
+      addWritten(write.key(), needsVersion, editsValue, lookups);
+    }
+    work.reads().forEach(key -> lookups.add(new Lookup.Key(key, false, true)));
+  }
+
+  private void addWritten(
+      Bytes key, boolean needsVersion, boolean editsValue, List<Lookup> lookups) {
+    boolean needsValue = editsValue || history.wantsOldValue(key, store.applied().timestampMs());
+    if (needsVersion || needsValue) {
+      lookups.add(new Lookup.Key(key, needsVersion, needsValue));
+    }
+  }
+
+  /// Returns the lookups that would read a file. It never waits, but may take long for a range.
+  public List<Lookup> misses(List<Lookup> lookups, long nowMs) {
+    List<Lookup> misses = new ArrayList<>();
+    for (Lookup lookup : lookups) {
+      Runnable read =
+          switch (lookup) {
+            case Lookup.Key one -> () -> store.get(one.key().array(), new Entry());
+            case Lookup.Ranges _ -> () -> prefetcher(nowMs, nowMs, () -> true).accept(lookup);
+          };
+      if (CacheProbe.misses(read)) {
+        misses.add(lookup);
+      }
+    }
+    return misses;
+  }
+
+  /// Returns a function that brings lookups into the caches. Any number of threads may call it, and
+  /// it may take long. It reads no more values than one log entry can use.
+  ///
+  /// @param earliestMs the time that the commands' log entry will have, or a little less
+  /// @param latestMs the latest that the true time can be then, if clocks differ
+  /// @param goesOn is polled every few milliseconds, and stops the prefetch when false
+  public Consumer<Lookup> prefetcher(long earliestMs, long latestMs, BooleanSupplier goesOn) {
+    long nowMs = Math.max(earliestMs, store.applied().timestampMs());
+    var valueBytes = new AtomicLong();
+    return lookup -> {
+      switch (lookup) {
+        case Lookup.Key _ when !goesOn.getAsBoolean() -> {}
+        case Lookup.Key(var key, var needsVersion, var needsValue) -> {
+          if (needsValue
+              && valueBytes.get() < PREFETCHED_VALUE_BYTES_MAX
+              && store.get(key) instanceof Versioned found) {
+            valueBytes.addAndGet(found.value().length());
+          }
+          if (needsVersion) {
+            cache.prefetch(key, nowMs);
+          }
+        }
+        case Lookup.Ranges(var ranges) -> {
+          for (TxnCondition.IfCount is : ranges) {
+            cache.prefetch(is.range(), is.count() + 1, nowMs, goesOn);
+            if (latestMs > nowMs) {
+              cacheAtLatest.prefetch(is.range(), is.count() + 1, latestMs, goesOn);
+            }
+          }
+        }
+      }
+    };
   }
 
   @Nullable LiveKey get(Bytes key, EntryTime time) {

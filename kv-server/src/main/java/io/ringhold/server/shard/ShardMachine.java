@@ -50,10 +50,10 @@ public final class ShardMachine {
   public ShardMachine(int shard, Shard store) {
     this.shard = shard;
     this.store = store;
-    this.lookups = new KeyLookups(store);
     ShardMetadata metadata = ShardMetadata.decode(shard, store.attachment());
     this.sessions = metadata.sessions();
     this.history = metadata.history();
+    this.lookups = new KeyLookups(store, history);
     this.leases = metadata.leases();
     this.fence = metadata.fence();
     this.arc = metadata.arc();

@@ -7,10 +7,13 @@ import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.ShardDispatcher;
+import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardTransactions;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.txn.Txn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 
 /// Keeps the values that one call of a transaction reads within the node's memory.
 ///
@@ -36,8 +39,29 @@ final class ReadReservation {
 
   /// Reserves room for what the transaction reads in one shard. It may read that shard's store, but
   /// waits for room on another thread. Without room, the result fails with `OVERLOADED`.
-  CompletableFuture<Boolean> reserve(Txn txn, int shard) {
-    long bytes = txn.reads().isEmpty() ? 0 : estimate(txn, shard);
+  CompletableFuture<Boolean> reserve(Txn txn, int shard, Deadline deadline) {
+    List<Bytes> reads =
+        txn.reads().stream().filter(key -> shards.shardOfStored(key) == shard).toList();
+    if (reads.isEmpty()
+        || !(shards.routes().forRead(shard, false) instanceof Route.Local(Replica replica))) {
+      // Only writers need a guess. A read-only transaction can still be refused later.
+      return reserve(
+          txn.writes().isEmpty() ? 0 : estimate(reads, key -> key.length() + GUESSED_VALUE_BYTES));
+    }
+    ToIntFunction<Bytes> stored =
+        key -> replica.reader().peek(key).map(at -> key.length() + at.value().length()).orElse(0);
+    return replica
+        .prefetchValues(reads, deadline)
+        .thenCompose(refusal -> {
+          // Any other refusal is this replica's alone, and the shard's leader may still answer.
+          if (refusal != null && refusal.reason() == Refusal.Reason.OVERLOADED) {
+            throw Errors.refused(refusal);
+          }
+          return reserve(estimate(reads, stored));
+        });
+  }
+
+  private CompletableFuture<Boolean> reserve(long bytes) {
     expectedBytes = bytes;
     if (bytes == 0 || memory.tryReserve(bytes)) {
       return CompletableFuture.completedFuture(true);
@@ -53,20 +77,11 @@ final class ReadReservation {
     });
   }
 
-  private long estimate(Txn txn, int shard) {
-    List<Bytes> reads =
-        txn.reads().stream().filter(key -> shards.shardOfStored(key) == shard).toList();
-    Route route = shards.routes().forRead(shard, false);
+  private static long estimate(List<Bytes> reads, ToIntFunction<Bytes> bytesOf) {
     long limit = ShardTransactions.LIMITS.readBytes();
     long bytes = 0;
     for (int i = 0; i < reads.size() && bytes < limit; i++) {
-      Bytes key = reads.get(i);
-      if (route instanceof Route.Local(Replica replica)) {
-        bytes += replica.reader().peek(key).map(at -> key.length() + at.value().length()).orElse(0);
-      } else if (!txn.writes().isEmpty()) {
-        // Only writers need a guess. A read-only transaction can still be refused later.
-        bytes += key.length() + GUESSED_VALUE_BYTES;
-      }
+      bytes += bytesOf.applyAsInt(reads.get(i));
     }
     return Math.min(bytes, limit);
   }

@@ -131,7 +131,7 @@ public final class TxnCoordinators {
             shard,
             () -> {
               Coordinator coordinator = coordinator(id, txn, anchorMayCommitLast);
-              return reads.reserve(txn, shard).thenApply(_ -> coordinator);
+              return reads.reserve(txn, shard, context.deadline()).thenApply(_ -> coordinator);
             })
         .thenCompose(coordinator ->
             new CoordinatorDriver(
@@ -156,7 +156,7 @@ public final class TxnCoordinators {
       return leaders.transact(shard, step, use, context);
     }
     var reads = new ReadReservation(shards, memory);
-    return besideStore(shard, () -> reads.reserve(work, shard))
+    return besideStore(shard, () -> reads.reserve(work, shard, context.deadline()))
         .thenCompose(_ -> leaders.transact(shard, step, use, context))
         .thenApply(replied -> {
           if (!reads.holdsAnswer(work, replied.reply().answerBytes())) {

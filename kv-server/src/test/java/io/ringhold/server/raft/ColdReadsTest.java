@@ -11,14 +11,24 @@ import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.ReadModifyWrite;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.io.ReadPool;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnAnswer;
+import io.ringhold.txn.TxnCondition;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.TxnLogCommand;
+import io.ringhold.txn.TxnReply;
+import io.ringhold.txn.TxnWrite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,11 +38,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs requests on a cluster whose reads of tables stall until the test lets them go on.
 @SideBySide
@@ -58,10 +71,9 @@ class ColdReadsTest {
     var puts = new Command.Write(null, each(COLD + 1, ColdReadsTest::put));
     long index = Errors.written(leader.write(puts, soon())).receipt().index();
     for (String node : TestCluster.NAMES) {
-      Replica replica = cluster.replica(node);
-      replica.awaitState(() -> replica.appliedIndex() >= index, soon());
+      awaitApplied(node, index);
       cluster.raft(node).flusher().flush();
-      assertThat(replica.reader().peek(key(CACHED))).isPresent();
+      assertThat(cluster.replica(node).reader().peek(key(CACHED))).isPresent();
     }
   }
 
@@ -119,12 +131,164 @@ class ColdReadsTest {
               QueryResult.Refused.class, refused -> assertOverloaded(refused.refusal()));
     }
     assertThat(TestCluster.text(get(CACHED, new ReadBatch()).join())).isEqualTo(VALUE);
-    var _ = Errors.written(leader.write(new Command.Write(null, List.of(put(0))), soon()));
+    assertThat(propose(increment(0)).join())
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class, refused -> assertOverloaded(refused.refusal()));
+    var _ = Errors.written(propose(write(put(0))).join());
 
     disk.complete(true);
     assertThat(gets).allMatch(get -> VALUE.equals(TestCluster.text(get.join())));
     assertThat(leader.problem()).isNull();
     assertThat(leader.term()).isEqualTo(term);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"increments", "conditions", "batch", "transaction", "old values"})
+  void aLeaderFetchesWhatWritesReadAndAppliesOthersMeanwhile(String kind) throws Exception {
+    List<Command> commands = commands(kind);
+    stall(name);
+
+    List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+    BatchingScope.of(() -> commands.forEach(command -> outcomes.add(propose(command))));
+
+    awaitStalled(COLD);
+    assertThat(propose(increment(CACHED)).join()).isInstanceOf(Outcome.Written.class);
+    disk.complete(true);
+    assertThat(outcomes).allMatch(outcome -> succeeded(outcome.join()));
+    assertThat(stalled).noneMatch(ColdReadsTest::appliesTheLog);
+  }
+
+  @Test
+  void aWriteThatSkipsThePrefetchIsCaughtReadingOnTheApplyingThread() {
+    stall(name);
+
+    var _ = leader.commitQueue().submit(increment(0), soon());
+
+    awaitStalled(1);
+    assertThat(stalled).allMatch(ColdReadsTest::appliesTheLog);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"batch", "transaction"})
+  void aFollowerFetchesTheKeysOfAnEntrySideBySideAndServesScansMeanwhile(String kind)
+      throws Exception {
+    String follower = TestCluster.othersThan(name).getFirst();
+    stall(follower);
+
+    assertThat(propose(commands(kind).getFirst()).join()).matches(ColdReadsTest::succeeded);
+
+    awaitStalled(COLD);
+    // A scan needs the lock that is held while an entry is applied.
+    cluster.replica(follower).machine().view(null).close();
+    disk.complete(true);
+    awaitApplied(follower, leader.appliedIndex());
+  }
+
+  @Test
+  void aFollowerThatIsBehindFetchesTheKeysOfManyEntriesSideBySide() throws Exception {
+    String follower = TestCluster.othersThan(name).getFirst();
+    fallBehind(follower);
+
+    // The entry that stalled had one key, and all others are read ahead at the next miss.
+    awaitStalled(COLD - 1);
+    disk.complete(true);
+    awaitApplied(follower, leader.appliedIndex());
+    assertThat(each(COLD, number -> cluster.replica(follower).reader().peek(key(number))))
+        .allMatch(found -> found.orElseThrow().value().equals(Bytes.utf8("8")));
+  }
+
+  @Test
+  void aFollowerThatFetchesOnOneThreadIsCaughtWaitingForEachKeyInTurn() throws Exception {
+    cluster.beforeDiskWait = () -> {};
+    String follower = TestCluster.othersThan(name).getFirst();
+    fallBehind(follower);
+
+    awaitStalled(2);
+    assertThat(cluster.raft(follower).engine().stats().diskReads().inFlight()).isEqualTo(1);
+  }
+
+  /// Holds the follower at its first increment until its log has an entry for each other cold key.
+  private void fallBehind(String follower) throws Exception {
+    var reading = new CompletableFuture<Boolean>();
+    var appended = new CompletableFuture<Boolean>();
+    cluster.onTableReadOf.put(
+        follower,
+        () -> {
+          reading.complete(true);
+          appended.join();
+        });
+    try {
+      for (int number = 0; number < COLD; number++) {
+        var _ = Errors.written(propose(increment(number)).join());
+        reading.join();
+      }
+      RaftLog log = cluster.replica(follower).view().division().getRaftLog();
+      await().atMost(TIMEOUT).until(() -> log.getNextIndex() > leader.appliedIndex());
+      stall(follower);
+    } finally {
+      appended.complete(true);
+    }
+  }
+
+  private List<Command> commands(String kind) throws InterruptedException {
+    return switch (kind) {
+      case "increments" -> each(COLD, ColdReadsTest::increment);
+      case "conditions" ->
+          each(
+              COLD,
+              number ->
+                  write(
+                      new Operation.Put(
+                          key(number), Bytes.EMPTY, new Condition.IfVersion(number + 1))));
+      case "batch" ->
+          List.of(
+              new Command.Write(
+                  null,
+                  each(COLD, number -> new Operation.Delete(key(number), new Condition.None()))));
+      case "transaction" -> {
+        var txn =
+            new Txn(
+                each(4, number -> new TxnCondition.IfValue(key(number), Bytes.utf8(VALUE))),
+                each(6, number -> key(4 + number)),
+                each(6, number -> new TxnWrite.Increment(key(10 + number), 1, 0)));
+        var id = new TxnId(System.currentTimeMillis(), Bytes.EMPTY, 1);
+        yield List.of(
+            new Command.Transact(
+                new TxnLogCommand.Commit(new Attempt(id, txn.anchor(), 1, 0), txn)));
+      }
+      default -> {
+        var keep = new Command.KeepHistory(Long.MAX_VALUE, Long.MAX_VALUE, 1 << 30, 1 << 30);
+        var _ = Errors.written(leader.write(keep, soon()));
+        yield each(COLD, number -> write(put(number)));
+      }
+    };
+  }
+
+  private static boolean succeeded(Outcome outcome) {
+    return outcome instanceof Outcome.Written
+        || (outcome instanceof Outcome.Replied(_, TxnReply.Decided(var decision))
+            && decision.answer() instanceof TxnAnswer.Committed);
+  }
+
+  private static boolean appliesTheLog(Thread thread) {
+    return thread.getName().endsWith("StateMachineUpdater");
+  }
+
+  private void awaitApplied(String node, long index) {
+    await().atMost(TIMEOUT).until(() -> cluster.replica(node).appliedIndex() >= index);
+  }
+
+  private CompletableFuture<Outcome> propose(Command command) {
+    return leader.propose(command, soon(), () -> false);
+  }
+
+  private static Command increment(int number) {
+    return write(
+        new Operation.Edit(key(number), new ReadModifyWrite.Increment(1, 0), new Condition.None()));
+  }
+
+  private static Command write(Operation operation) {
+    return new Command.Write(null, List.of(operation));
   }
 
   private static void assertOverloaded(Refusal refusal) {

@@ -142,12 +142,43 @@ class KeyLookupsTest {
                 commit(
                     each(10, i -> new TxnCondition.IfAbsent(key(i))),
                     each(100, i -> new TxnWrite.Put(key(i), Bytes.EMPTY, 0)))))
-        .noneMatch(KeyLookups::areManyFor);
+        .noneMatch(command -> KeyLookups.areMany(lookups(command)));
+  }
+
+  @Test
+  void aPrefetchReadsNoMoreValuesThanAnEntryCanUse() {
+    fill(20, 1 << 20, 0);
+    var reads = new Txn(List.of(), each(20, KeyLookupsTest::key), List.of());
+
+    lookups(new Command.Transact(new TxnLogCommand.Commit(attempt(reads), reads)))
+        .forEach(machine.lookups().prefetcher(nowMs, nowMs, () -> true));
+
+    assertThat(bytesRead.get()).isBetween(8L << 20, 9L << 20);
+  }
+
+  @Test
+  void onlyKeysOnTheDiskAreMissesAndFindingThemReadsNoFile() {
+    fill(2, 10, 0);
+    apply(List.of(write(List.of(put(0, 10, 0)))));
+    var deletes = lookups(write(each(2, i -> new Operation.Delete(key(i), new Condition.None()))));
+
+    assertThat(machine.lookups().misses(deletes, nowMs)).containsExactly(deletes.getLast());
+    assertThat(bytesRead).hasValue(0);
+
+    // The table is open from here on.
+    assertThat(store.get(key(1))).isNotNull();
+    bytesRead.set(0);
+    assertThat(machine.lookups().misses(deletes, nowMs)).containsExactly(deletes.getLast());
+    assertThat(bytesRead).hasValue(0);
+  }
+
+  private List<Lookup> lookups(Command command) {
+    return machine.lookups().of(List.of(command));
   }
 
   private Outcome applyPrefetched(Command command) {
-    assertThat(KeyLookups.areManyFor(command)).isTrue();
-    machine.lookups().prefetch(command, nowMs, nowMs, () -> true);
+    assertThat(KeyLookups.areMany(lookups(command))).isTrue();
+    lookups(command).forEach(machine.lookups().prefetcher(nowMs, nowMs, () -> true));
     assertThat(bytesRead.getAndSet(0)).isPositive();
     return apply(List.of(command)).getFirst();
   }

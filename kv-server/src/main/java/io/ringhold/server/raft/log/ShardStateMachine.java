@@ -67,6 +67,7 @@ public final class ShardStateMachine extends BaseStateMachine
   private final SplitHandler onSplit;
   private final Runnable onInstall;
   private final LogDirectories logs;
+  private final ApplyPrefetcher prefetcher;
 
   /// Keeps the applying thread and callers of [#publishAside] from writing to the store at once.
   private final ReentrantLock writing = new ReentrantLock();
@@ -129,6 +130,8 @@ public final class ShardStateMachine extends BaseStateMachine
     this.onBehind = onBehind;
     this.onSplit = onSplit;
     this.onInstall = onInstall;
+    this.prefetcher =
+        new ApplyPrefetcher(machine.lookups(), index -> raftLog().get(index), () -> !isClosing);
   }
 
   @Override
@@ -169,7 +172,7 @@ public final class ShardStateMachine extends BaseStateMachine
     }
     writing.lock();
     try {
-      LogEntry entry = entryOf(transaction, logEntry);
+      LogEntry entry = prefetchedEntry(transaction, logEntry);
       if (entry.commands().getFirst() instanceof Command.Install install
           && machine.isReplacedBy(install)) {
         haltAt(install, logEntry);
@@ -258,13 +261,18 @@ public final class ShardStateMachine extends BaseStateMachine
     onFailure.accept(cause);
   }
 
-  private static LogEntry entryOf(TransactionContext transaction, LogEntryProto logEntry) {
+  /// Returns the entry to apply. Its reads are cached then: a leader has prefetched those of its
+  /// own entries before it proposed them.
+  private LogEntry prefetchedEntry(TransactionContext transaction, LogEntryProto logEntry) {
     if (transaction.getClientRequest() != null
         && transaction.getClientRequest().getMessage() instanceof EntryMessage message) {
       return message.entry();
     }
-    return LogEntryCodec.decode(
-        logEntry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+    LogEntry entry =
+        LogEntryCodec.decode(
+            logEntry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+    prefetcher.prefetch(entry, logEntry.getIndex());
+    return entry;
   }
 
   private boolean isFlushDue() {
@@ -360,7 +368,7 @@ public final class ShardStateMachine extends BaseStateMachine
     writing.lock();
     try {
       if (!skips()) {
-        publish(getServer().join().getDivision(getGroupId()).getRaftLog());
+        publish(raftLog());
       }
     } catch (IOException _) {
       // The group is closing.
@@ -368,6 +376,10 @@ public final class ShardStateMachine extends BaseStateMachine
       writing.unlock();
     }
     return RaftLog.INVALID_LOG_INDEX;
+  }
+
+  private RaftLog raftLog() throws IOException {
+    return getServer().join().getDivision(getGroupId()).getRaftLog();
   }
 
   /// Returns the last log index that Ratis knows to be in the flushed tables, or -1.

@@ -2,6 +2,7 @@ package io.ringhold.server.raft.replica;
 
 import static io.ringhold.server.failure.BlockingTask.await;
 
+import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.disk.DiskUse;
@@ -29,6 +30,7 @@ import io.ringhold.server.shard.ChangeHistory;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.ContentionRequest;
 import io.ringhold.server.shard.KeyLookups;
+import io.ringhold.server.shard.Lookup;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
@@ -36,10 +38,12 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.ParallelReads;
 import io.ringhold.server.time.Time;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
+import io.ringhold.storage.io.ReadMode;
 import io.ringhold.txn.LockHolder;
 import io.ringhold.txn.Participant;
 import java.time.Duration;
@@ -47,6 +51,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -173,37 +178,54 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   public CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline) {
     return switch (view.leadership()) {
       case LeadershipStatus.NotLeading(var refusal) -> refuse(refusal);
-      case LeadershipStatus.Claim claim
-          when clock.isKnown(claim) && !KeyLookups.areManyFor(command) ->
-          submit(command, deadline);
+      case LeadershipStatus.Claim claim when clock.isKnown(claim) ->
+          prefetchAndSubmit(command, deadline);
       case LeadershipStatus.Claim _ ->
-          BlockingTask.begin(() -> prepareAndSubmit(command, deadline), Thread::startVirtualThread);
+          BlockingTask.begin(
+              () ->
+                  awaitTime(deadline) instanceof Refusal refusal
+                      ? refuse(refusal)
+                      : prefetchAndSubmit(command, deadline),
+              Thread::startVirtualThread);
     };
   }
 
-  private CompletableFuture<Outcome> prepareAndSubmit(Command command, Deadline deadline)
-      throws InterruptedException {
-    if (awaitTime(deadline) instanceof Refusal refusal) {
-      return refuse(refusal);
-    }
-    try {
-      prefetch(command, deadline);
-    } catch (StorageException e) {
-      return refuse(reader.unreadable(e));
-    }
-    return submit(command, deadline);
+  private CompletableFuture<Outcome> prefetchAndSubmit(Command command, Deadline deadline) {
+    List<Lookup> lookups = machine.lookups().of(List.of(command));
+    List<Lookup> wanted =
+        KeyLookups.areMany(lookups) ? lookups : machine.lookups().misses(lookups, appliedAtMs());
+    return wanted.isEmpty() || pressure() >= 1.0
+        ? submit(command, deadline)
+        : prefetch(wanted, deadline)
+            .thenCompose(refusal -> refusal == null ? submit(command, deadline) : refuse(refusal));
   }
 
   private static CompletableFuture<Outcome> refuse(Refusal refusal) {
     return CompletableFuture.completedFuture(new Outcome.Refused(refusal));
   }
 
-  /// Reads a large command's keys before it is proposed. After the deadline, a retry continues.
-  private void prefetch(Command command, Deadline deadline) {
-    if (KeyLookups.areManyFor(command) && pressure() < 1.0) {
-      MedianTime now = clock.now();
-      machine.lookups().prefetch(command, now.earliestMs(), now.latestMs(), yielding(deadline));
-    }
+  /// Brings the values of keys into the cache, without blocking. See [#prefetch] for the result.
+  public CompletableFuture<@Nullable Refusal> prefetchValues(List<Bytes> keys, Deadline deadline) {
+    List<Lookup> values = Lists.transform(keys, key -> new Lookup.Key(key, false, true));
+    List<Lookup> misses = machine.lookups().misses(values, appliedAtMs());
+    return misses.isEmpty() ? CompletableFuture.completedFuture(null) : prefetch(misses, deadline);
+  }
+
+  /// Reads the lookups on other threads. The result is null, or else the refusal if too many reads
+  /// wait for the disk or it has failed. After the deadline, a retry continues.
+  private CompletableFuture<@Nullable Refusal> prefetch(List<Lookup> lookups, Deadline deadline) {
+    MedianTime now = clock.now();
+    var read = machine.lookups().prefetcher(now.earliestMs(), now.latestMs(), yielding(deadline));
+    return ParallelReads.start(lookups, lookup -> ReadMode.REFUSABLE.run(() -> read.accept(lookup)))
+        .<@Nullable Refusal>handle((_, thrown) -> {
+          if (thrown == null) {
+            return null;
+          }
+          if (thrown.getCause() instanceof StorageException cause) {
+            return reader.unreadable(cause);
+          }
+          throw new CompletionException(thrown.getCause());
+        });
   }
 
   /// Returns a check of whether the deadline is still ahead. The check also yields now and then, as

@@ -17,6 +17,10 @@ public enum ReadMode {
     return ScopedValue.where(CURRENT, this).call(reads::get);
   }
 
+  public void run(Runnable reads) {
+    ScopedValue.where(CURRENT, this).run(reads);
+  }
+
   boolean isCurrent() {
     return CURRENT.isBound() && CURRENT.get() == this;
   }
