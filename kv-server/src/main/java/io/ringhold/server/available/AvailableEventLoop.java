@@ -1,5 +1,6 @@
 package io.ringhold.server.available;
 
+import com.google.common.collect.Sets;
 import io.ringhold.available.Actor;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.QuorumCoordinator;
@@ -16,6 +17,7 @@ import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.time.BatchingScope;
+import io.ringhold.storage.io.FileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -30,6 +32,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -43,7 +46,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The single-threaded event loop of all AVAILABLE shards of this node. Each iteration runs the
-/// queued tasks, syncs the disk once (group commit), and then sends the replies.
+/// queued tasks, syncs the disk once (group commit), and then sends the replies. A request whose
+/// rows are not cached is answered in a later task, after other threads have read them.
 final class AvailableEventLoop implements Executor, AutoCloseable {
   private static final Logger LOG = System.getLogger(AvailableEventLoop.class.getName());
   private static final long TICK_NANOS = Duration.ofMillis(Gossip.TICK_MS).toNanos();
@@ -82,6 +86,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
 
   AvailableEventLoop(
       Member self,
+      FileSystem files,
       Path root,
       ClusterView view,
       DiskGuard guard,
@@ -93,7 +98,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     this.guard = guard;
     this.transport = transport;
     this.budget = budget;
-    storage = new AvailableStorage(root, cause -> execute(() -> fail(cause)));
+    storage = new AvailableStorage(files, root, this, cause -> execute(() -> fail(cause)));
     replicas =
         new AvailableReplicas(
             self.storeId(), storage, ShardPeers::new, budget, new DiskAdmission(guard::admits));
@@ -271,9 +276,40 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
       List<Gossip.Message> messages,
       CompletableFuture<List<Reply>> answer) {
     messages.forEach(gossip::receive);
+    Set<AvailableShardRequest> waiting = Sets.newIdentityHashSet();
+    Set<AvailableShardRequest> refused = Sets.newIdentityHashSet();
+    for (AvailableShardRequest call : requests) {
+      Consumer<Boolean> prefetched =
+          isRead -> {
+            if (!isRead) {
+              refused.add(call);
+            }
+            if (waiting.remove(call) && waiting.isEmpty()) {
+              serveNow(requests, refused, answer);
+            }
+          };
+      if (prefetch(call, prefetched)) {
+        waiting.add(call);
+      }
+    }
+    if (waiting.isEmpty()) {
+      serveNow(requests, refused, answer);
+    }
+  }
+
+  private boolean prefetch(AvailableShardRequest call, Consumer<Boolean> then) {
+    return replicas.prefetch(call.shard(), rows -> rows.prefetchOf(call.request()), then);
+  }
+
+  /// @param refused the requests that are not carried out, because the disk is too busy
+  private void serveNow(
+      List<AvailableShardRequest> requests,
+      Set<AvailableShardRequest> refused,
+      CompletableFuture<List<Reply>> answer) {
     List<Reply> replies = new ArrayList<>();
     for (long bytes = 0; replies.size() < requests.size() && bytes < BYTES_PER_BATCH; ) {
-      replies.add(answer(requests.get(replies.size())));
+      AvailableShardRequest call = requests.get(replies.size());
+      replies.add(refused.contains(call) ? new Reply.Unknown() : answer(call));
       bytes += replies.getLast().bytes();
     }
     Runnable unknown =
@@ -302,7 +338,13 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         reply -> {
           var _ = charge(reply.bytes());
           keysPulled += reply instanceof Reply.Page page ? page.keys().size() : 0;
-          then.accept(reply);
+          if (!(reply instanceof Reply.Page page
+              && replicas.prefetch(
+                  call.shard(),
+                  rows -> rows.prefetchOf(page.keys().keySet()),
+                  _ -> then.accept(reply)))) {
+            then.accept(reply);
+          }
         };
     CompletableFuture.delayedExecutor(charge(PAGE_COST_BYTES), TimeUnit.NANOSECONDS, this)
         .execute(() -> peer.ask(call, 0, counted));
@@ -340,7 +382,12 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         }
         return;
       }
-      Reply reply = answer(call);
+      if (!prefetch(call, isRead -> deliver(isRead ? answer(call) : new Reply.Unknown(), then))) {
+        deliver(answer(call), then);
+      }
+    }
+
+    private void deliver(Reply reply, Consumer<Reply> then) {
       if (reply instanceof Reply.Ticket) {
         execute(() -> then.accept(reply)); // it says nothing about the disk
       } else {

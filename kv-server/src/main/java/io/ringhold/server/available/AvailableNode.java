@@ -23,6 +23,7 @@ import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.CoarseTimeouts;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.io.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,10 +51,15 @@ public final class AvailableNode implements AutoCloseable {
 
   /// @param root the node's data directory
   public AvailableNode(
-      Member self, Path root, ClusterView view, DiskGuard guard, AvailableTransport transport)
+      Member self,
+      FileSystem files,
+      Path root,
+      ClusterView view,
+      DiskGuard guard,
+      AvailableTransport transport)
       throws IOException {
     name = self.name();
-    loop = new AvailableEventLoop(self, root, view, guard, transport, budget);
+    loop = new AvailableEventLoop(self, files, root, view, guard, transport, budget);
   }
 
   public void start() {

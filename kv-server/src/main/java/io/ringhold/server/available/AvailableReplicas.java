@@ -14,6 +14,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Direction;
+import io.ringhold.storage.LocalStore;
 import io.ringhold.storage.StorageException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -44,15 +47,15 @@ final class AvailableReplicas {
 
   private static final class Open {
     final String keyspace;
-    final Bytes prefix;
+    final ReplicaRowStore rows;
     final Replica replica;
     final CutOffTracker cutOffs = new CutOffTracker(System.nanoTime());
     ReplicaSet set;
     long comparedAtNanos = System.nanoTime();
 
-    Open(String keyspace, Bytes prefix, Replica replica, ReplicaSet set) {
+    Open(String keyspace, ReplicaRowStore rows, Replica replica, ReplicaSet set) {
       this.keyspace = keyspace;
-      this.prefix = prefix;
+      this.rows = rows;
       this.replica = replica;
       this.set = set;
     }
@@ -75,6 +78,9 @@ final class AvailableReplicas {
 
   /// The key at which the sweep for rows of removed replicas continues, or null if it is done.
   private @Nullable Bytes unswept;
+
+  /// Whether the sweep waits for its rows to be read from the disk.
+  private boolean sweepWaits;
 
   AvailableReplicas(
       String self,
@@ -125,7 +131,7 @@ final class AvailableReplicas {
   private void hold(ShardId id, Actor actor, String keyspace, AvailableLayout available) {
     ReplicaSet set = available.shards().get(id.shard());
     Bytes prefix = ReplicaRowStore.prefix(id, actor);
-    if (open.get(id) instanceof Open known && known.prefix.equals(prefix)) {
+    if (open.get(id) instanceof Open known && known.rows.prefix().equals(prefix)) {
       known.set = set;
       known.replica.adopt(set);
       return;
@@ -138,13 +144,21 @@ final class AvailableReplicas {
     long firstTicket = ThreadLocalRandom.current().nextLong();
     var replica =
         new Replica(actor, available.policy(), set, peers.apply(id), rows, TREE_DEPTH, firstTicket);
-    open.put(id, new Open(keyspace, prefix, replica, set));
+    open.put(id, new Open(keyspace, rows, replica, set));
   }
 
   private void stop(ShardId id) {
     if (open.remove(id) instanceof Open gone) {
       gone.replica.stop();
     }
+  }
+
+  /// Starts the prefetch that `of` makes for a shard's rows. See [AvailableStorage#start].
+  boolean prefetch(
+      ShardId shard, Function<ReplicaRowStore, @Nullable RowPrefetch> of, Consumer<Boolean> then) {
+    return open.get(shard) instanceof Open here
+        && of.apply(here.rows) instanceof RowPrefetch prefetch
+        && storage.start(prefetch, then);
   }
 
   /// Passes a request to its replica. The reply may be sent only after the next sync.
@@ -201,28 +215,59 @@ final class AvailableReplicas {
 
   /// Deletes the next batch of rows of removed replicas, or skips the rows of an open replica.
   void sweep() {
-    if (!(unswept instanceof Bytes from) || followedEpoch != epoch) {
+    if (sweepWaits || !(unswept instanceof Bytes from) || followedEpoch != epoch) {
       return;
     }
-    Set<Bytes> held = open.values().stream().map(one -> one.prefix).collect(Collectors.toSet());
-    List<Bytes> gone = new ArrayList<>();
-    long[] bytes = {0};
-    unswept = null;
-    storage.scan(
-        new KeyRange(from, null),
-        Direction.FORWARD,
-        (key, value) -> {
-          Bytes prefix = key.slice(0, ReplicaRowStore.PREFIX_BYTES);
-          if (held.contains(prefix)) {
-            unswept = prefix.successorOfPrefix();
-            return false;
-          }
-          gone.add(key);
-          unswept = key.next();
-          bytes[0] += value.length();
-          return gone.size() < DELETES_PER_SWEEP && bytes[0] < BYTES_PER_SWEEP;
-        });
-    gone.forEach(storage::delete);
+    Set<Bytes> held = heldPrefixes();
+    Function<LocalStore, List<Bytes>> scan =
+        store -> {
+          AvailableStorage.scan(
+              store, new KeyRange(from, null), Direction.FORWARD, new SweepBatch(held));
+          return List.of();
+        };
+    sweepWaits = storage.start(new RowPrefetch(scan, false), _ -> sweepNow());
+    if (!sweepWaits) {
+      sweepNow();
+    }
+  }
+
+  private void sweepNow() {
+    sweepWaits = false;
+    if (unswept instanceof Bytes from && followedEpoch == epoch) {
+      var batch = new SweepBatch(heldPrefixes());
+      storage.scan(new KeyRange(from, null), Direction.FORWARD, batch);
+      unswept = batch.next;
+      batch.gone.forEach(storage::delete);
+    }
+  }
+
+  private Set<Bytes> heldPrefixes() {
+    return open.values().stream().map(one -> one.rows.prefix()).collect(Collectors.toSet());
+  }
+
+  /// Collects rows of removed replicas from a scan, up to the first row of an open replica.
+  private static final class SweepBatch implements BiPredicate<Bytes, Bytes> {
+    final Set<Bytes> held;
+    final List<Bytes> gone = new ArrayList<>();
+    long bytes;
+    @Nullable Bytes next;
+
+    SweepBatch(Set<Bytes> held) {
+      this.held = held;
+    }
+
+    @Override
+    public boolean test(Bytes key, Bytes value) {
+      Bytes prefix = key.slice(0, ReplicaRowStore.PREFIX_BYTES);
+      if (held.contains(prefix)) {
+        next = prefix.successorOfPrefix();
+        return false;
+      }
+      gone.add(key);
+      next = key.next();
+      bytes += value.length();
+      return gone.size() < DELETES_PER_SWEEP && bytes < BYTES_PER_SWEEP;
+    }
   }
 
   /// Closes all replicas for a while after an error, as their memory may be ahead of the disk.

@@ -16,7 +16,7 @@ import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
-import io.ringhold.storage.io.DiskFileSystem;
+import io.ringhold.storage.io.FileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,9 @@ final class AvailableStorage implements AutoCloseable {
           16 * MIB,
           Duration.ofMinutes(1));
 
+  private final FileSystem files;
   private final Path root;
+  private final Executor loop;
   private final Consumer<StorageException> onBackgroundFailure;
 
   /// The writes that have not been passed to the store yet. An empty value is a delete.
@@ -64,7 +67,12 @@ final class AvailableStorage implements AutoCloseable {
   private boolean isMarkerDamaged;
 
   /// @param root the node's data directory
-  AvailableStorage(Path root, Consumer<StorageException> onBackgroundFailure) throws IOException {
+  /// @param loop runs tasks on the one thread that uses this object
+  AvailableStorage(
+      FileSystem files, Path root, Executor loop, Consumer<StorageException> onBackgroundFailure)
+      throws IOException {
+    this.files = files;
+    this.loop = loop;
     this.root = root;
     this.onBackgroundFailure = onBackgroundFailure;
     if (Files.exists(marker())) {
@@ -131,9 +139,7 @@ final class AvailableStorage implements AutoCloseable {
             }
           }
         };
-    store =
-        LocalStore.open(
-            new DiskFileSystem(), directory(), OPTIONS, listener, InstantSource.system());
+    store = LocalStore.open(files, directory(), OPTIONS, listener, InstantSource.system());
     if (!wasCreated) {
       mark(lostThrough, true);
     }
@@ -172,6 +178,16 @@ final class AvailableStorage implements AutoCloseable {
     return store().get(key) instanceof Versioned found ? found.value() : null;
   }
 
+  /// Starts the prefetch if its rows are not cached, and returns whether it has. `then` follows it
+  /// on the loop, and is told false if the disk was too busy.
+  boolean start(RowPrefetch prefetch, Consumer<Boolean> then) {
+    boolean isNeeded = prefetch.isNeededIn(store());
+    if (isNeeded) {
+      var _ = prefetch.start(store()).thenAccept(isRead -> loop.execute(() -> then.accept(isRead)));
+    }
+    return isNeeded;
+  }
+
   /// @param value must not be empty, because an empty value means a delete
   void put(Bytes key, Bytes value) {
     pending.put(key, value);
@@ -185,7 +201,13 @@ final class AvailableStorage implements AutoCloseable {
   /// Passes the keys and values of a range to the visitor until it returns false.
   void scan(KeyRange range, Direction direction, BiPredicate<Bytes, Bytes> visitor) {
     write();
-    try (Snapshot snapshot = store().snapshot();
+    scan(store(), range, direction, visitor);
+  }
+
+  /// Scans the store without the pending writes. Any thread may call this.
+  static void scan(
+      LocalStore store, KeyRange range, Direction direction, BiPredicate<Bytes, Bytes> visitor) {
+    try (Snapshot snapshot = store.snapshot();
         Cursor cursor = snapshot.scan(range, direction)) {
       while (cursor.next() && visitor.test(cursor.key(), cursor.value())) {}
     }

@@ -5,14 +5,20 @@ import com.google.common.primitives.Longs;
 import io.ringhold.available.Actor;
 import io.ringhold.available.Range;
 import io.ringhold.available.ReplicaStore;
+import io.ringhold.available.Reply;
+import io.ringhold.available.Request;
 import io.ringhold.available.Siblings;
 import io.ringhold.available.SiblingsCodec;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
+import io.ringhold.storage.LocalStore;
+import io.ringhold.storage.Snapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -95,15 +101,78 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
 
   @Override
   public void scan(Range range, BiPredicate<Bytes, Siblings> visitor) {
-    Bytes end = range.keys().to() instanceof Bytes to ? key(SIBLINGS, to) : key(INDEX, Bytes.EMPTY);
     storage.scan(
-        new KeyRange(key(SIBLINGS, range.keys().from()), end),
-        range.reverse() ? Direction.REVERSE : Direction.FORWARD,
+        rowsOf(range),
+        directionOf(range),
         (stored, row) -> {
           Bytes key = tail(stored, PREFIX_BYTES + 1);
           sizes.saw(key, row.length());
           return visitor.test(key, SiblingsCodec.decode(key, row.array()));
         });
+  }
+
+  private KeyRange rowsOf(Range range) {
+    Bytes end = range.keys().to() instanceof Bytes to ? key(SIBLINGS, to) : key(INDEX, Bytes.EMPTY);
+    return new KeyRange(key(SIBLINGS, range.keys().from()), end);
+  }
+
+  private static Direction directionOf(Range range) {
+    return range.reverse() ? Direction.REVERSE : Direction.FORWARD;
+  }
+
+  @Override
+  public boolean prefetch(int leaf, Runnable then) {
+    return storage.start(
+        new RowPrefetch(store -> rowsOfLeaf(store, leaf, Bytes.EMPTY), false), _ -> then.run());
+  }
+
+  /// Returns the prefetch for merging keys that anti-entropy has fetched.
+  RowPrefetch prefetchOf(Collection<Bytes> keys) {
+    return new RowPrefetch(_ -> keys.stream().map(key -> key(SIBLINGS, key)).toList(), false);
+  }
+
+  /// Returns the prefetch for answering a request, or null if that reads no row.
+  @Nullable RowPrefetch prefetchOf(Request request) {
+    return switch (request) {
+      case Request.Issue issue -> prefetchOfKey(issue.key());
+      case Request.Merge merge -> prefetchOfKey(merge.key());
+      case Request.Get(var key) -> prefetchOfKey(key);
+      case Request.GetDigest(var key) -> prefetchOfKey(key);
+      case Request.GetPage page ->
+          new RowPrefetch(store -> rowsOfLeaf(store, page.leaf(), page.from()), true);
+      case Request.GetRange page -> new RowPrefetch(store -> passPage(store, page), true);
+      case Request.Reserve _, Request.GetStatus _, Request.GetHashes _ -> null;
+    };
+  }
+
+  private RowPrefetch prefetchOfKey(Bytes key) {
+    return new RowPrefetch(_ -> List.of(key(SIBLINGS, key)), true);
+  }
+
+  private List<Bytes> rowsOfLeaf(LocalStore store, int leaf, Bytes from) {
+    Bytes start = indexKey(leaf, Bytes.EMPTY);
+    var index = new KeyRange(indexKey(leaf, from), start.successorOfPrefix());
+    List<Bytes> rows = new ArrayList<>();
+    AvailableStorage.scan(
+        store,
+        index,
+        Direction.FORWARD,
+        (key, _) -> rows.add(key(SIBLINGS, tail(key, start.length()))));
+    return rows;
+  }
+
+  /// Reads the rows of a page of a scan and the one after it, which leaves no row to be read.
+  private List<Bytes> passPage(LocalStore store, Request.GetRange page) {
+    try (Snapshot snapshot = store.snapshot();
+        Cursor cursor = snapshot.scan(rowsOf(page.range()), directionOf(page.range()))) {
+      long bytes = 0;
+      for (int rows = 0;
+          cursor.next() && rows < page.keysMax() && bytes <= Reply.Page.BYTES;
+          rows++) {
+        bytes += cursor.current().valueLength();
+      }
+    }
+    return List.of();
   }
 
   @Override

@@ -162,7 +162,7 @@ final class NodeBoot {
         new ReadPool(carriersMax, System::nanoTime, BatchingScope::continueOnAnotherThread)
             .over(new DiskFileSystem());
     RaftNode raft = raft(settings, data, files, view, peers, disk);
-    var parts = new Parts(view, manifest, raft, peers, peerCalls, disk);
+    var parts = new Parts(files, view, manifest, raft, peers, peerCalls, disk);
     if (isStopped) {
       serve(settings, self, roster, parts).recovery().awaitOutcome();
       holder.stopServing();
@@ -188,6 +188,7 @@ final class NodeBoot {
   }
 
   private record Parts(
+      FileSystem files,
       ClusterView view,
       ReplicaManifest manifest,
       RaftNode raft,
@@ -289,7 +290,8 @@ final class NodeBoot {
         new AvailableReplicaCalls(self.storeId(), view, parts.peers(), parts.peerCalls());
     AvailableNode available =
         started(
-            new AvailableNode(self, settings.dataDirectory(), view, parts.disk(), replicaCalls));
+            new AvailableNode(
+                self, parts.files(), settings.dataDirectory(), view, parts.disk(), replicaCalls));
     var survivor =
         new Survivor(
             settings.dataDirectory(),

@@ -10,14 +10,13 @@ import java.util.function.Consumer;
 /// Makes many reads of a store, so that those which wait for the disk do so side by side. They
 /// share one virtual thread until one waits; see [BatchingScope#continueOnAnotherThread].
 public final class ParallelReads {
-  private static final int AT_ONCE_MAX = 64;
   private static final Executor THREAD = BatchingScope.executor(ParallelReads.class);
 
   private ParallelReads() {}
 
   /// Starts to read the items in their order, without blocking. A read that throws fails the
   /// result, and no further one begins.
-  public static <T> CompletableFuture<Void> start(List<T> items, Consumer<T> read) {
+  public static <T> CompletableFuture<Void> start(List<T> items, int atOnceMax, Consumer<T> read) {
     var next = new AtomicInteger();
     Runnable reader =
         () -> {
@@ -33,7 +32,7 @@ public final class ParallelReads {
       // The single reads of a burst of requests share a thread, too.
       return CompletableFuture.runAsync(reader, THREAD);
     }
-    var readers = new CompletableFuture<?>[Math.min(items.size(), AT_ONCE_MAX)];
+    var readers = new CompletableFuture<?>[Math.min(items.size(), atOnceMax)];
     BatchingScope.of(() -> Arrays.setAll(readers, _ -> CompletableFuture.runAsync(reader, THREAD)));
     return CompletableFuture.allOf(readers);
   }

@@ -15,6 +15,7 @@ import io.ringhold.available.Siblings;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.disk.DiskUse;
+import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +33,7 @@ class DiskAdmissionTest {
 
   @Test
   void aFullReplicaTakesTheDeletesOfOthersButNotTheirValues(@TempDir Path root) throws IOException {
-    try (var disk = new AvailableStorage(root, _ -> {})) {
+    try (var disk = new AvailableStorage(new DiskFileSystem(), root, Runnable::run, _ -> {})) {
       disk.open();
       var rows =
           new ReplicaRowStore(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.available.Siblings;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +17,7 @@ class ReplicaRowStoreTest {
   void aKeyThatIsOverwrittenStaysInItsLeaf(@TempDir Path root) throws IOException {
     var key = Bytes.utf8("key");
     var later = new Siblings(new VersionVector(1, List.of()), List.of());
-    try (var disk = new AvailableStorage(root, _ -> {})) {
+    try (var disk = new AvailableStorage(new DiskFileSystem(), root, Runnable::run, _ -> {})) {
       disk.open();
       var rows =
           new ReplicaRowStore(

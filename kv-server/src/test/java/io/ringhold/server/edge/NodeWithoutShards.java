@@ -114,6 +114,7 @@ public final class NodeWithoutShards implements AutoCloseable {
     var available =
         new AvailableNode(
             self,
+            new DiskFileSystem(),
             root,
             view,
             disk,

@@ -31,6 +31,7 @@ import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.wire.ReplicaMessages;
+import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,7 +81,9 @@ class AvailablePathTest {
     ClusterView view = ClusterView.under(root);
     view.offer(state);
     var self = state.node("a").orElseThrow();
-    node = new AvailableNode(self, root, view, new DiskGuard(root, 0), new Unreachable());
+    node =
+        new AvailableNode(
+            self, new DiskFileSystem(), root, view, new DiskGuard(root, 0), new Unreachable());
     node.start();
     rest = new NodeWithoutShards(other);
     Requests its = rest.serving().requests();

@@ -11,6 +11,7 @@ final class AntiEntropy {
   private final long epoch;
   private final ReplicaData contents;
   private final Map<Actor, AntiEntropyPull> pulls = new TreeMap<>();
+  private boolean isStopped;
 
   AntiEntropy(Actor self, ReplicaSetClient group, ReplicaData contents) {
     this.self = self;
@@ -44,6 +45,7 @@ final class AntiEntropy {
   }
 
   void stop() {
+    isStopped = true;
     pulls.values().forEach(AntiEntropyPull::stop);
   }
 
@@ -55,7 +57,9 @@ final class AntiEntropy {
     contents.haveSeen(new VersionVector(epoch, counters));
     // A member that confirms a tombstone has issued whatever that defeats before it said so. Our
     // `seen` covers all that now, and takes the tombstone's place.
-    contents.sweep(dot -> all.values().stream().allMatch(status -> status.seen().covers(dot)));
+    contents.sweep(
+        dot -> all.values().stream().allMatch(status -> status.seen().covers(dot)),
+        () -> isStopped);
   }
 
   /// Returns the status of all replicas, or empty until this one has pulled from each other once.

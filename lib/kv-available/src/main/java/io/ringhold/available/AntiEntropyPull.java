@@ -115,17 +115,33 @@ final class AntiEntropyPull {
         continue;
       }
       int leaf = contents.tree().leafAt(next.node());
-      Request request =
-          leaf < 0 ? new Request.GetHashes(next.node()) : contents.askForPage(leaf, next.from());
-      ask(
-          request,
-          reply -> {
-            if (reply instanceof Reply.Page) {
-              pageBytes = Math.max(pageBytes - pageBytes / 8, request.bytes() + reply.bytes());
-            }
-            receive(next, reply);
-          });
+      if (leaf < 0) {
+        ask(new Request.GetHashes(next.node()), reply -> receive(next, reply));
+      } else if (contents.prefetch(leaf, () -> prefetched(next, leaf))) {
+        awaited++;
+      } else {
+        askForPage(next, leaf);
+      }
     }
+  }
+
+  private void prefetched(Difference difference, int leaf) {
+    awaited--;
+    if (!isStopped) {
+      askForPage(difference, leaf);
+    }
+  }
+
+  private void askForPage(Difference difference, int leaf) {
+    Request request = contents.askForPage(leaf, difference.from());
+    ask(
+        request,
+        reply -> {
+          if (reply instanceof Reply.Page) {
+            pageBytes = Math.max(pageBytes - pageBytes / 8, request.bytes() + reply.bytes());
+          }
+          receive(difference, reply);
+        });
   }
 
   private void receive(Difference asked, Reply reply) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Reads and merges the stored keys of one AVAILABLE replica, keeps their Merkle tree up to date,
@@ -21,8 +22,6 @@ import java.util.function.Predicate;
 /// So the counter skips every dot of this actor that it hears of, and a new life begins at the
 /// clock.
 final class ReplicaData {
-  private static final long PAGE_BYTES = 256 << 10;
-
   /// One pass of tombstone collection reads about this much. A key counts [#KEY_COST_BYTES] extra.
   private static final long SWEEP_BYTES = 2 << 20;
 
@@ -42,6 +41,7 @@ final class ReplicaData {
   private final MerkleTree tree;
   private final BitSet leavesToSweep = new BitSet();
   private int sweptLeaf = -1;
+  private boolean sweepWaits;
   private VersionVector seen;
   private long counter;
   private boolean hasIssued;
@@ -127,6 +127,11 @@ final class ReplicaData {
     }
   }
 
+  /// See [ReplicaStore#prefetch].
+  boolean prefetch(int leaf, Runnable then) {
+    return store.prefetch(leaf, then);
+  }
+
   Request.GetPage askForPage(int leaf, Bytes from) {
     var digests = new HashMap<Bytes, Long>();
     keys(leaf, from).forEach(key -> digests.put(key, get(key).digest(key)));
@@ -144,7 +149,7 @@ final class ReplicaData {
       var siblings = get(key);
       if (siblings.digest(key) != request.digests().getOrDefault(key, 0L)) {
         bytes += key.length() + siblings.bytes();
-        if (bytes > PAGE_BYTES && !differing.isEmpty()) {
+        if (bytes > Reply.Page.BYTES && !differing.isEmpty()) {
           return new Reply.Page(differing, key);
         }
         differing.put(key, siblings);
@@ -159,7 +164,7 @@ final class ReplicaData {
     store.scan(
         request.range(),
         (key, siblings) -> {
-          boolean isFull = keys.size() >= request.keysMax() || bytes[0] > PAGE_BYTES;
+          boolean isFull = keys.size() >= request.keysMax() || bytes[0] > Reply.Page.BYTES;
           keys.put(key, withSeen(siblings));
           bytes[0] = isFull ? -1 : bytes[0] + key.length() + siblings.bytes();
           return !isFull;
@@ -168,17 +173,37 @@ final class ReplicaData {
   }
 
   /// Removes tombstones that all replicas have (`confirmed`), leaf by leaf, within a byte budget.
-  void sweep(Predicate<Dot> confirmed) {
-    long cost = 0;
-    for (int left = leavesToSweep.cardinality(); left > 0 && cost < SWEEP_BYTES; left--) {
-      cost += sweepNextLeaf(confirmed);
+  ///
+  /// @param isStopped ends a pass that has waited for the disk, as the members may have changed
+  void sweep(Predicate<Dot> confirmed, BooleanSupplier isStopped) {
+    if (!sweepWaits) {
+      sweep(confirmed, isStopped, leavesToSweep.cardinality(), SWEEP_BYTES);
     }
   }
 
-  /// Removes tombstones that all replicas have from the next Merkle leaf. Returns the byte cost.
-  private long sweepNextLeaf(Predicate<Dot> confirmed) {
-    int next = leavesToSweep.nextSetBit(sweptLeaf + 1);
-    sweptLeaf = next >= 0 ? next : leavesToSweep.nextSetBit(0);
+  private void sweep(Predicate<Dot> confirmed, BooleanSupplier isStopped, int leaves, long budget) {
+    while (leaves > 0 && budget > 0) {
+      int next = leavesToSweep.nextSetBit(sweptLeaf + 1);
+      sweptLeaf = next >= 0 ? next : leavesToSweep.nextSetBit(0);
+      int leavesLeft = --leaves;
+      long budgetLeft = budget;
+      Runnable resume =
+          () -> {
+            sweepWaits = false;
+            if (!isStopped.getAsBoolean()) {
+              sweep(confirmed, isStopped, leavesLeft, budgetLeft - sweepLeaf(confirmed));
+            }
+          };
+      sweepWaits = store.prefetch(sweptLeaf, resume);
+      if (sweepWaits) {
+        return;
+      }
+      budget -= sweepLeaf(confirmed);
+    }
+  }
+
+  /// Removes tombstones that all replicas have from the leaf `sweptLeaf`. Returns the byte cost.
+  private long sweepLeaf(Predicate<Dot> confirmed) {
     leavesToSweep.clear(sweptLeaf);
     long cost = 0;
     for (var key : store.keys(sweptLeaf)) {

@@ -21,6 +21,14 @@ public interface ReplicaStore {
   /// Returns a copy of the keys of a Merkle tree leaf, in ascending order.
   List<Bytes> keys(int leaf);
 
+  /// Begins to bring the keys of a leaf into memory, so that reading them will not wait for a disk.
+  ///
+  /// @param then runs later on the replica's thread, if the result is true
+  /// @return false if there is nothing to wait for
+  default boolean prefetch(int leaf, Runnable then) {
+    return false;
+  }
+
   /// Visits the keys of a range in its order, until the visitor returns false.
   void scan(Range range, BiPredicate<Bytes, Siblings> visitor);
 

@@ -24,7 +24,10 @@ public sealed interface Reply {
   record Hashes(List<Long> children) implements Reply {}
 
   /// @param next the key with which the next page begins; null on the last
-  record Page(Map<Bytes, Siblings> keys, @Nullable Bytes next) implements Reply {}
+  record Page(Map<Bytes, Siblings> keys, @Nullable Bytes next) implements Reply {
+    /// A page ends at about this size.
+    public static final long BYTES = 256 << 10;
+  }
 
   /// The request was refused, and was not carried out.
   record Refused(Refusal refusal) implements Reply {}

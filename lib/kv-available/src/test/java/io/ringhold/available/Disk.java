@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A store in memory, whose crash takes away some of the writes since the last sync.
@@ -20,6 +21,9 @@ final class Disk implements ReplicaStore {
   private final Deque<Runnable> undo = new ArrayDeque<>();
   private long counter;
   private VersionVector seen = VersionVector.EMPTY;
+
+  /// Is given what follows a prefetch, and returns whether it will run that later.
+  Predicate<Runnable> defers = _ -> false;
 
   boolean isSynced() {
     return undo.isEmpty();
@@ -80,6 +84,11 @@ final class Disk implements ReplicaStore {
       }
     });
     return keys;
+  }
+
+  @Override
+  public boolean prefetch(int leaf, Runnable then) {
+    return defers.test(then);
   }
 
   @Override

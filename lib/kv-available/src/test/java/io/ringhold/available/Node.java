@@ -285,6 +285,14 @@ final class Node implements ReplicaTransport {
       replica.stop();
     }
     var own = disk;
+    own.defers =
+        then -> {
+          boolean isCold = world.chance(30);
+          if (isCold) {
+            later(world.between(1, 20), then);
+          }
+          return isCold;
+        };
     long firstTicket = world.random.nextLong();
     replica =
         set.actorOn(store)

@@ -15,11 +15,13 @@ import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ReplicaTest {
@@ -119,6 +121,53 @@ class ReplicaTest {
     trio.deliverAll();
     assertThat(trio.delivered).last().isInstanceOf(Request.GetPage.class);
     assertThat(trio.disks.get(A)).extracting(Disk::contents).isEqualTo(Map.of());
+  }
+
+  @Test
+  void aRoundWaitsForTheLeavesThatAreOnTheDisk() {
+    trio.issue(C, put("v"));
+    List<Runnable> prefetches = coldLeavesOf(A);
+    Replica cold = trio.replica(A);
+    var _ = cold.takeRound();
+
+    cold.heal();
+    trio.deliverAll();
+    assertThat(trio.delivered).noneMatch(Request.GetPage.class::isInstance);
+    assertThat(cold.takeRound()).isFalse();
+
+    prefetches.removeFirst().run();
+    trio.deliverAll();
+    assertThat(cold.hasValue(KEY)).isTrue();
+    assertThat(cold.takeRound()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSweepThatHasWaitedForTheDiskCollectsOnlyIfTheMembersAreTheSame(boolean membersChange) {
+    var value = siblings(trio.write(put("v"), 3));
+    trio.write(new Change.Delete(value.vector()), 3);
+    // The others never get to collect, so A has nothing to pull from them.
+    trio.disks.values().forEach(disk -> disk.defers = _ -> true);
+    List<Runnable> prefetches = coldLeavesOf(A);
+    trio.heal();
+    // This pass began before all had confirmed the tombstone, and the next one begins after that.
+    prefetches.removeFirst().run();
+    trio.heal();
+    assertThat(trio.at(A).all()).hasSize(1);
+    assertThat(prefetches).hasSize(1);
+
+    if (membersChange) {
+      trio.replica(A).adopt(trio.set.without(2, "c"));
+    }
+    prefetches.removeFirst().run();
+
+    assertThat(trio.snapshot(A).contents()).hasSize(membersChange ? 1 : 0);
+  }
+
+  private List<Runnable> coldLeavesOf(Actor actor) {
+    List<Runnable> prefetches = new ArrayList<>();
+    Objects.requireNonNull(trio.disks.get(actor)).defers = prefetches::add;
+    return prefetches;
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Lookup;
 import io.ringhold.server.time.ParallelReads;
 import io.ringhold.storage.StorageException;
+import io.ringhold.storage.io.ReadPool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,9 @@ final class ApplyPrefetcher {
       startedIndex = index;
       addMissesAhead(others, earliestMs);
     }
-    var _ = ParallelReads.start(others, lookups.prefetcher(earliestMs, latestMs, goesOn));
+    var _ =
+        ParallelReads.start(
+            others, ReadPool.SLOTS, lookups.prefetcher(earliestMs, latestMs, goesOn));
     try {
       misses.forEach(lookups.prefetcher(earliestMs, latestMs, goesOn));
     } catch (StorageException _) {

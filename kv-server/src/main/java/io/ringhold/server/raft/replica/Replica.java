@@ -44,6 +44,7 @@ import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.io.ReadMode;
+import io.ringhold.storage.io.ReadPool;
 import io.ringhold.txn.LockHolder;
 import io.ringhold.txn.Participant;
 import java.time.Duration;
@@ -216,7 +217,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private CompletableFuture<@Nullable Refusal> prefetch(List<Lookup> lookups, Deadline deadline) {
     MedianTime now = clock.now();
     var read = machine.lookups().prefetcher(now.earliestMs(), now.latestMs(), yielding(deadline));
-    return ParallelReads.start(lookups, lookup -> ReadMode.REFUSABLE.run(() -> read.accept(lookup)))
+    return ParallelReads.start(
+            lookups, ReadPool.SLOTS, lookup -> ReadMode.REFUSABLE.run(() -> read.accept(lookup)))
         .<@Nullable Refusal>handle((_, thrown) -> {
           if (thrown == null) {
             return null;

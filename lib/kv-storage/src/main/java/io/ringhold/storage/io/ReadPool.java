@@ -66,7 +66,12 @@ public final class ReadPool {
     this.beforeWait = beforeWait;
     carriers = new Semaphore(carriersMax);
     pooledUntilNanos = new AtomicLong(nanos.getAsLong());
-    var factory = Thread.ofPlatform().daemon().name("ringhold-read").factory();
+    var factory =
+        Thread.ofPlatform()
+            .daemon()
+            .name("ringhold-read")
+            .inheritInheritableThreadLocals(false)
+            .factory();
     threads =
         new ThreadPoolExecutor(
             2 * SLOTS, 2 * SLOTS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
