@@ -135,11 +135,12 @@ public final class HotShardSplitPolicy {
     return arc.contains(border) && border != arc.start();
   }
 
-  /// Returns the limit on shards: two for each node, plus those that the data size needs. Without
-  /// it, a load that shifts between keys would add shards for ever.
+  /// Returns the limit on shards: two for each node, plus those that the data size can need.
+  /// Without it, a load that shifts between keys would add shards for ever.
   private long shardsMax() {
     return 2L * disks.size()
-        + weights.stream().mapToLong(ShardWeight::bytes).sum() / (SizeSplitPolicy.MAX / 2);
+        + weights.stream().mapToLong(ShardWeight::bytes).sum()
+            / (SizeSplitPolicy.lowest(SizeSplitPolicy.MAX) / 2);
   }
 
   /// Plans moves of as many of the shard's replicas as idle nodes can take, the leader's first.

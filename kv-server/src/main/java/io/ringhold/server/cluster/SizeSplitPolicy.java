@@ -2,6 +2,7 @@ package io.ringhold.server.cluster;
 
 import io.ringhold.server.cluster.NextMoveStep.Group;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,18 @@ import java.util.stream.IntStream;
 ///   a split gave away, which would make it look too large again and again
 /// @param max the size above which a shard is split
 public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
-  /// The size in bytes above which a shard is split (ADR 14).
-  public static final long MAX = 16L << 30;
+  /// The size in bytes above which a shard is split if all disks are large (ADR 14).
+  public static final long MAX = 64L << 30;
+
+  /// A disk should have room for this many times a shard: for the shard, for a copy of it, for a
+  /// split, and for the log and the compactions meanwhile.
+  private static final int DISK_PER_SHARD = 4;
+
+  /// Returns the lowest that [#onDisks] makes the limit. A split cannot be undone and slows the
+  /// writes, so small disks do not lead to ever more shards.
+  public static long lowest(long max) {
+    return max / 4;
+  }
 
   /// @param groups the current state of the Raft group of every shard
   public static SizeSplitPolicy of(List<Group> groups, long max) {
@@ -26,6 +37,24 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
             .map(group -> group instanceof Group.Led led ? led.bytes() : OptionalLong.empty())
             .toList(),
         max);
+  }
+
+  /// Returns this policy with a limit that suits the smallest disk, as a shard may move to any.
+  ///
+  /// @param diskBytes the size of each node's disk; 0 if it is unknown, which causes no split
+  public SizeSplitPolicy onDisks(Collection<Long> diskBytes) {
+    long smallest = diskBytes.stream().filter(one -> one > 0).reduce(Long.MAX_VALUE, Math::min);
+    return new SizeSplitPolicy(bytes, Math.clamp(smallest / DISK_PER_SHARD, lowest(max), max));
+  }
+
+  /// Returns the nodes whose disks limit the size. One that is being drained gets no more shards.
+  public static List<Member> nodesThatCount(ClusterState state) {
+    return state.belonging().filter(member -> member.state() != Member.State.DRAINING).toList();
+  }
+
+  /// Whether a shard is so large that the sizes of the disks matter.
+  public boolean dependsOnDisks() {
+    return IntStream.range(0, bytes.size()).anyMatch(shard -> bytesOf(shard) > lowest(max));
   }
 
   /// Returns the document in which the largest shard is being split; empty if none is too large, or

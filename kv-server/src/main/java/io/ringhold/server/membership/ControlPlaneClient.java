@@ -61,6 +61,9 @@ public interface ControlPlaneClient {
   /// Returns the free space on a node's disk, or 0 if the node does not answer.
   long freeBytes(Member at);
 
+  /// Returns the size of a node's disk, or 0 if the node does not answer or is too old to say.
+  long totalBytes(Member at);
+
   /// Returns the size of a keyspace in one shard, or empty if the node cannot count it.
   Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId);
 

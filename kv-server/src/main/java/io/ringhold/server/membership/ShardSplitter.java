@@ -26,7 +26,7 @@ record ShardSplitter(
 
   void splitLargeOrBusy(ClusterState state, List<NextMoveStep.Group> groups)
       throws InterruptedException {
-    SizeSplitPolicy sizes = SizeSplitPolicy.of(groups, seam.shardBytesMax());
+    SizeSplitPolicy sizes = sizes(state, groups);
     IntPredicate isFit =
         at ->
             groups.get(at) instanceof NextMoveStep.Group.Led led
@@ -46,6 +46,16 @@ record ShardSplitter(
               : "will be split, because its leader lacks processor time and another node leads nothing";
       LOG.log(Level.INFO, "shard={0} {1}", shard, why);
     }
+  }
+
+  private SizeSplitPolicy sizes(ClusterState state, List<NextMoveStep.Group> groups)
+      throws InterruptedException {
+    SizeSplitPolicy sizes = SizeSplitPolicy.of(groups, seam.shardBytesMax());
+    return sizes.dependsOnDisks()
+        ? sizes.onDisks(
+            ParallelCalls.ask(SizeSplitPolicy.nodesThatCount(state), peerCalls::totalBytes)
+                .values())
+        : sizes;
   }
 
   /// Drives the split in progress to its end. It is safe to repeat at any point, because a shard

@@ -188,6 +188,20 @@ class SplitRulesTest {
     assertThat(state.moves().open()).isEmpty();
   }
 
+  @Test
+  void theLimitIsAQuarterOfTheSmallestKnownDiskFrom16To64GiB() {
+    assertThat(limitInGib(256, 1_000, 4_000)).isEqualTo(64);
+    assertThat(limitInGib(1_000, 100, 1_000)).isEqualTo(25);
+    assertThat(limitInGib(10, 10, 10)).as("that of earlier releases").isEqualTo(16);
+    assertThat(limitInGib(0, 200, 0)).isEqualTo(50);
+    assertThat(limitInGib(0, 0, 0)).isEqualTo(64);
+  }
+
+  private static long limitInGib(long... disksInGib) {
+    List<Long> disks = LongStream.of(disksInGib).mapToObj(gib -> gib << 30).toList();
+    return new SizeSplitPolicy(List.of(), SizeSplitPolicy.MAX).onDisks(disks).max() >> 30;
+  }
+
   /// However large it is, the keys stay in one shard.
   @Test
   void aShardThatIsLargeBecauseOfOneTagIsNotSplitForEver() {

@@ -242,6 +242,11 @@ class NodeReconcilerTest {
     }
 
     @Override
+    public long totalBytes(Member at) {
+      return 0;
+    }
+
+    @Override
     public @Nullable String changeVoters(
         Member leader,
         int shard,

@@ -109,6 +109,8 @@ final class ElasticCluster implements AutoCloseable {
   volatile String hidesTerms = "";
 
   /// A shard that is larger is split.
+  volatile long diskTotalBytes = Long.MAX_VALUE;
+
   volatile long shardBytesMax = SizeSplitPolicy.MAX;
 
   volatile LongSupplier diskFreeBytes = () -> Long.MAX_VALUE;

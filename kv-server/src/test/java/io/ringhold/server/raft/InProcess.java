@@ -115,6 +115,11 @@ final class InProcess {
     }
 
     @Override
+    public long totalBytes(Member at) {
+      return cluster.diskTotalBytes;
+    }
+
+    @Override
     public @Nullable String changeVoters(
         Member leader,
         int shard,

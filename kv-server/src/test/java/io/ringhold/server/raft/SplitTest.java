@@ -132,6 +132,22 @@ class SplitTest {
     }
   }
 
+  @Test
+  void aShardBelowTheLimitIsSplitIfTheDisksAreSmall() throws Exception {
+    try (ElasticCluster cluster = new ElasticCluster(root, 1, ElasticCluster.Protection.ALL)) {
+      allowSplits(cluster);
+      var values = new TreeMap<String, String>();
+      write(cluster, values, "x".repeat(50_000));
+      assertEqualReplicas(cluster);
+      cluster.names().forEach(name -> cluster.up(name).raft().flusher().flush());
+      long bytes = bytes(cluster, 0).orElseThrow();
+      cluster.diskTotalBytes = 3 * bytes;
+      cluster.shardBytesMax = 2 * bytes;
+      await().atMost(TIMEOUT).until(() -> cluster.state().shards() > 1);
+      assertAllThere(cluster, values);
+    }
+  }
+
   /// Both halves have all tables at first, and would be too large again.
   @Test
   void aShardThatIsTooLargeIsSplitOnce() throws Exception {

@@ -42,6 +42,17 @@ record ReadView(Memtable active, List<Memtable> sealed, Version version) {
     if (span.isEmpty()) {
       return EntryCursor.nothing();
     }
+    var sources = memtableCursors(span, sequenceMax);
+    version.addCursors(span, sources);
+    return MergingCursor.of(sources, span.way());
+  }
+
+  /// Returns a cursor over the entries that are in no table yet.
+  EntryCursor memtableCursor(Span span, long sequenceMax) {
+    return MergingCursor.of(memtableCursors(span, sequenceMax), span.way());
+  }
+
+  private List<EntryCursor> memtableCursors(Span span, long sequenceMax) {
     var sources = new ArrayList<EntryCursor>();
     for (var memtable : sealed) {
       sources.add(memtable.cursor(span, sequenceMax));
@@ -49,8 +60,7 @@ record ReadView(Memtable active, List<Memtable> sealed, Version version) {
     if (active.bytes() > 0) {
       sources.add(active.cursor(span, sequenceMax));
     }
-    version.addCursors(span, sources);
-    return MergingCursor.of(sources, span.way());
+    return sources;
   }
 
   long memtableBytes() {

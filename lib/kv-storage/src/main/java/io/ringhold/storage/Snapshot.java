@@ -58,6 +58,16 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
+  /// Returns an estimator of the keys in a range. It opens only the tables at the range's ends.
+  public RangeEstimator estimator(KeyRange range) {
+    checkOpen();
+    try {
+      return new RangeEstimator(view, sequence, Direction.FORWARD.span(range));
+    } catch (IOException e) {
+      throw StorageException.of(e, "sampling");
+    }
+  }
+
   /// A cursor that shows deletes and expired values, too. It must not outlive the snapshot.
   EntryCursor entries(KeyRange range) throws IOException {
     checkOpen();

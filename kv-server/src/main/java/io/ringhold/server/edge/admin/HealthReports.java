@@ -114,7 +114,12 @@ public final class HealthReports {
         .filter(ReplicaStatus::hasOwnBytes)
         .filter(replica -> replica.getShard() >= 0 && replica.getShard() < bytes.length)
         .forEach(replica -> bytes[replica.getShard()] = OptionalLong.of(replica.getOwnBytes()));
-    return new SizeSplitPolicy(List.of(bytes), SizeSplitPolicy.MAX);
+    List<Long> disks =
+        SizeSplitPolicy.nodesThatCount(survey.state()).stream()
+            .flatMap(member -> Stream.ofNullable(survey.byStore().get(member.storeId())))
+            .map(StatusResponse::getDiskTotalBytes)
+            .toList();
+    return new SizeSplitPolicy(List.of(bytes), SizeSplitPolicy.MAX).onDisks(disks);
   }
 
   static List<String> slowedWrites(Stream<ReplicaStatus> leaders) {

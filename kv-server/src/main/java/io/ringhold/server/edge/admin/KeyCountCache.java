@@ -24,6 +24,18 @@ import org.jspecify.annotations.Nullable;
 /// Caches key and byte counts per keyspace and shard. When asked, it recounts only those that have
 /// changed, in the background and with a bounded share of a processor.
 final class KeyCountCache {
+  /// The blocks that are sampled for a part's first estimate, which a request waits for.
+  static final int ROUGH_BLOCKS = 16;
+
+  /// The blocks that are sampled for all later estimates. Their error is a few percent.
+  static final int FINE_BLOCKS = 256;
+
+  /// How the parts are counted that are too large for a cheap count.
+  enum LargeParts {
+    SCANNED,
+    ESTIMATED
+  }
+
   /// One keyspace in one shard. A split changes the arc, and so makes a different part.
   record Part(int keyspaceId, int shard, Arc arc) {}
 
@@ -38,6 +50,16 @@ final class KeyCountCache {
 
     /// Counts for a few milliseconds from a user key on. Returns empty if the keys cannot be read.
     Optional<Page> page(Bytes from, long nowMs) throws InterruptedException;
+
+    /// Whether counting all pages reads little. A source that cannot [#estimate] says true.
+    default boolean isCheap(long nowMs) {
+      return true;
+    }
+
+    /// Estimates all keys from so many sampled blocks. Returns empty if they cannot be read.
+    default Optional<Page> estimate(int blocks, long nowMs) {
+      return Optional.empty();
+    }
   }
 
   /// @param expiresAtMs the earliest expiry time among the page's keys
@@ -48,7 +70,8 @@ final class KeyCountCache {
     }
   }
 
-  private record Count(Page sum, long version, long beganAtNanos) {
+  /// @param blocks how many blocks were sampled; 0 if the keys were scanned
+  private record Count(Page sum, long version, long beganAtNanos, int blocks) {
     boolean isWhole() {
       return sum.next() == null;
     }
@@ -56,6 +79,7 @@ final class KeyCountCache {
 
   private record Round(CountDownLatch running, Deadline waitUntil) {}
 
+  private final LargeParts largeParts;
   private final Time time;
   private final CountPacer pacer;
   private final LongSupplier nowMs;
@@ -63,7 +87,9 @@ final class KeyCountCache {
   private final Map<Part, Count> counts = new ConcurrentHashMap<>();
   private @Nullable Round round;
 
-  KeyCountCache(Time time, CountPacer pacer, LongSupplier nowMs, Executor background) {
+  KeyCountCache(
+      LargeParts largeParts, Time time, CountPacer pacer, LongSupplier nowMs, Executor background) {
+    this.largeParts = largeParts;
     this.time = time;
     this.nowMs = nowMs;
     this.background = background;
@@ -90,11 +116,7 @@ final class KeyCountCache {
     var next = new Round(new CountDownLatch(1), time.after(CountPacer.BURST));
     background.execute(() -> {
       try {
-        for (Source source : sources) {
-          if (!(counts.get(source.part()) instanceof Count count && isCurrent(source, count))) {
-            count(source);
-          }
-        }
+        refresh(sources);
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       } finally {
@@ -105,10 +127,49 @@ final class KeyCountCache {
     return next;
   }
 
+  /// Brings the counts up to date, and does first what a waiting request gains most from.
+  private void refresh(List<Source> sources) throws InterruptedException {
+    List<Source> scanned = new ArrayList<>();
+    List<Source> estimated = new ArrayList<>();
+    for (Source source : sources) {
+      if (isCurrent(source, 0)) {
+        continue;
+      }
+      if (largeParts == LargeParts.SCANNED || source.isCheap(nowMs.getAsLong())) {
+        scanned.add(source);
+      } else if (!isCurrent(source, FINE_BLOCKS)) {
+        estimated.add(source);
+        if (!(counts.get(source.part()) instanceof Count count && count.isWhole())) {
+          estimate(source, ROUGH_BLOCKS);
+        }
+      }
+    }
+    for (Source source : scanned) {
+      count(source);
+    }
+    for (Source source : estimated) {
+      estimate(source, FINE_BLOCKS);
+    }
+  }
+
+  private boolean isCurrent(Source source, int blocks) {
+    return counts.get(source.part()) instanceof Count count
+        && count.blocks() == blocks
+        && isCurrent(source, count);
+  }
+
   private boolean isCurrent(Source source, Count count) {
     return count.isWhole()
         && count.version() == source.version()
         && nowMs.getAsLong() < count.sum().expiresAtMs();
+  }
+
+  private void estimate(Source source, int blocks) throws InterruptedException {
+    long version = source.version();
+    long beganAtNanos = time.nanos();
+    pacer
+        .run(() -> source.estimate(blocks, nowMs.getAsLong()))
+        .ifPresent(all -> counts.put(source.part(), new Count(all, version, beganAtNanos, blocks)));
   }
 
   private void count(Source source) throws InterruptedException {
@@ -121,7 +182,7 @@ final class KeyCountCache {
       sum = sum.then(page);
       counts.merge(
           source.part(),
-          new Count(sum, version, beganAtNanos),
+          new Count(sum, version, beganAtNanos, 0),
           (old, now) -> old.isWhole() && !now.isWhole() ? old : now);
     }
   }
@@ -132,7 +193,7 @@ final class KeyCountCache {
     described.setArc(Responses.arc(part.shard(), part.arc()));
     KeyspaceSize size = count.sum().size();
     var amount = described.getAmountBuilder().setKeys(size.keys()).setBytes(size.bytes());
-    if (source.isExact() && isCurrent(source, count)) {
+    if (count.blocks() == 0 && source.isExact() && isCurrent(source, count)) {
       amount.setAccuracy(Accuracy.EXACT);
     } else {
       amount

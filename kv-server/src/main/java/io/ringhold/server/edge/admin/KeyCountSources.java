@@ -78,7 +78,7 @@ final class KeyCountSources {
     @Override
     public Optional<KeyCountCache.Page> page(Bytes from, long nowMs) {
       try {
-        KeyspaceCounter counter = replica.counts().of(keyspace.id(), part.arc());
+        KeyspaceCounter counter = counter();
         RangeCount page = counter.page(keyspace.storageKey(from), nowMs);
         Bytes next = counter.isLast(page) ? null : Keyspace.userKey(page.to());
         return replica.arc().covers(part.arc())
@@ -87,6 +87,31 @@ final class KeyCountSources {
       } catch (StorageException _) {
         return Optional.empty(); // it was closed meanwhile, or has damage that the scrub reports
       }
+    }
+
+    @Override
+    public boolean isCheap(long nowMs) {
+      try {
+        return counter().isCheap(nowMs);
+      } catch (StorageException _) {
+        return false; // an estimate fails as well, or costs little
+      }
+    }
+
+    @Override
+    public Optional<KeyCountCache.Page> estimate(int blocks, long nowMs) {
+      try {
+        RangeCount all = counter().estimate(blocks, nowMs);
+        return replica.arc().covers(part.arc())
+            ? Optional.of(new KeyCountCache.Page(all.size(), all.expiresAtMs(), null))
+            : Optional.empty();
+      } catch (StorageException _) {
+        return Optional.empty();
+      }
+    }
+
+    private KeyspaceCounter counter() {
+      return replica.counts().of(keyspace.id(), part.arc());
     }
   }
 

@@ -2,6 +2,7 @@ package io.ringhold.server.edge.admin;
 
 import io.ringhold.api.admin.v1.ShardCount;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.edge.admin.KeyCountCache.LargeParts;
 import io.ringhold.server.membership.ParallelCalls;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.time.Time;
@@ -15,7 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Serves this node's key counts. Each keyspace with a quota has its own [KeyCountCache], so that
-/// it never waits for the first count of a larger keyspace. All read the same counters.
+/// it never waits for the first count of a larger keyspace. All read the same counters. Only the
+/// counts for people may be estimates.
 final class NodeKeyCounts {
   private final Supplier<KeyCountCache> newCache;
   private final KeyCountCache ofAll;
@@ -25,8 +27,11 @@ final class NodeKeyCounts {
     Executor threads =
         Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("census").factory());
     var ofQuotas = new CountPacer(Time.SYSTEM);
-    this.newCache = () -> new KeyCountCache(Time.SYSTEM, ofQuotas, nowMs, threads);
-    this.ofAll = new KeyCountCache(Time.SYSTEM, new CountPacer(Time.SYSTEM), nowMs, threads);
+    this.newCache =
+        () -> new KeyCountCache(LargeParts.SCANNED, Time.SYSTEM, ofQuotas, nowMs, threads);
+    this.ofAll =
+        new KeyCountCache(
+            LargeParts.ESTIMATED, Time.SYSTEM, new CountPacer(Time.SYSTEM), nowMs, threads);
   }
 
   List<ShardCount> all(ServingNode node) throws InterruptedException {

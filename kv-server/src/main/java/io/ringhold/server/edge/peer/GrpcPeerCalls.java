@@ -189,6 +189,12 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
     return answer(at, SHORT, peer -> peer.describeDisk(request).getFreeBytes()).orElse(0L);
   }
 
+  @Override
+  public long totalBytes(Member at) {
+    var request = DescribeDiskRequest.getDefaultInstance();
+    return answer(at, SHORT, peer -> peer.describeDisk(request).getTotalBytes()).orElse(0L);
+  }
+
   /// Calls a node's peer service, and returns the response, or empty if the call fails.
   private <T> Optional<T> answer(
       Member at, Duration time, Function<PeerGrpc.PeerBlockingStub, T> call) {

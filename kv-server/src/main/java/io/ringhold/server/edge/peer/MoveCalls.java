@@ -59,7 +59,10 @@ final class MoveCalls {
   }
 
   static DescribeDiskResponse describeDisk(ServingNode node) {
-    return DescribeDiskResponse.newBuilder().setFreeBytes(node.disk().freeBytes()).build();
+    return DescribeDiskResponse.newBuilder()
+        .setFreeBytes(node.disk().freeBytes())
+        .setTotalBytes(node.disk().totalBytes())
+        .build();
   }
 
   static ChangeVotersResponse changeVoters(ServingNode node, ChangeVotersRequest request)

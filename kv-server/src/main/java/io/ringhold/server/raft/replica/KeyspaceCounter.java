@@ -7,6 +7,7 @@ import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
+import io.ringhold.storage.RangeEstimator;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import java.util.List;
@@ -27,7 +28,13 @@ public final class KeyspaceCounter {
   /// The most cached ranges, to bound the memory. At this number, small neighbours are joined.
   private static final int RANGES_MAX = 512;
 
+  /// The most that the tables may hold of a keyspace that is cheap to count: about a second's work.
+  private static final long CHEAP_ENTRIES_MAX = 1_000_000;
+
+  private static final long CHEAP_BYTES_MAX = 256 << 20;
+
   private final Arc arc;
+  private final Bytes start;
   private final Bytes end;
   private final Supplier<Snapshot> snapshots;
 
@@ -43,7 +50,8 @@ public final class KeyspaceCounter {
 
   KeyspaceCounter(int keyspaceId, Arc arc, Supplier<Snapshot> snapshots) {
     this.arc = arc;
-    this.end = Objects.requireNonNull(StorageKeys.prefix(keyspaceId).successorOfPrefix());
+    this.start = StorageKeys.prefix(keyspaceId);
+    this.end = Objects.requireNonNull(start.successorOfPrefix());
     this.snapshots = snapshots;
   }
 
@@ -54,6 +62,39 @@ public final class KeyspaceCounter {
   /// Whether a page reaches the end of the keyspace.
   public boolean isLast(RangeCount page) {
     return page.to().equals(end);
+  }
+
+  /// Whether an exact count reads little: the cached counts cover all keys, or there are few.
+  ///
+  /// @throws io.ringhold.storage.StorageException if the store is closed or damaged
+  public boolean isCheap(long nowMs) {
+    if (remembered(start, nowMs) instanceof RangeCount known && isLast(known)) {
+      return true;
+    }
+    try (Snapshot snapshot = snapshots.get()) {
+      RangeEstimator stored = snapshot.estimator(new KeyRange(start, end));
+      return stored.tableEntries() <= CHEAP_ENTRIES_MAX && stored.tableBytes() <= CHEAP_BYTES_MAX;
+    }
+  }
+
+  /// Estimates all keys from so many blocks of the tables. The result is not cached.
+  ///
+  /// @throws io.ringhold.storage.StorageException if the store is closed or damaged
+  public RangeCount estimate(int blocks, long nowMs) {
+    try (Snapshot snapshot = snapshots.get()) {
+      RangeEstimator.Estimate found =
+          snapshot
+              .estimator(new KeyRange(start, end))
+              .estimate(
+                  entry ->
+                      arc.equals(Arc.ALL) || StorageKeys.isIn(arc, Bytes.wrap(entry.copyOfKey())),
+                  nowMs,
+                  blocks);
+      // The id of the keyspace, with which a stored key begins, does not count.
+      long bytes = Math.max(0, found.bytes() - found.keys() * start.length());
+      return new RangeCount(
+          start, end, new KeyspaceSize(bytes, found.keys()), nowMs, found.expiresAtMs());
+    }
   }
 
   /// Counts the keys from `from` on, as far as it gets in a few milliseconds.

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.KeyspaceSize;
+import io.ringhold.server.edge.admin.KeyCountCache.LargeParts;
 import io.ringhold.server.time.Time;
 import io.ringhold.storage.Versioned;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,8 +23,15 @@ class KeyCountCacheTest implements Time, KeyCountCache.Source {
   private int pages = 3;
   private int pagesRead;
   private int unreadablePage = -1;
-  private final KeyCountCache census =
-      new KeyCountCache(this, new CountPacer(this), () -> nanos / 1_000_000, Runnable::run);
+  private boolean cheap = true;
+  private int blocksReadable = Integer.MAX_VALUE;
+  private final List<Integer> sampled = new ArrayList<>();
+  private KeyCountCache census = cache(LargeParts.ESTIMATED);
+
+  private KeyCountCache cache(LargeParts largeParts) {
+    return new KeyCountCache(
+        largeParts, this, new CountPacer(this), () -> nanos / 1_000_000, Runnable::run);
+  }
 
   @Override
   public long nanos() {
@@ -60,6 +69,20 @@ class KeyCountCacheTest implements Time, KeyCountCache.Source {
         : Optional.of(new KeyCountCache.Page(new KeyspaceSize(10, 1), expiresAtMs, next));
   }
 
+  @Override
+  public boolean isCheap(long nowMs) {
+    return cheap;
+  }
+
+  /// It finds one key for each block.
+  @Override
+  public Optional<KeyCountCache.Page> estimate(int blocks, long nowMs) {
+    sampled.add(blocks);
+    return blocks > blocksReadable
+        ? Optional.empty()
+        : Optional.of(new KeyCountCache.Page(new KeyspaceSize(0, blocks), expiresAtMs, null));
+  }
+
   private String ask() throws InterruptedException {
     var amount = census.of(List.of(this)).getFirst().getAmount();
     return amount.getAccuracy() + " " + amount.getKeys();
@@ -72,6 +95,36 @@ class KeyCountCacheTest implements Time, KeyCountCache.Source {
     version++;
     pages++;
     assertThat(ask()).isEqualTo("EXACT 4");
+  }
+
+  @Test
+  void aLargePartIsEstimatedOncePerChangeAndNeverScannedOrCalledExact()
+      throws InterruptedException {
+    cheap = false;
+    assertThat(List.of(ask(), ask())).containsOnly("ESTIMATE 256");
+    version++;
+    assertThat(ask()).isEqualTo("ESTIMATE 256");
+    assertThat(sampled).containsExactly(16, 256, 256);
+    assertThat(pagesRead).isZero();
+    cheap = true;
+    assertThat(ask()).isEqualTo("EXACT 3");
+  }
+
+  @Test
+  void aRoughEstimateStandsUntilThereIsAFineOne() throws InterruptedException {
+    cheap = false;
+    blocksReadable = KeyCountCache.ROUGH_BLOCKS;
+    assertThat(ask()).isEqualTo("ESTIMATE 16");
+    blocksReadable = KeyCountCache.FINE_BLOCKS;
+    assertThat(ask()).isEqualTo("ESTIMATE 256");
+  }
+
+  @Test
+  void theCountsForQuotasAreNeverEstimated() throws InterruptedException {
+    census = cache(LargeParts.SCANNED);
+    cheap = false;
+    assertThat(ask()).isEqualTo("EXACT 3");
+    assertThat(sampled).isEmpty();
   }
 
   @Test

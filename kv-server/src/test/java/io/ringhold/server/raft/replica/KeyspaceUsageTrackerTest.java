@@ -1,7 +1,9 @@
 package io.ringhold.server.raft.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.google.common.primitives.Ints;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
@@ -61,6 +63,30 @@ class KeyspaceUsageTrackerTest {
       write(new WriteBatch().delete(key(random.nextInt(2 * KEYS))));
     }
     assertThat(scansForAnExactCount()).isZero();
+  }
+
+  @Test
+  void anEstimateHasTheKeysAndBytesOfTheKeyspaceInItsArcOnly() {
+    arc = new Arc(0, Long.MIN_VALUE);
+    write(new WriteBatch().put(StorageKeys.prefix(2), Bytes.utf8("of another keyspace")));
+    assertThat(counts.of(1, arc).estimate(256, nowMs).size()).isEqualTo(actual());
+    store.flush(Bytes.EMPTY);
+    assertThat(counts.of(1, arc).estimate(256, nowMs).size().keys())
+        .isCloseTo(actual().keys(), withinPercentage(15));
+  }
+
+  @Test
+  void aMillionKeysAreCheapToCountOnlyOnceTheyAreCounted() {
+    assertThat(counts.of(1, arc).isCheap(nowMs)).isTrue();
+    for (int i = 0; i <= 1_000_000; i++) {
+      Bytes key = StorageKeys.prefix(1).concat(Bytes.wrap(Ints.toByteArray(i)));
+      store.write(new WriteBatch().put(key, Bytes.EMPTY));
+    }
+    store.flush(Bytes.EMPTY);
+    assertThat(counts.of(1, arc).isCheap(nowMs)).isFalse();
+    assertThat(counts.of(2, arc).isCheap(nowMs)).isTrue();
+    assertThat(counted().keys()).isEqualTo(1_000_001 + KEYS);
+    assertThat(counts.of(1, arc).isCheap(nowMs)).isTrue();
   }
 
   @Test

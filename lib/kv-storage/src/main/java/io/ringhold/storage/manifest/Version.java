@@ -9,6 +9,7 @@ import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableGoneException;
 import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -125,6 +126,16 @@ public final class Version {
       }
     }
     return false;
+  }
+
+  /// Returns the tables of all levels that overlap the key range.
+  public List<Table> tables(Span span) {
+    var tables = new ArrayList<Table>();
+    if (!span.isEmpty()) {
+      Stream.of(levels[0]).filter(table -> touches(table, span)).forEach(tables::add);
+      Stream.of(levels).skip(1).forEach(level -> tables.addAll(touched(level, span)));
+    }
+    return tables;
   }
 
   /// Adds a cursor for each table of level 0, and each deeper level, that overlaps the key range.
