@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.ringhold.api.admin.v1.Amount;
+import io.ringhold.api.admin.v1.StorageStatus;
 import io.ringhold.cli.Consoles.Recording;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Utf8;
@@ -463,6 +464,36 @@ class CliTest {
     assertThat(kv("status", "--json").out()).contains("\"keys\":1234", "\"accuracy\":\"estimate\"");
     server.contents = amount.setAccuracy(Amount.Accuracy.PARTIAL).build();
     assertThat(kv("status").out()).contains("at least 1,234 keys");
+  }
+
+  @Test
+  void statusShowsTheStorageOfTheNodesThatReportIt() {
+    assertThat(kv("status").out()).doesNotContain("CACHE MISSES");
+    var busy =
+        StorageStatus.newBuilder()
+            .setCacheHits(3_000)
+            .setCacheMisses(1_000)
+            .setDiskWaits(800)
+            .setDiskWaitUs(1_200_000)
+            .setFlushedBytes(2_048)
+            .setCompactedBytes(5_120);
+    server.storage = Map.of("node-1", busy.build());
+    assertThat(kv("status").out())
+        .endsWith(
+            """
+
+            SINCE ITS START  CACHE MISSES   DISK WAITS          WRITE AMPLIFICATION
+            node-1           25 % of 4,000  800 of 1.5 ms each  3.5 times 2.0 KiB
+            """);
+    assertThat(kv("status", "--json").out())
+        .contains(
+            "\"storage\":null",
+            "\"cache_hits\":3000,\"cache_misses\":1000,\"disk_waits\":800,\"disk_wait_millis\":1200,",
+            "\"write_amplification\":3.50}");
+
+    server.storage = Map.of("node-0", StorageStatus.getDefaultInstance());
+    assertThat(kv("status").out()).containsPattern("node-0 +- +- +-\n");
+    assertThat(kv("status", "--json").out()).contains("\"write_amplification\":null");
   }
 
   @Test

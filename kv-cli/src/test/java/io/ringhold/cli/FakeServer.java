@@ -21,6 +21,7 @@ import io.ringhold.api.admin.v1.ReadDigestResponse;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.api.admin.v1.StorageStatus;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
@@ -97,6 +98,9 @@ final class FakeServer implements AutoCloseable {
 
   /// What the cluster holds; null for nodes that are too old to say.
   volatile @Nullable Amount contents;
+
+  /// What the nodes report of their storage. The others act as nodes of an older version.
+  volatile Map<String, StorageStatus> storage = Map.of();
 
   final FakeMeta meta = new FakeMeta(NODES);
 
@@ -390,6 +394,9 @@ final class FakeServer implements AutoCloseable {
               .setNode(node)
               .setReady(true)
               .setVersion("1");
+      if (storage.get(node) instanceof StorageStatus known) {
+        status.setStorage(known);
+      }
       for (int shard = 0; shard < SHARDS; shard++) {
         status
             .addReplicasBuilder()

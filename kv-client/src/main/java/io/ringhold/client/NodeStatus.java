@@ -3,6 +3,8 @@ package io.ringhold.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
 
 /// The status that a node reports of itself and its replicas.
 ///
@@ -13,6 +15,7 @@ import java.util.Map;
 /// @param gossip `ALIVE`, `SUSPECT` or `DOWN` for each node; empty while the cluster has no
 ///   AVAILABLE keyspace
 /// @param hintBytes the size of the writes that it keeps for replicas that have missed them
+/// @param storage null if the node has not opened its storage yet, or runs an older version
 public record NodeStatus(
     String cluster,
     String node,
@@ -29,7 +32,49 @@ public record NodeStatus(
     List<Copy> copies,
     Map<String, String> gossip,
     List<AvailableReplica> available,
-    long hintBytes) {
+    long hintBytes,
+    @Nullable Storage storage) {
+  /// Creates the status of a node that does not report on its storage.
+  ///
+  /// @deprecated use the constructor with all components
+  @Deprecated
+  public NodeStatus(
+      String cluster,
+      String node,
+      String storeId,
+      String version,
+      boolean ready,
+      String notReadyReason,
+      long uptimeMillis,
+      long diskFreeBytes,
+      long diskTotalBytes,
+      List<Replica> replicas,
+      long epoch,
+      String zone,
+      List<Copy> copies,
+      Map<String, String> gossip,
+      List<AvailableReplica> available,
+      long hintBytes) {
+    this(
+        cluster,
+        node,
+        storeId,
+        version,
+        ready,
+        notReadyReason,
+        uptimeMillis,
+        diskFreeBytes,
+        diskTotalBytes,
+        replicas,
+        epoch,
+        zone,
+        copies,
+        gossip,
+        available,
+        hintBytes,
+        null);
+  }
+
   /// Creates the status of a node without AVAILABLE keyspaces.
   ///
   /// @deprecated use the constructor with all components
@@ -64,7 +109,30 @@ public record NodeStatus(
         copies,
         Map.of(),
         List.of(),
-        0);
+        0,
+        null);
+  }
+
+  /// What the storage engine of a node has done since the node started.
+  ///
+  /// @param cacheMisses the data blocks that reads did not find in the block cache
+  /// @param diskWaits the reads for requests that waited for the disk
+  /// @param diskWaitTime the total time of those reads
+  /// @param flushedBytes the size of the files that flushes wrote
+  /// @param compactedBytes the size of the files that compactions wrote
+  public record Storage(
+      long cacheHits,
+      long cacheMisses,
+      long diskWaits,
+      Duration diskWaitTime,
+      long flushedBytes,
+      long compactedBytes) {
+    /// Returns how often a flushed byte was written on average; empty before the first flush.
+    public OptionalDouble writeAmplification() {
+      return flushedBytes == 0
+          ? OptionalDouble.empty()
+          : OptionalDouble.of((double) (flushedBytes + compactedBytes) / flushedBytes);
+    }
   }
 
   /// An open replica of a shard of an AVAILABLE keyspace.

@@ -6,12 +6,14 @@ import io.ringhold.api.admin.v1.CopyStatus;
 import io.ringhold.api.admin.v1.PeerProgress;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.api.admin.v1.StorageStatus;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.ring.Sharding;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -195,7 +197,18 @@ final class ProtoMapper {
                     one.getDigest(),
                     Duration.ofMillis(one.getStalenessMs())))
             .toList(),
-        wire.getHintBytes());
+        wire.getHintBytes(),
+        wire.hasStorage() ? storage(wire.getStorage()) : null);
+  }
+
+  private static NodeStatus.Storage storage(StorageStatus wire) {
+    return new NodeStatus.Storage(
+        wire.getCacheHits(),
+        wire.getCacheMisses(),
+        wire.getDiskWaits(),
+        Duration.of(wire.getDiskWaitUs(), ChronoUnit.MICROS),
+        wire.getFlushedBytes(),
+        wire.getCompactedBytes());
   }
 
   private static NodeStatus.Copy copy(CopyStatus wire) {

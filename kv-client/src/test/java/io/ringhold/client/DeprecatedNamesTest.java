@@ -63,6 +63,10 @@ class DeprecatedNamesTest {
         .isEqualTo(
             new NodeStatus(
                 "c", "n", "s", "v", true, "r", 1, 2, 3, List.of(), 4, "z", List.of(), Map.of(),
-                List.of(), 0));
+                List.of(), 0))
+        .isEqualTo(
+            new NodeStatus(
+                "c", "n", "s", "v", true, "r", 1, 2, 3, List.of(), 4, "z", List.of(), Map.of(),
+                List.of(), 0, null));
   }
 }

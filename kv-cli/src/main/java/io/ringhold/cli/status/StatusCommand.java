@@ -132,6 +132,7 @@ public final class StatusCommand extends ClientCommand {
     for (NodeStatus status : view.statuses()) {
       failedCopies(status).forEach(failure -> console.line(status.node() + ": " + failure));
     }
+    StorageReport.print(view.statuses(), console);
   }
 
   /// Lists a node's failed replica copies, except those that have made progress since.
@@ -194,7 +195,8 @@ public final class StatusCommand extends ClientCommand {
               .with("disk_free_bytes", status.diskFreeBytes())
               .with("disk_total_bytes", status.diskTotalBytes())
               .with("leads", leads(status))
-              .with("replicas", replicas(status));
+              .with("replicas", replicas(status))
+              .with("storage", StorageReport.json(status.storage()));
     };
   }
 }

@@ -8,13 +8,12 @@ import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.StorageException;
 import java.time.Duration;
 
-/// Records flush and compaction metrics for all shards together, then calls the next listener.
+/// Records the times and failures of flushes and compactions for all shards together, then calls
+/// the next listener.
 public final class EngineMeters implements EngineListener {
   private final EngineListener next;
   private final Timer flushes;
-  private final Counter flushedBytes;
   private final Timer compactions;
-  private final Counter compactedBytes;
   private final Counter failures;
 
   public EngineMeters(MeterRegistry registry, EngineListener next) {
@@ -23,37 +22,25 @@ public final class EngineMeters implements EngineListener {
         Timer.builder("ringhold.storage.flush")
             .description("Memtables written to tables.")
             .register(registry);
-    this.flushedBytes = written(registry, "flush");
     this.compactions =
         Timer.builder("ringhold.storage.compaction")
             .description("Merges of tables into the level below, and moves.")
             .register(registry);
-    this.compactedBytes = written(registry, "compaction");
     this.failures =
         Counter.builder("ringhold.storage.failures")
             .description("Background work that failed; a full disk counts at each try.")
             .register(registry);
   }
 
-  private static Counter written(MeterRegistry registry, String work) {
-    return Counter.builder("ringhold.storage.written")
-        .baseUnit("bytes")
-        .description("Size of the tables written in the background.")
-        .tag("work", work)
-        .register(registry);
-  }
-
   @Override
   public void flushed(String shard, LogPosition position, long bytes, Duration took) {
     flushes.record(took);
-    flushedBytes.increment((double) bytes);
     next.flushed(shard, position, bytes, took);
   }
 
   @Override
   public void compacted(String shard, int level, long bytes, Duration took) {
     compactions.record(took);
-    compactedBytes.increment((double) bytes);
     next.compacted(shard, level, bytes, took);
   }
 

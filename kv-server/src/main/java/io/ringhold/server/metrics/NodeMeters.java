@@ -41,6 +41,8 @@ public final class NodeMeters implements AutoCloseable {
     shards(raft);
     tables();
     memory(raft, engine);
+    written(engine, "flush", EngineStats::flushedBytes);
+    written(engine, "compaction", EngineStats::compactedBytes);
     diskReads(engine);
     disk(disk);
   }
@@ -132,6 +134,16 @@ public final class NodeMeters implements AutoCloseable {
         FunctionCounter.builder("ringhold.storage.cache.reads", engine, reads)
             .description("Blocks asked of the block cache.")
             .tag("result", result)
+            .register(registry));
+  }
+
+  private void written(Engine engine, String work, ToDoubleFunction<EngineStats> figure) {
+    ToDoubleFunction<Engine> bytes = source -> figure.applyAsDouble(source.stats());
+    meters.add(
+        FunctionCounter.builder("ringhold.storage.written", engine, bytes)
+            .baseUnit("bytes")
+            .description("Size of the tables written in the background.")
+            .tag("work", work)
             .register(registry));
   }
 

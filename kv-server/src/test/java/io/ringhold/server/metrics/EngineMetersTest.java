@@ -51,8 +51,6 @@ class EngineMetersTest {
     assertThat(registry.get("ringhold.storage.flush").timer().totalTime(TimeUnit.MILLISECONDS))
         .isEqualTo(7);
     assertThat(registry.get("ringhold.storage.compaction").timer().count()).isEqualTo(1);
-    assertThat(written("flush")).isEqualTo(150);
-    assertThat(written("compaction")).isEqualTo(70);
     assertThat(registry.get("ringhold.storage.failures").counter().count()).isEqualTo(1);
     assertThat(heard).containsExactly("flushed a", "flushed b", "compacted a", "failed b");
   }
@@ -62,9 +60,5 @@ class EngineMetersTest {
         Engine.open(new DiskFileSystem(), root, EngineOptions.defaults(), EngineListener.NONE);
     engine.close();
     return catchThrowableOfType(StorageException.class, () -> engine.openShard("b"));
-  }
-
-  private double written(String work) {
-    return registry.get("ringhold.storage.written").tag("work", work).counter().count();
   }
 }

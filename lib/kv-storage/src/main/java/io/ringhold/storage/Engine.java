@@ -38,7 +38,7 @@ public final class Engine implements AutoCloseable {
   private final FileSystem files;
   private final Path root;
   private final EngineOptions options;
-  private final EngineListener listener;
+  private final CountingListener listener;
   private final Closeable lock;
   private final BlockCache cache;
   private final TableCache tableCache;
@@ -61,7 +61,7 @@ public final class Engine implements AutoCloseable {
     this.files = files;
     this.root = root;
     this.options = options;
-    this.listener = listener;
+    this.listener = new CountingListener(listener);
     this.background = background;
     this.lock = lock;
     cache = new BlockCache(options.blockCacheBytes());
@@ -178,6 +178,8 @@ public final class Engine implements AutoCloseable {
         cache.bytes(),
         cache.hits(),
         cache.misses(),
+        listener.flushedBytes(),
+        listener.compactedBytes(),
         files.readStats());
   }
 

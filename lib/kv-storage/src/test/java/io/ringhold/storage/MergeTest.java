@@ -84,6 +84,29 @@ class MergeTest {
     assertThat(failures.all).last().isInstanceOf(StorageException.Failed.class);
   }
 
+  @Test
+  void theEngineCountsWhatFlushesAndMergesWroteAlsoForClosedShards() {
+    var background = new BackgroundInTurns(new Random(1));
+    var files = new MemoryFileSystem();
+    try (var engine =
+        Engine.open(files, Model.ROOT, SMALL_TABLES, EngineListener.NONE, () -> background)) {
+      long written;
+      try (var shard = engine.openShard("s")) {
+        appendAndFlush(shard, 0);
+        background.runAll();
+        assertThat(engine.stats().flushedBytes()).isEqualTo(shard.stats().tableBytes());
+        assertThat(engine.stats().compactedBytes()).isZero();
+        for (int flush = 1; flush < 40; flush++) {
+          appendAndFlush(shard, flush);
+          background.runAll();
+        }
+        written = shard.stats().bytesWritten();
+      }
+      var stats = engine.stats();
+      assertThat(stats.compactedBytes()).isPositive().isEqualTo(written - stats.flushedBytes());
+    }
+  }
+
   /// A flush writes each byte once, and a merge once more. Without skipping it is 4.4 times in all.
   @Test
   void appendedKeysAreNotWrittenAgainAndAgain() {

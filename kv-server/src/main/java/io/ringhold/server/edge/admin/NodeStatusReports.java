@@ -5,6 +5,7 @@ import io.ringhold.api.admin.v1.PeerProgress;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.api.admin.v1.StorageStatus;
 import io.ringhold.server.available.AvailableNodeReport;
 import io.ringhold.server.cluster.ReplicaCopy;
 import io.ringhold.server.disk.DiskGuard;
@@ -15,6 +16,7 @@ import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.replica.LockReport;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.storage.EngineStats;
 import io.ringhold.storage.ShardStats;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -46,6 +48,7 @@ final class NodeStatusReports {
         .setDiskFreeBytes(node.disk().freeBytes())
         .setDiskReserveBytes(node.disk().criticalBytes())
         .setDiskTotalBytes(node.disk().totalBytes())
+        .setStorage(storage(node.raft().engine().stats()))
         .setEpoch(node.view().state().epoch())
         .setZone(node.self().zone())
         .setClockAheadMs(node.raft().clockAhead().toMillis())
@@ -59,6 +62,17 @@ final class NodeStatusReports {
         onePerShard(
             node.raft().replicas().stream().map(replica -> measured(replica, asked)).toList(),
             quarantined));
+  }
+
+  static StorageStatus storage(EngineStats stats) {
+    return StorageStatus.newBuilder()
+        .setCacheHits(stats.cacheHits())
+        .setCacheMisses(stats.cacheMisses())
+        .setDiskWaits(stats.diskReads().waits())
+        .setDiskWaitUs(stats.diskReads().waitNanos() / 1_000)
+        .setFlushedBytes(stats.flushedBytes())
+        .setCompactedBytes(stats.compactedBytes())
+        .build();
   }
 
   private static ReplicaStatus measured(Replica replica, StatusRequest asked) {

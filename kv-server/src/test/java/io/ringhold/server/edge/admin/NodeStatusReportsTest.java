@@ -4,12 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.ReplicaStatus.Role;
+import io.ringhold.api.admin.v1.StorageStatus;
+import io.ringhold.storage.EngineStats;
+import io.ringhold.storage.io.ReadStats;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeStatusReportsTest {
   private static final ReplicaStatus DAMAGED = replica(1, Role.QUARANTINED, "damaged");
+
+  @Test
+  void theCountersOfTheEngineKeepTheirMeaning() {
+    var stats = new EngineStats(0, 0, 0, 1, 2, 3, 4, new ReadStats(5, 6_000, 0, 0));
+    assertThat(NodeStatusReports.storage(stats))
+        .isEqualTo(
+            StorageStatus.newBuilder()
+                .setCacheHits(1)
+                .setCacheMisses(2)
+                .setFlushedBytes(3)
+                .setCompactedBytes(4)
+                .setDiskWaits(5)
+                .setDiskWaitUs(6)
+                .build());
+  }
 
   @Test
   void aQuarantinedReplicaThatIsBeingOpenedIsListedOnceWithItsProblem() {

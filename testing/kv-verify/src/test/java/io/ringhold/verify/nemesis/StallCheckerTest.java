@@ -169,6 +169,7 @@ class StallCheckerTest {
         List.of(),
         Map.of(),
         List.of(),
-        0);
+        0,
+        null);
   }
 }
