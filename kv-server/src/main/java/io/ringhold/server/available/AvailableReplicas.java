@@ -16,6 +16,7 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.LocalStore;
 import io.ringhold.storage.StorageException;
+import io.ringhold.storage.io.ReadMode;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -225,7 +226,7 @@ final class AvailableReplicas {
               store, new KeyRange(from, null), Direction.FORWARD, new SweepBatch(held));
           return List.of();
         };
-    sweepWaits = storage.start(new RowPrefetch(scan, false), _ -> sweepNow());
+    sweepWaits = storage.start(new RowPrefetch(scan, ReadMode.WAITING), _ -> sweepNow());
     if (!sweepWaits) {
       sweepNow();
     }

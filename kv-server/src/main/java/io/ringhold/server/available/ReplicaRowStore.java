@@ -16,6 +16,7 @@ import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.LocalStore;
 import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.io.ReadMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -123,12 +124,14 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   @Override
   public boolean prefetch(int leaf, Runnable then) {
     return storage.start(
-        new RowPrefetch(store -> rowsOfLeaf(store, leaf, Bytes.EMPTY), false), _ -> then.run());
+        new RowPrefetch(store -> rowsOfLeaf(store, leaf, Bytes.EMPTY), ReadMode.WAITING),
+        _ -> then.run());
   }
 
   /// Returns the prefetch for merging keys that anti-entropy has fetched.
   RowPrefetch prefetchOf(Collection<Bytes> keys) {
-    return new RowPrefetch(_ -> keys.stream().map(key -> key(SIBLINGS, key)).toList(), false);
+    return new RowPrefetch(
+        _ -> keys.stream().map(key -> key(SIBLINGS, key)).toList(), ReadMode.WAITING);
   }
 
   /// Returns the prefetch for answering a request, or null if that reads no row.
@@ -139,14 +142,15 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
       case Request.Get(var key) -> prefetchOfKey(key);
       case Request.GetDigest(var key) -> prefetchOfKey(key);
       case Request.GetPage page ->
-          new RowPrefetch(store -> rowsOfLeaf(store, page.leaf(), page.from()), true);
-      case Request.GetRange page -> new RowPrefetch(store -> passPage(store, page), true);
+          new RowPrefetch(store -> rowsOfLeaf(store, page.leaf(), page.from()), ReadMode.REFUSABLE);
+      case Request.GetRange page ->
+          new RowPrefetch(store -> passPage(store, page), ReadMode.REFUSABLE);
       case Request.Reserve _, Request.GetStatus _, Request.GetHashes _ -> null;
     };
   }
 
   private RowPrefetch prefetchOfKey(Bytes key) {
-    return new RowPrefetch(_ -> List.of(key(SIBLINGS, key)), true);
+    return new RowPrefetch(_ -> List.of(key(SIBLINGS, key)), ReadMode.REFUSABLE);
   }
 
   private List<Bytes> rowsOfLeaf(LocalStore store, int leaf, Bytes from) {

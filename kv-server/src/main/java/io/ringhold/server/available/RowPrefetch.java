@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 /// Brings the rows that a task of the event loop will read into the block cache, on other threads.
 ///
 /// @param rows returns the keys of the rows. It may scan the store, and runs on any thread
-/// @param isRefusable whether the prefetch gives up if too many reads wait for the disk
-record RowPrefetch(Function<LocalStore, List<Bytes>> rows, boolean isRefusable) {
+/// @param mode says whether the prefetch gives up if too many reads wait for the disk
+record RowPrefetch(Function<LocalStore, List<Bytes>> rows, ReadMode mode) {
   /// Anti-entropy reads many leaves at once, which must leave the disk to the clients.
   private static final int ROWS_AT_ONCE_MAX = 8;
 
@@ -36,6 +36,6 @@ record RowPrefetch(Function<LocalStore, List<Bytes>> rows, boolean isRefusable) 
   }
 
   private <T> T read(Supplier<T> read) {
-    return isRefusable ? ReadMode.REFUSABLE.call(read) : read.get();
+    return mode.call(read::get);
   }
 }

@@ -130,7 +130,7 @@ class ReplicaTest {
     Replica cold = trio.replica(A);
     var _ = cold.takeRound();
 
-    cold.heal();
+    cold.runAntiEntropy();
     trio.deliverAll();
     assertThat(trio.delivered).noneMatch(Request.GetPage.class::isInstance);
     assertThat(cold.takeRound()).isFalse();
@@ -149,10 +149,10 @@ class ReplicaTest {
     // The others never get to collect, so A has nothing to pull from them.
     trio.disks.values().forEach(disk -> disk.defers = _ -> true);
     List<Runnable> prefetches = coldLeavesOf(A);
-    trio.heal();
+    trio.runAntiEntropy();
     // This pass began before all had confirmed the tombstone, and the next one begins after that.
     prefetches.removeFirst().run();
-    trio.heal();
+    trio.runAntiEntropy();
     assertThat(trio.at(A).all()).hasSize(1);
     assertThat(prefetches).hasSize(1);
 

@@ -1,20 +1,21 @@
 package io.ringhold.storage.io;
 
-import java.util.function.Supplier;
-
 /// Says what a thread's reads of tables do when the block cache lacks their data. A thread that has
-/// chosen no mode waits for the disk however long that takes, so it never sees a refusal.
+/// chosen no mode reads in [#WAITING].
 public enum ReadMode {
   /// The read is refused, and touches no file. An event loop can use this mode.
   CACHE_ONLY,
   /// The read waits for the disk, but is refused if the queue of the [ReadPool] is full.
-  REFUSABLE;
+  REFUSABLE,
+  /// The read is never refused, and does not queue behind refusable ones. It is for a thread that
+  /// holds a lock which the applying thread may need.
+  WAITING;
 
   private static final ScopedValue<ReadMode> CURRENT = ScopedValue.newInstance();
 
   /// Makes the reads on this thread in this mode, and returns their result.
-  public <T> T call(Supplier<T> reads) {
-    return ScopedValue.where(CURRENT, this).call(reads::get);
+  public <T, X extends Throwable> T call(ScopedValue.CallableOp<T, X> reads) throws X {
+    return ScopedValue.where(CURRENT, this).call(reads);
   }
 
   public void run(Runnable reads) {

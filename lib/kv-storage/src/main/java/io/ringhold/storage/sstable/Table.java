@@ -129,7 +129,7 @@ public final class Table extends ClockCache.Member {
     var table = open;
     if (table == null) {
       ReadMode.requireDiskAccess(); // before the monitor, whose holder may wait for the disk
-      table = openOnce();
+      table = ReadMode.WAITING.call(this::openOnce);
       directory.tableCache().tables().shrink();
     }
     return table;
