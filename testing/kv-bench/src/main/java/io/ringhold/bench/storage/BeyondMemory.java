@@ -3,6 +3,7 @@ package io.ringhold.bench.storage;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +38,7 @@ public final class BeyondMemory {
         engine.apply(data, 0, data.count());
         engine.settle();
       }
-      ours.awaitLevels();
+      ours.awaitQuiet(Duration.ofSeconds(1));
     }
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),

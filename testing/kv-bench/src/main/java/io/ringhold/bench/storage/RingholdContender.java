@@ -9,20 +9,21 @@ import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
-import io.ringhold.storage.ShardStats;
 import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.DiskFileSystem;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Ringhold's storage engine in the storage benchmark, without a write-ahead log.
 final class RingholdContender implements Contender {
   private static final Duration POLL = Duration.ofMillis(20);
-  private static final long LEVEL_ONE_BYTES = 256 << 20;
+  private static final long PARTITION_BYTES = 256 << 20;
 
+  private final Path directory;
   private final Engine engine;
   private final Shard shard;
   private final ThreadLocal<Entry> entries = ThreadLocal.withInitial(Entry::new);
@@ -30,6 +31,7 @@ final class RingholdContender implements Contender {
   private long index;
 
   RingholdContender(Path directory, long cacheBytes, long memtableBytes) {
+    this.directory = directory;
     engine =
         Engine.open(
             new DiskFileSystem(),
@@ -49,7 +51,7 @@ final class RingholdContender implements Contender {
         usual.blockBytesMin(),
         64 << 20,
         usual.levelZeroTablesMax(),
-        LEVEL_ONE_BYTES,
+        PARTITION_BYTES,
         usual.diskFullPause());
   }
 
@@ -72,31 +74,31 @@ final class RingholdContender implements Contender {
   @Override
   public void settle() {
     shard.flush(Bytes.EMPTY);
-    ShardStats before;
-    do {
-      before = shard.stats();
-      try {
-        Thread.sleep(POLL);
-      } catch (InterruptedException _) {
-        return;
-      }
-    } while (shard.pressure() > 0 || shard.stats().compactions() != before.compactions());
+    awaitQuiet(POLL);
   }
 
-  /// Waits until compaction has brought every LSM level below its limit, which [#settle] may miss.
-  void awaitLevels() {
-    while (isOverfull(shard.stats())) {
-      LockSupport.parkNanos(POLL.toNanos());
+  /// Waits until no compaction has written or ended for this long.
+  void awaitQuiet(Duration quiet) {
+    Progress before;
+    do {
+      before = progress();
+      LockSupport.parkNanos(quiet.toNanos());
       // It throws if the shard has failed.
       shard.advance(shard.applied());
-    }
+    } while (shard.pressure() > 0 || !progress().equals(before));
   }
 
-  private static boolean isOverfull(ShardStats stats) {
-    var levels = stats.levels();
-    return levels.getFirst().tables() >= EngineOptions.defaults().levelZeroTablesMax()
-        || IntStream.range(1, levels.size())
-            .anyMatch(i -> levels.get(i).bytes() >= LEVEL_ONE_BYTES * Math.pow(10, i - 1));
+  private record Progress(long compactions, long fileBytes) {}
+
+  private Progress progress() {
+    return new Progress(shard.stats().compactions(), bytesBelow(directory.toFile()));
+  }
+
+  /// A file that is deleted meanwhile counts as empty.
+  private static long bytesBelow(File file) {
+    return file.listFiles() instanceof File[] children
+        ? Stream.of(children).mapToLong(RingholdContender::bytesBelow).sum()
+        : file.length();
   }
 
   @Override
