@@ -56,6 +56,9 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   private static final int TASKS_PER_BATCH = 4_096;
   private static final long BYTES_PER_BATCH = 2 << 20;
 
+  /// With more prefetches for one call, the last rows would evict the first before they are used.
+  static final int COLD_REQUESTS_MAX = 64;
+
   /// What the throttle charges for a page of anti-entropy besides its bytes.
   private static final long PAGE_COST_BYTES = 16 << 10;
 
@@ -270,7 +273,8 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return coordinators.of(id, available);
   }
 
-  /// Answers another node's requests in order, and stops when the replies reach 2 MiB.
+  /// Answers another node's requests in order, and stops when the replies reach 2 MiB or when
+  /// [#COLD_REQUESTS_MAX] of them have needed the disk. The other node sends the rest again.
   void serve(
       List<AvailableShardRequest> requests,
       List<Gossip.Message> messages,
@@ -278,14 +282,17 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     messages.forEach(gossip::receive);
     Set<AvailableShardRequest> waiting = Sets.newIdentityHashSet();
     Set<AvailableShardRequest> refused = Sets.newIdentityHashSet();
-    for (AvailableShardRequest call : requests) {
+    List<AvailableShardRequest> taken = new ArrayList<>();
+    while (taken.size() < requests.size() && waiting.size() < COLD_REQUESTS_MAX) {
+      AvailableShardRequest call = requests.get(taken.size());
+      taken.add(call);
       Consumer<Boolean> prefetched =
           isRead -> {
             if (!isRead) {
               refused.add(call);
             }
             if (waiting.remove(call) && waiting.isEmpty()) {
-              serveNow(requests, refused, answer);
+              serveNow(taken, refused, answer);
             }
           };
       if (prefetch(call, prefetched)) {
@@ -293,7 +300,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
       }
     }
     if (waiting.isEmpty()) {
-      serveNow(requests, refused, answer);
+      serveNow(taken, refused, answer);
     }
   }
 

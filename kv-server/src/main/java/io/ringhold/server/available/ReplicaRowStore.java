@@ -128,7 +128,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
         _ -> then.run());
   }
 
-  /// Returns the prefetch for merging keys that anti-entropy has fetched.
+  /// Returns a prefetch of these keys that is never refused.
   RowPrefetch prefetchOf(Collection<Bytes> keys) {
     return new RowPrefetch(
         _ -> keys.stream().map(key -> key(SIBLINGS, key)).toList(), ReadMode.WAITING);
@@ -137,12 +137,14 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   /// Returns the prefetch for answering a request, or null if that reads no row.
   @Nullable RowPrefetch prefetchOf(Request request) {
     return switch (request) {
-      case Request.Issue issue -> prefetchOfKey(issue.key());
+      // A refusal would leave the client in doubt about a write that was not made.
+      case Request.Issue issue -> prefetchOf(List.of(issue.key()));
       case Request.Merge merge -> prefetchOfKey(merge.key());
       case Request.Get(var key) -> prefetchOfKey(key);
       case Request.GetDigest(var key) -> prefetchOfKey(key);
+      // A leaf has many rows. Behind the reads of clients, they would make the whole call time out.
       case Request.GetPage page ->
-          new RowPrefetch(store -> rowsOfLeaf(store, page.leaf(), page.from()), ReadMode.REFUSABLE);
+          new RowPrefetch(store -> rowsOfLeaf(store, page.leaf(), page.from()), ReadMode.WAITING);
       case Request.GetRange page ->
           new RowPrefetch(store -> passPage(store, page), ReadMode.REFUSABLE);
       case Request.Reserve _, Request.GetStatus _, Request.GetHashes _ -> null;

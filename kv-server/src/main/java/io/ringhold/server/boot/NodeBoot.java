@@ -113,11 +113,20 @@ final class NodeBoot {
     started(new PeriodicRunner(Thread.ofPlatform().daemon().name("identity-check")))
         .every(timing.watchdogPeriod(), () -> data.loss().ifPresent(ProcessExit::failAtOnce));
     int partsForAllStarts = started.size();
-    DiskGuard disk = new DiskGuard(data.root(), config.diskFreeMibMin() << 20);
+    DiskGuard disk =
+        new DiskGuard(
+            data.root(), config.diskFreeMibMin() << 20, engineOptions().memtableBytesMax());
     disk.makeRoomToStart();
     while (!startOn(data, disk, configured)) {
       closeAllBut(partsForAllStarts);
     }
+  }
+
+  private EngineOptions engineOptions() {
+    return EngineOptions.forNode(
+        Runtime.getRuntime().availableProcessors(),
+        Runtime.getRuntime().maxMemory(),
+        Math.max(0L, config.compactionMibPerSecond()) << 20);
   }
 
   /// Starts the node on a data directory. Returns false if the disk was rolled back, was replaced,
@@ -211,10 +220,7 @@ final class NodeBoot {
             Engine.open(
                 files,
                 root.resolve("shards"),
-                EngineOptions.forNode(
-                    Runtime.getRuntime().availableProcessors(),
-                    Runtime.getRuntime().maxMemory(),
-                    Math.max(0L, config.compactionMibPerSecond()) << 20),
+                engineOptions(),
                 new EngineMeters(Metrics.globalRegistry, events)));
     RaftNode raft =
         started(

@@ -8,8 +8,6 @@ import java.nio.file.StandardCopyOption;
 
 /// A file that reserves disk space, and is deleted to free that space when the disk is nearly full.
 final class Ballast {
-  static final long BYTES = 32L << 20;
-
   /// The size of the start ballast: room for the Raft logs, and for a segment of the write-ahead
   /// log of AVAILABLE keyspaces.
   static final long START_BYTES = 24L << 20;
@@ -21,9 +19,9 @@ final class Ballast {
   private final long bytes;
   private volatile boolean there;
 
-  /// Stands for the 32 MiB file that a running node deletes when its disk is nearly full.
-  Ballast(Path root) {
-    this(root, "ballast", BYTES);
+  /// Stands for the file that a running node deletes when its disk is nearly full.
+  Ballast(Path root, long bytes) {
+    this(root, "ballast", bytes);
   }
 
   private Ballast(Path root, String name, long bytes) {
@@ -39,6 +37,10 @@ final class Ballast {
     return new Ballast(root, "ballast-start", START_BYTES);
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   boolean isThere() {
     return there;
   }
@@ -48,9 +50,10 @@ final class Ballast {
     there = Files.exists(file);
   }
 
-  /// Writes the ballast file in full, because a sparse file would reserve no space.
+  /// Writes the ballast file in full, because a sparse file would reserve no space. It replaces a
+  /// smaller one, which an older version or a node with less memory has left.
   void fill() throws IOException {
-    if (there) {
+    if (there && file.toFile().length() >= bytes) {
       return;
     }
     byte[] zeros = new byte[PIECE_BYTES];

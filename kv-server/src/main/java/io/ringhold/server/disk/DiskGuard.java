@@ -24,9 +24,11 @@ public final class DiskGuard {
   /// The free space below which read-only transactions are refused, to leave room for deletes.
   private static final long TEMPORARY_FLOOR_BYTES = 64L << 20;
 
-  /// The free space below which deletes are refused, so that a table can still be rewritten. It is
-  /// less than the ballast, so deletes also work on a disk that something else has filled.
-  private static final long DELETES_FLOOR_BYTES = 24L << 20;
+  private static final long DELETES_FLOOR_BYTES_MIN = 24L << 20;
+
+  /// The ballast frees this much more than deletes need, so that they also work on a disk that
+  /// something else has filled.
+  private static final long BALLAST_MARGIN_BYTES = 8L << 20;
 
   /// The level of free disk space, relative to the low and critical watermarks.
   public enum Level {
@@ -38,21 +40,28 @@ public final class DiskGuard {
   private final Path root;
   private final FileStore disk;
   private final long freeBytesMin;
+
+  /// The free space below which deletes are refused, so that a memtable can still be flushed and a
+  /// table rewritten.
+  private final long deletesFloorBytes;
+
   private final Ballast ballast;
   private final Ballast startBallast;
   private volatile long freeBytes;
   private volatile long polledAtNanos = System.nanoTime();
 
   /// @param freeBytesMin the reserve: with less free space, [DiskUse#GROWS] is refused
-  public DiskGuard(Path root, long freeBytesMin) throws IOException {
-    this(root, Files.getFileStore(root), freeBytesMin);
+  /// @param memtableBytes the size of a full memtable
+  public DiskGuard(Path root, long freeBytesMin, long memtableBytes) throws IOException {
+    this(root, Files.getFileStore(root), freeBytesMin, memtableBytes);
   }
 
-  DiskGuard(Path root, FileStore disk, long freeBytesMin) throws IOException {
+  DiskGuard(Path root, FileStore disk, long freeBytesMin, long memtableBytes) throws IOException {
     this.root = root;
     this.disk = disk;
     this.freeBytesMin = freeBytesMin;
-    this.ballast = new Ballast(root);
+    this.deletesFloorBytes = Math.max(DELETES_FLOOR_BYTES_MIN, memtableBytes);
+    this.ballast = new Ballast(root, deletesFloorBytes + BALLAST_MARGIN_BYTES);
     this.startBallast = Ballast.forStart(root);
     this.freeBytes = disk.getUsableSpace();
   }
@@ -90,7 +99,7 @@ public final class DiskGuard {
     return switch (use) {
       case GROWS -> criticalBytes();
       case TEMPORARY -> Math.min(freeBytesMin, TEMPORARY_FLOOR_BYTES);
-      case FREES -> Math.min(freeBytesMin, DELETES_FLOOR_BYTES);
+      case FREES -> Math.min(freeBytesMin, deletesFloorBytes);
     };
   }
 
@@ -119,13 +128,14 @@ public final class DiskGuard {
   public long criticalBytes() {
     return freeBytesMin == 0 || ballast.isThere()
         ? freeBytesMin
-        : Math.max(freeBytesMin, freeBytesMin + Ballast.BYTES);
+        : Math.max(freeBytesMin, freeBytesMin + ballast.bytes());
   }
 
   /// Writes the missing files that hold space for emergencies, if that leaves the disk well above
   /// its minimum of free space. With a minimum of 0 it writes none, as nothing would delete them.
   void fillBallast() throws IOException {
-    if (freeBytesMin > 0 && freeBytes() - freeBytesMin >= 2 * Ballast.BYTES + Ballast.START_BYTES) {
+    if (freeBytesMin > 0
+        && freeBytes() - freeBytesMin >= 2 * ballast.bytes() + Ballast.START_BYTES) {
       ballast.fill();
       startBallast.fill();
     }

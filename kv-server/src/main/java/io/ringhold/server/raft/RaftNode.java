@@ -55,6 +55,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -135,15 +136,22 @@ public final class RaftNode implements AutoCloseable {
   /// @param checkpoints how a store's checkpoint is made
   /// @param logBytesForAbsentMax the most log that is kept for an absent replica
   /// @param fences whether an order of an old epoch is refused
+  /// @param nanos the monotonic time by which unused checkpoints are deleted
   record Seams(
       UnaryOperator<GroupCommitQueue.Proposer> proposers,
       boolean watchdog,
       CheckpointProvider.Maker checkpoints,
       long logBytesForAbsentMax,
-      boolean fences) {
+      boolean fences,
+      LongSupplier nanos) {
     static final Seams NONE =
         new Seams(
-            UnaryOperator.identity(), true, CheckpointProvider.Maker.HONEST, Long.MAX_VALUE, true);
+            UnaryOperator.identity(),
+            true,
+            CheckpointProvider.Maker.HONEST,
+            Long.MAX_VALUE,
+            true,
+            System::nanoTime);
   }
 
   RaftNode(
@@ -190,7 +198,13 @@ public final class RaftNode implements AutoCloseable {
             this, options.node(), peers, elections, pacer, leaderTransfer, seams.fences());
     this.transfers =
         new ReplicaTransfers(
-            transfers, this::replica, flusher::flush, peers, timing(), seams.checkpoints());
+            transfers,
+            this::replica,
+            flusher::flush,
+            peers,
+            timing(),
+            seams.nanos(),
+            seams.checkpoints());
     var confirmation =
         new TermConfirmation(options.self().peerId(), peers, TermConfirmation.LATE_AFTER);
     var reconnector = new PeerReconnector(server, options.timing());

@@ -15,9 +15,7 @@ import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Participant;
 import io.ringhold.txn.TxnRow;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -401,7 +399,11 @@ public final class ShardMachine {
             ? new QueryResult.Value(receipt(at), value)
             : new QueryResult.Refused(split());
       }
-      case Query.Scan _ -> answer(query, view(query));
+      case Query.Scan _ -> {
+        try (ShardView view = view(query)) {
+          yield answer(query, view);
+        }
+      }
     };
   }
 
@@ -424,7 +426,9 @@ public final class ShardMachine {
       }
       view = view(query);
     }
-    return answer(query, view);
+    try (view) {
+      return answer(query, view);
+    }
   }
 
   /// Answers a non-linearizable read, which never waits for a transaction. An expired value whose
@@ -440,31 +444,32 @@ public final class ShardMachine {
       }
     }
     ShardView view;
-    Map<Bytes, Versioned> prolonged = new HashMap<>();
+    List<TxnRow.Intent> intents;
+    Arc owned;
     synchronized (this) {
-      List<TxnRow.Intent> intents = ask(shared -> shared.prolonging(query.range()), List.of());
-      for (TxnRow.Intent intent : intents) {
-        if (store.get(intent.key()) instanceof Versioned value
-            && StorageKeys.isIn(
-                query instanceof Query.Scan scan ? scan.arc() : arc, intent.key())) {
-          prolonged.put(intent.key(), value);
-        }
-      }
+      intents = ask(shared -> shared.prolonging(query.range()), List.of());
+      owned = query instanceof Query.Scan scan ? scan.arc() : arc;
       view = view(query);
     }
-    prolonged.forEach(view::showExpired);
-    return answer(query, view);
+    // The values may be on the disk, so they are read without the lock that applying needs.
+    try (view) {
+      for (TxnRow.Intent intent : intents) {
+        if (StorageKeys.isIn(owned, intent.key())
+            && view.snapshot().get(intent.key()) instanceof Versioned value) {
+          view.showExpired(intent.key(), value);
+        }
+      }
+      return answer(query, view);
+    }
   }
 
   private QueryResult answer(Query query, ShardView view) {
-    try (view) {
-      return switch (query) {
-        case Query.Get(var key) ->
-            StorageKeys.isIn(arc, key) ? view.get(key) : new QueryResult.Refused(split());
-        case Query.Scan scan ->
-            arc.covers(scan.arc()) ? view.page(scan) : new QueryResult.Refused(split());
-      };
-    }
+    return switch (query) {
+      case Query.Get(var key) ->
+          StorageKeys.isIn(arc, key) ? view.get(key) : new QueryResult.Refused(split());
+      case Query.Scan scan ->
+          arc.covers(scan.arc()) ? view.page(scan) : new QueryResult.Refused(split());
+    };
   }
 
   private ShardView view(Query query) {

@@ -22,6 +22,7 @@ import io.ringhold.server.shard.ShardTransactions;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.tracing.RequestSpan;
+import io.ringhold.storage.CacheProbe;
 import io.ringhold.txn.Coordinator;
 import io.ringhold.txn.Coordinator.Plan;
 import io.ringhold.txn.Txn;
@@ -206,7 +207,7 @@ public final class TxnCoordinators {
   }
 
   /// Whether the transaction spans shards, and this node leads the shard that decides it and can
-  /// see that one of its conditions fails there.
+  /// see, without the disk, that one of its conditions fails there.
   private boolean seemsOutdated(Txn txn) {
     int shard = shards.shardOfStored(txn.anchor());
     return txn.keys().stream().anyMatch(key -> shards.shardOfStored(key) != shard)
@@ -215,6 +216,7 @@ public final class TxnCoordinators {
             .filter(check -> shards.shardOfStored(check.key()) == shard)
             .limit(CONDITIONS_PEEKED_MAX)
             .filter(check -> !(check instanceof TxnCondition.IfCount))
+            .filter(check -> !CacheProbe.misses(() -> replica.store().get(check.key())))
             .anyMatch(check -> !check.fits(peek(replica, check.key())));
   }
 

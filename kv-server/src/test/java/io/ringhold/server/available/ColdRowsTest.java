@@ -40,6 +40,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,7 +101,7 @@ class ColdRowsTest {
             files,
             root,
             view,
-            new DiskGuard(root, 0),
+            new DiskGuard(root, 0, 0),
             new NoPeers());
     node.start();
     await().atMost(TIMEOUT).until(node::hasStarted);
@@ -146,6 +147,23 @@ class ColdRowsTest {
     disk.complete(true);
     assertThat(answers).allMatch(CompletableFuture::join);
     assertThat(stalled).noneMatch(thread -> thread.getName().equals("available"));
+  }
+
+  @Test
+  void aCallIsAnsweredOnlyAsFarAsItsPrefetchedRowsStayCached() {
+    long epoch = call.available().shards().getFirst().epoch();
+    var requests =
+        IntStream.range(0, 2 * AvailableEventLoop.COLD_REQUESTS_MAX)
+            .mapToObj(
+                _ -> new AvailableShardRequest(call.id(), epoch, new Request.GetDigest(key(0))))
+            .toList();
+
+    var replies = node.serve(requests, List.of(), call.deadline());
+    // The loop takes this read after the call, so it has looked at all requests by the answer.
+    assertThat(has(node.read(call, key(KEYS - 1)).join(), KEYS - 1)).isTrue();
+    disk.complete(true);
+
+    assertThat(replies.join().orElseThrow()).hasSize(AvailableEventLoop.COLD_REQUESTS_MAX);
   }
 
   private CompletableFuture<Boolean> serve(IntFunction<Request> request, Class<?> replyType) {

@@ -94,7 +94,7 @@ class DataDirectoryTest {
     var marks = DiskMarks.under(root, InstantSource.system(), new Random(1));
     Files.delete(root.resolve("identity"));
     marks.advance();
-    new Ballast(root).fill();
+    new Ballast(root, 1 << 20).fill();
     ChecksummedFile.write(root.resolve("cluster"), List.of("ringhold cluster 1"));
     Files.createFile(root.resolve("replicas.new"));
     Ballast.forStart(root).fill();

@@ -13,12 +13,12 @@ class DiskGuardTest {
 
   @Test
   void aDiskWithRoomTakesWrites() throws IOException {
-    assertThat(new DiskGuard(root, 0).refusal("node-0", DiskUse.GROWS)).isNull();
+    assertThat(new DiskGuard(root, 0, 0).refusal("node-0", DiskUse.GROWS)).isNull();
   }
 
   @Test
   void aDiskWithoutRoomRefusesThemAndSaysWhatToDo() throws IOException {
-    Refusal refusal = new DiskGuard(root, Long.MAX_VALUE).refusal("node-0", DiskUse.GROWS);
+    Refusal refusal = new DiskGuard(root, Long.MAX_VALUE, 0).refusal("node-0", DiskUse.GROWS);
     assertThat(refusal).isNotNull();
     assertThat(refusal.reason()).isEqualTo(Refusal.Reason.DISK_FULL);
     assertThat(refusal.message()).contains("node-0", root.toString(), "not applied", "Delete keys");
@@ -26,7 +26,7 @@ class DiskGuardTest {
 
   @Test
   void sizesAreThoseOfTheDisk() throws IOException {
-    DiskGuard guard = new DiskGuard(root, 0);
+    DiskGuard guard = new DiskGuard(root, 0, 0);
     assertThat(guard.totalBytes()).isPositive();
     assertThat(guard.freeBytes()).isBetween(0L, guard.totalBytes());
   }

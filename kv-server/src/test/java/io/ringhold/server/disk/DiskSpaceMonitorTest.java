@@ -16,29 +16,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DiskSpaceMonitorTest {
+  private static final long BALLAST_BYTES = 32L << 20;
+
   @TempDir Path root;
   private final AtomicInteger reliefs = new AtomicInteger();
 
   @Test
   void withRoomTheBallastIsThereAndNothingElseHappens() throws IOException {
-    DiskGuard guard = new DiskGuard(root, 1);
+    DiskGuard guard = new DiskGuard(root, 1, 0);
     poll(guard);
     assertThat(guard.level()).isEqualTo(DiskGuard.Level.ENOUGH);
-    assertThat(root.resolve("ballast")).hasSize(Ballast.BYTES);
+    assertThat(root.resolve("ballast")).hasSize(BALLAST_BYTES);
     assertThat(reliefs).hasValue(0);
   }
 
   /// Without marks every disk has room enough; each try would fill it up, under the Raft log.
   @Test
   void aGuardWithoutMarksTakesNoRoom() throws IOException {
-    poll(new DiskGuard(root, new Disk(Ballast.BYTES), 0));
+    poll(new DiskGuard(root, new Disk(BALLAST_BYTES), 0, 0));
     assertThat(root.resolve("ballast")).doesNotExist();
   }
 
   @Test
   void atTheCriticalMarkItIsGivenUpOnceWithTheLeaderships() throws IOException {
-    poll(new DiskGuard(root, 1));
-    DiskGuard guard = new DiskGuard(root, Long.MAX_VALUE / 2);
+    poll(new DiskGuard(root, 1, 0));
+    DiskGuard guard = new DiskGuard(root, Long.MAX_VALUE / 2, 0);
     assertThat(guard.level()).isEqualTo(DiskGuard.Level.CRITICAL);
     poll(guard);
     assertThat(root.resolve("ballast")).doesNotExist();
@@ -47,28 +49,28 @@ class DiskSpaceMonitorTest {
 
   @Test
   void aSmallDiskGetsItsBallastUnlessThatWouldUseUpItsReserve() throws IOException {
-    poll(new DiskGuard(root, new Disk(300L << 20), 256L << 20));
+    poll(new DiskGuard(root, new Disk(300L << 20), 256L << 20, 0));
     assertThat(root).isEmptyDirectory();
 
-    poll(new DiskGuard(root, new Disk(500L << 20), 256L << 20));
-    assertThat(root.resolve("ballast")).hasSize(Ballast.BYTES);
+    poll(new DiskGuard(root, new Disk(500L << 20), 256L << 20, 0));
+    assertThat(root.resolve("ballast")).hasSize(BALLAST_BYTES);
     assertThat(root.resolve("ballast-start")).hasSize(Ballast.START_BYTES);
   }
 
   @Test
   void aStartGivesUpAsMuchBallastAsItNeeds() throws IOException {
-    poll(new DiskGuard(root, 1));
-    new DiskGuard(root, new Disk(300L << 20), 256L << 20).makeRoomToStart();
+    poll(new DiskGuard(root, 1, 0));
+    new DiskGuard(root, new Disk(300L << 20), 256L << 20, 0).makeRoomToStart();
     assertThat(root.toFile().list()).containsExactlyInAnyOrder("ballast", "ballast-start");
 
-    new DiskGuard(root, new Disk(100L << 20), 256L << 20).makeRoomToStart();
+    new DiskGuard(root, new Disk(100L << 20), 256L << 20, 0).makeRoomToStart();
     assertThat(root.toFile().list()).containsExactly("ballast-start");
   }
 
   @Test
   void aDiskThatFillsUnderARunningNodeKeepsRoomForTheNextStart() throws IOException {
-    poll(new DiskGuard(root, 1));
-    var full = new DiskGuard(root, new Disk(0), 256L << 20);
+    poll(new DiskGuard(root, 1, 0));
+    var full = new DiskGuard(root, new Disk(0), 256L << 20, 0);
     poll(full);
     assertThat(root.toFile().list()).containsExactly("ballast-start");
 
@@ -78,8 +80,8 @@ class DiskSpaceMonitorTest {
 
   @Test
   void whatTheBallastFreesIsNotForWrites() throws IOException {
-    poll(new DiskGuard(root, 1));
-    DiskGuard full = new DiskGuard(root, new Disk(1_000), 900);
+    poll(new DiskGuard(root, 1, 0));
+    DiskGuard full = new DiskGuard(root, new Disk(1_000), 900, 0);
     assertThat(full.refusal("node-0", DiskUse.GROWS)).isNull();
     full.ballast().release();
     assertThat(full.refusal("node-0", DiskUse.GROWS)).isNotNull();
@@ -89,33 +91,46 @@ class DiskSpaceMonitorTest {
   void writesStopFirstAndDeletesLast() throws IOException {
     assertThat(admitted(300L << 20)).containsExactly(DiskUse.values());
     assertThat(admitted(200L << 20)).containsExactly(DiskUse.TEMPORARY, DiskUse.FREES);
-    assertThat(admitted(Ballast.BYTES)).containsExactly(DiskUse.FREES);
+    assertThat(admitted(BALLAST_BYTES)).containsExactly(DiskUse.FREES);
     assertThat(admitted(16L << 20)).isEmpty();
   }
 
+  @Test
+  void theBallastOfANodeWithLargeMemtablesHoldsAFlush() throws IOException {
+    poll(new DiskGuard(root, 1, 0));
+    poll(new DiskGuard(root, 1, 64L << 20));
+
+    assertThat(root.resolve("ballast")).hasSize(72L << 20);
+    assertThat(
+            new DiskGuard(root, new Disk(63L << 20), 256L << 20, 64L << 20).admits(DiskUse.FREES))
+        .isFalse();
+  }
+
   private Stream<DiskUse> admitted(long free) throws IOException {
-    var guard = new DiskGuard(root, new Disk(free), 256L << 20);
+    var guard = new DiskGuard(root, new Disk(free), 256L << 20, 0);
     return Stream.of(DiskUse.values()).filter(use -> guard.refusal("node-0", use) == null);
   }
 
   @Test
   void belowFourTimesTheCriticalMarkItIsLow() throws IOException {
-    poll(new DiskGuard(root, 1));
-    assertThat(new DiskGuard(root, new Disk(399), 100).level()).isEqualTo(DiskGuard.Level.LOW);
-    assertThat(new DiskGuard(root, new Disk(400), 100).level()).isEqualTo(DiskGuard.Level.ENOUGH);
-    assertThat(new DiskGuard(root, new Disk(99), 100).level()).isEqualTo(DiskGuard.Level.CRITICAL);
+    poll(new DiskGuard(root, 1, 0));
+    assertThat(new DiskGuard(root, new Disk(399), 100, 0).level()).isEqualTo(DiskGuard.Level.LOW);
+    assertThat(new DiskGuard(root, new Disk(400), 100, 0).level())
+        .isEqualTo(DiskGuard.Level.ENOUGH);
+    assertThat(new DiskGuard(root, new Disk(99), 100, 0).level())
+        .isEqualTo(DiskGuard.Level.CRITICAL);
   }
 
   @Test
   void writesLearnOfRoomFromTheWatchEvenWhileItsReliefHangs() throws IOException {
     var disk = new Disk(0);
-    var guard = new DiskGuard(root, disk, Ballast.BYTES);
+    var guard = new DiskGuard(root, disk, BALLAST_BYTES, 0);
     var relief = new Semaphore(0);
     try (var watch = new DiskSpaceMonitor(guard, relief::acquireUninterruptibly)) {
       watch.start();
       await().until(relief::hasQueuedThreads);
       assertThat(guard.hadRoom()).isFalse();
-      disk.free = 2 * Ballast.BYTES;
+      disk.free = 2 * BALLAST_BYTES;
       await().until(guard::hadRoom);
     } finally {
       relief.release();

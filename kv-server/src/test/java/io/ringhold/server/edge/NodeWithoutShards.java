@@ -107,7 +107,7 @@ public final class NodeWithoutShards implements AutoCloseable {
   /// As it serves when it has just started: it has heard of no leaders.
   public ServingNode serving() throws Exception {
     ClusterView view = view();
-    DiskGuard disk = new DiskGuard(root, 0);
+    DiskGuard disk = new DiskGuard(root, 0, 0);
     MetaGroup meta = new MetaGroup(raft, view);
     GrpcPeerCalls peerCalls = new GrpcPeerCalls("shop", peers);
     Member self = States.member("a", "");

@@ -212,7 +212,8 @@ final class ElasticCluster implements AutoCloseable {
                 true,
                 CheckpointProvider.Maker.HONEST,
                 Long.MAX_VALUE,
-                protection.fences()));
+                protection.fences(),
+                System::nanoTime));
     manifest
         .held()
         .forEach((shard, origin) ->

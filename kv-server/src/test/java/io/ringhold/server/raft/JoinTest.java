@@ -201,7 +201,11 @@ class JoinTest {
     try (TestCluster cluster =
         new TestCluster(root, TestCluster.Weakness.shortLogs(CheckpointProvider.Maker.HONEST))) {
       String leader = cluster.awaitLeader();
-      CatchUpTest.fillAll(cluster, leader, "before", 72);
+      // A copy resumes with whole files, and each flush writes one.
+      for (String key : List.of("first-", "second", "third-")) {
+        CatchUpTest.fillAll(cluster, leader, key, 24);
+        cluster.raft(leader).flusher().flush();
+      }
       RaftNode joining = cluster.startEmpty(NEW);
       AtomicLong pieces = new AtomicLong();
       Thread copying = Thread.currentThread();

@@ -284,7 +284,7 @@ class LocksAndPinsTest {
             leader.view().node(),
             new OneShard(leader),
             new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty())),
-            new DiskGuard(root, 0),
+            new DiskGuard(root, 0, 0),
             Time.SYSTEM);
     return new TxnCoordinators(shards, new LeaderDispatcher(shards, Time.SYSTEM));
   }

@@ -229,7 +229,8 @@ public final class TestCluster implements AutoCloseable {
                 weakness.watchdog(),
                 weakness.checkpoints(),
                 weakness.logBytesForAbsentMax(),
-                true));
+                true,
+                () -> System.nanoTime() + clockAhead.toNanos()));
     flushes.raft = raft;
     running.put(name, new Running(raft, engine));
     return raft;

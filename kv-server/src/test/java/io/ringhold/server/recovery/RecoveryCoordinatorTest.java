@@ -328,7 +328,7 @@ class RecoveryCoordinatorTest {
               serving.view(),
               serving.raft(),
               ReplicaManifest.under(root),
-              new DiskGuard(root, 0),
+              new DiskGuard(root, 0, 0),
               () -> now,
               _ -> {});
       coordinator = new RecoveryCoordinator(survivor, new Network(), () -> now);

@@ -44,7 +44,7 @@ class SurvivorTest {
             serving.view(),
             serving.raft(),
             ReplicaManifest.under(root),
-            new DiskGuard(root, reserveBytes),
+            new DiskGuard(root, reserveBytes, 0),
             InstantSource.system(),
             _ -> {})
         .report();

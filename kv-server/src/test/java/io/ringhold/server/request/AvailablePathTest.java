@@ -83,7 +83,7 @@ class AvailablePathTest {
     var self = state.node("a").orElseThrow();
     node =
         new AvailableNode(
-            self, new DiskFileSystem(), root, view, new DiskGuard(root, 0), new Unreachable());
+            self, new DiskFileSystem(), root, view, new DiskGuard(root, 0, 0), new Unreachable());
     node.start();
     rest = new NodeWithoutShards(other);
     Requests its = rest.serving().requests();

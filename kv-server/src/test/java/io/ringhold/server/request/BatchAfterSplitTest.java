@@ -101,7 +101,7 @@ class BatchAfterSplitTest {
       puts.add(new Operation.Put(keyIn(i % 2, i + "-"), Bytes.EMPTY, new Condition.None()));
     }
     var halves = new Halves(lower, upper);
-    var shards = new ShardDispatcher("a", halves, halves, new DiskGuard(root, 0), halves);
+    var shards = new ShardDispatcher("a", halves, halves, new DiskGuard(root, 0, 0), halves);
     var strong =
         new StrongBackend(
             shards,

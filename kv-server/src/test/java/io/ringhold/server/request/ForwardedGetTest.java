@@ -68,7 +68,8 @@ class ForwardedGetTest {
     node = new NodeWithoutShards(root);
     Requests its = node.serving().requests();
     var shards =
-        new ShardDispatcher("a", node.router(), new Others(), new DiskGuard(root, 0), its.time());
+        new ShardDispatcher(
+            "a", node.router(), new Others(), new DiskGuard(root, 0, 0), its.time());
     StrongBackend strong = its.strong();
     requests =
         new Requests(

@@ -46,7 +46,7 @@ public record LockedShards(boolean showsLocks) implements Routes, KeysOnly.Repli
 
   public StrongBackend strong(Path root, Time time) throws Exception {
     var nobody = new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty()));
-    var shards = new ShardDispatcher("a", this, nobody, new DiskGuard(root, 0), time);
+    var shards = new ShardDispatcher("a", this, nobody, new DiskGuard(root, 0, 0), time);
     return new StrongBackend(
         shards, new LeaderDispatcher(shards, time), new SnapshotPins("a", _ -> null, time, 0));
   }

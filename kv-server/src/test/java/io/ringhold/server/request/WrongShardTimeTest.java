@@ -108,7 +108,7 @@ class WrongShardTimeTest {
             new KeyspaceResolver("a", () -> state, _ -> true),
             new RequestAuthorizer(() -> state, new AuditLog(() -> 0), time));
     var other = new OtherNode();
-    var shards = new ShardDispatcher("a", other, other, new DiskGuard(root, 0), time);
+    var shards = new ShardDispatcher("a", other, other, new DiskGuard(root, 0, 0), time);
     var strong =
         new StrongBackend(
             shards, new LeaderDispatcher(shards, time), its.strong().snapshots().calls().here());

@@ -54,7 +54,7 @@ class ForwardingTest {
   @BeforeEach
   void thatHasHeardOfNoLeaders() throws Exception {
     router = fixture.router();
-    calls = new ShardDispatcher("a", router, others, new DiskGuard(root, 0), new NoTime());
+    calls = new ShardDispatcher("a", router, others, new DiskGuard(root, 0, 0), new NoTime());
   }
 
   private static final class NoTime implements Time {

@@ -69,7 +69,7 @@ class ShardDispatcherTest {
   }
 
   private ShardDispatcher calls(long freeBytesMin) throws IOException {
-    return new ShardDispatcher("a", routes, others, new DiskGuard(root, freeBytesMin), time);
+    return new ShardDispatcher("a", routes, others, new DiskGuard(root, freeBytesMin, 0), time);
   }
 
   /// As the router: a request that must end here is for this node's replica or for nobody.

@@ -82,7 +82,7 @@ class ClusterSnapshotsTest {
 
   private SnapshotToken take(TwoShards shards, OptionalLong hash) throws Exception {
     var time = new OnlyPauses();
-    var calls = new ShardDispatcher("a", shards, shards, new DiskGuard(root, 0), time);
+    var calls = new ShardDispatcher("a", shards, shards, new DiskGuard(root, 0, 0), time);
     var trip = new DispatchContext(time.after(Duration.ofMinutes(1)), false);
     return new ClusterSnapshots(new PinDispatcher(calls, shards)).take(2, hash, trip);
   }

@@ -275,7 +275,8 @@ final class ShardUpkeep {
         reclaimer.beginPass(version);
       }
       try {
-        if (picker.pick(version, keys, nowMs) instanceof Compaction picked) {
+        long roomBytes = freeBytes() - engine.options().spareDiskBytes();
+        if (picker.pick(version, keys, nowMs, roomBytes) instanceof Compaction picked) {
           return merge(version, picked, keys, nowMs);
         }
       } catch (NoSpaceException e) {
@@ -295,7 +296,7 @@ final class ShardUpkeep {
     long ofAll = engine.mergingBytes().addAndGet(reserved);
     try {
       if (reserved > 0) {
-        checkRoomFor("a merge of tables", ofAll + engine.options().memtableBudgetBytes());
+        checkRoomFor("a merge of tables", ofAll + engine.options().spareDiskBytes());
       }
       waitsForRoom = false;
       return new Finished(compaction, compactor.compact(version, compaction, keys, nowMs));
@@ -315,7 +316,7 @@ final class ShardUpkeep {
     // frees.
     long spareBytes =
         reclaimer.isHeldUp() || compaction.inputs().anyMatch(files::isInCheckpoint)
-            ? 2 * engine.options().memtableBudgetBytes()
+            ? 2 * engine.options().spareDiskBytes()
             : engine.options().tableBytesMax() / 4;
     long ofAll = engine.mergingBytes().addAndGet(liveBytes);
     try {
@@ -331,11 +332,15 @@ final class ShardUpkeep {
   /// Throws unless this many bytes are free. Background work must not fill the disk, because the
   /// log grows and memtables are flushed while a compaction runs.
   private void checkRoomFor(String what, long bytes) throws IOException {
-    long free = engine.files().usableBytes(files.directory());
+    long free = freeBytes();
     if (free < bytes) {
       throw new NoSpaceException(
           "%s waits until %d bytes are free, now it is %d".formatted(what, bytes, free));
     }
+  }
+
+  private long freeBytes() throws IOException {
+    return engine.files().usableBytes(files.directory());
   }
 
   private static long bytes(VersionEdit edit) {

@@ -23,7 +23,7 @@ class CacheTest {
         new MemoryFileSystem(),
         Model.ROOT,
         new EngineOptions(
-            1 << 20, 8 << 20, cacheBytes, BLOCK_BYTES, 20_000, 2, 1 << 20, Duration.ofMillis(1)),
+            1 << 20, 8 << 20, cacheBytes, BLOCK_BYTES, 30_000, 2, 1 << 20, Duration.ofMillis(1)),
         EngineListener.NONE,
         () -> background);
   }

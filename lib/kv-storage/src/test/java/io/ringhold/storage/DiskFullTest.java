@@ -137,7 +137,7 @@ class DiskFullTest {
     try (var engine = Engine.open(files, Model.ROOT, Model.TINY, listener);
         var shard = engine.openShard("s")) {
       shard.write(new WriteBatch().put(KEY, NOTE));
-      files.failAfter(0, MemoryFileSystem.Fault.IO_ERROR);
+      files.failForGoodAfter(0, MemoryFileSystem.Fault.IO_ERROR);
       assertThatThrownBy(() -> shard.flush(NOTE)).isInstanceOf(StorageException.Failed.class);
       assertThat(events.take()).isEqualTo("Failed");
       assertThatThrownBy(() -> shard.write(new WriteBatch()))

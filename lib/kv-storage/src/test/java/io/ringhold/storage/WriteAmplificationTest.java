@@ -36,6 +36,7 @@ class WriteAmplificationTest {
   private Shard shard = engine.openShard("s");
   private long tableBytesMost;
   private long stepBytesMost;
+  private long freeBytes = Long.MAX_VALUE / 2;
 
   @AfterEach
   void close() {
@@ -94,6 +95,34 @@ class WriteAmplificationTest {
     flush();
 
     assertThat(shard.stats().bytesWritten() - loaded).isLessThan(LIVE_BYTES / 4);
+  }
+
+  /// The usual steps need up to four partitions of room, and would all wait for ever.
+  @Test
+  void levelZeroKeepsDrainingOnADiskWithLittleRoom() {
+    load();
+    freeBytes = OPTIONS.spareDiskBytes() + 9 * OPTIONS.tableBytesMax();
+    for (int i = 0; i < RECORDS; i++) {
+      put(scattered(random.nextInt(RECORDS)));
+      assertThat(shard.levelZeroPressure()).isZero();
+    }
+
+    assertAllThere();
+  }
+
+  @Test
+  void aSmallShardIsNotRewrittenForEveryFewTinyFlushes() {
+    for (int i = 0; i < 700; i++) {
+      put(scattered(i));
+    }
+    flush();
+    long loaded = shard.stats().bytesWritten();
+    for (int i = 0; i < 40; i++) {
+      put(scattered(i));
+      flush();
+    }
+
+    assertThat(shard.stats().bytesWritten() - loaded).isLessThan(2 * shard.stats().tableBytes());
   }
 
   /// Leveled compactions left unaligned tables in levels 1 to 3, which all overlap in one chain.
@@ -166,7 +195,10 @@ class WriteAmplificationTest {
 
   private void flush() {
     shard.rotate(Bytes.EMPTY);
+    int turns = 0;
     for (long before = shard.stats().bytesWritten(); background.turn(); ) {
+      files.setFreeBytes(freeBytes);
+      assertThat(turns++).as("turns, of which a wait for room takes any number").isLessThan(10_000);
       var stats = shard.stats();
       tableBytesMost = Math.max(tableBytesMost, stats.tableBytes());
       stepBytesMost = Math.max(stepBytesMost, stats.bytesWritten() - before);

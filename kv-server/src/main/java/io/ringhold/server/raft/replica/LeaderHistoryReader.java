@@ -8,6 +8,7 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
+import io.ringhold.storage.io.ReadMode;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -32,7 +33,8 @@ record LeaderHistoryReader(Replica replica, ChangeHistory.Query query, Deadline 
     }
     long completeAtMs = replica.machine().completeAtMs();
     try (Snapshot snapshot = replica.snapshot()) {
-      return page(snapshot, after.orElse(snapshot.sequence()), completeAtMs);
+      return ReadMode.REFUSABLE.call(
+          () -> page(snapshot, after.orElse(snapshot.sequence()), completeAtMs));
     } catch (StorageException e) {
       throw Errors.refused(replica.reader().unreadable(e));
     }

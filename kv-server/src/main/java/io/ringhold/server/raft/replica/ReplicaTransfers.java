@@ -56,6 +56,7 @@ public final class ReplicaTransfers implements AutoCloseable {
       Consumer<Replica> flush,
       RaftPeerClient peers,
       Timing timing,
+      LongSupplier nanos,
       CheckpointProvider.Maker maker)
       throws IOException {
     this.root = options.root();
@@ -71,7 +72,7 @@ public final class ReplicaTransfers implements AutoCloseable {
             new TransferRateLimiter(options.bytesPerSecond(), Time.SYSTEM),
             options.space(),
             this::isCutPast,
-            System::nanoTime,
+            nanos,
             maker);
   }
 

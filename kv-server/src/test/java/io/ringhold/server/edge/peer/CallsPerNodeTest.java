@@ -134,7 +134,7 @@ class CallsPerNodeTest {
         node.requests(keyspaces, new RequestAuthorizer(() -> state, new AuditLog(() -> 0), time));
     var shards =
         new ShardDispatcher(
-            "a", new EvenRoutes(), new GrpcForwarding(peers), new DiskGuard(root, 0), time);
+            "a", new EvenRoutes(), new GrpcForwarding(peers), new DiskGuard(root, 0, 0), time);
     var leaders = new LeaderDispatcher(shards, time);
     requests =
         new Requests(

@@ -3,6 +3,7 @@ package io.ringhold.storage.compaction;
 import io.ringhold.storage.entry.Span;
 import io.ringhold.storage.sstable.Table;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -74,6 +75,24 @@ public record Compaction(
 
   public Stream<Table> inputs() {
     return Stream.concat(newer.stream(), base.stream());
+  }
+
+  /// Returns the inputs that touch the span, as lists of ascending tables that do not overlap. A
+  /// merge holds a block of only one table of each list.
+  List<List<Table>> runsIn(Span span) {
+    var runs = new ArrayList<List<Table>>();
+    for (var table : inputs().toList()) {
+      var info = table.info();
+      if (span.touches(info.firstKey(), info.lastKey())) {
+        if (runs.isEmpty()
+            || Arrays.compareUnsigned(runs.getLast().getLast().info().lastKey(), info.firstKey())
+                >= 0) {
+          runs.add(new ArrayList<>());
+        }
+        runs.getLast().add(table);
+      }
+    }
+    return runs;
   }
 
   long sequenceMax() {

@@ -32,8 +32,12 @@ public final class CompactionPicker {
   /// A partition is split before it is merged if it has grown to this multiple of the usual size.
   private static final int OVERSIZE = 4;
 
+  /// A small shard is not merged as a whole for a level 0 that is smaller by more than this factor.
+  private static final int WHOLE_MERGE_RATIO = 16;
+
   private final int levelZeroTablesMax;
   private final long partitionBytesMin;
+  private final long tableBytesMax;
   private final long smallTableBytes;
   private final DeadEntryPicker deadEntries = new DeadEntryPicker();
   private long spaceCreditBytes;
@@ -42,11 +46,12 @@ public final class CompactionPicker {
   private long smallMergedSequence;
 
   /// @param levelZeroTablesMax level 0 is merged when it has so many tables
-  /// @param partitionBytesMin a shard up to this size is merged as a whole
+  /// @param partitionBytesMin a shard up to this size is usually merged as a whole
   /// @param tableBytesMax the size of a full table
   public CompactionPicker(int levelZeroTablesMax, long partitionBytesMin, long tableBytesMax) {
     this.levelZeroTablesMax = levelZeroTablesMax;
     this.partitionBytesMin = partitionBytesMin;
+    this.tableBytesMax = tableBytesMax;
     smallTableBytes = Math.max(1, tableBytesMax / 4);
   }
 
@@ -59,13 +64,18 @@ public final class CompactionPicker {
   /// Returns the most urgent compaction, or null if none is due.
   ///
   /// @param kept accepts the keys that may still be read
-  public @Nullable Compaction pick(Version version, Predicate<Entry> kept, long nowMs) {
+  /// @param roomBytes the disk space for the result. With little of it, partitions are smaller
+  public @Nullable Compaction pick(
+      Version version, Predicate<Entry> kept, long nowMs, long roomBytes) {
     var partitions = Partition.allOf(version);
     var levelZero = version.level(0);
     boolean hasDead =
         levelZero.stream().anyMatch(table -> DeadEntryPicker.isDue(table, kept, nowMs));
     boolean isLevelZeroDue = hasDead || levelZero.size() >= levelZeroTablesMax;
-    long partitionBytes = Math.max(partitionBytesMin, bytes(partitions) / PARTITIONS);
+    // A partition that cannot be split any further may still have this size in each level.
+    long fittingBytes = Math.max(2 * tableBytesMax, roomBytes / (Version.LEVELS - 1));
+    long partitionBytes =
+        Math.min(Math.max(partitionBytesMin, bytes(partitions) / PARTITIONS), fittingBytes);
     return moveDown(partitions)
         .or(() ->
             isLevelZeroDue && spaceCreditBytes <= 0
@@ -143,9 +153,12 @@ public final class CompactionPicker {
       return Compaction.move(0, movable);
     }
     var oldest = oldest(version.level(0), 2 * partitionBytes);
-    if (bytes(partitions) <= partitionBytesMin) {
+    var newest = new Partition.Run(0, oldest, Compaction.bytes(oldest));
+    long affordableBytes =
+        hasDead ? Long.MAX_VALUE : Math.max(2 * tableBytesMax, WHOLE_MERGE_RATIO * newest.bytes());
+    if (bytes(partitions)
+        <= Math.min(affordableBytes, Math.min(partitionBytesMin, partitionBytes))) {
       // Reads are fastest with one run, and a small shard can afford that.
-      var newest = new Partition.Run(0, oldest, Compaction.bytes(oldest));
       return Compaction.merge(Stream.concat(Stream.of(newest), runs(partitions)).toList());
     }
     for (var partition : partitions) {

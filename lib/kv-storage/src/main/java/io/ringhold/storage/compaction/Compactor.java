@@ -4,6 +4,7 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.MergingCursor;
 import io.ringhold.storage.entry.Span;
+import io.ringhold.storage.manifest.LevelCursor;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.manifest.VersionEdit;
 import io.ringhold.storage.memtable.Memtable;
@@ -71,10 +72,8 @@ public record Compactor(TableOutput flushed, TableOutput merged, int threads, Ex
       Version version, Compaction compaction, Span span, Predicate<Entry> kept, long nowMs)
       throws IOException {
     var sources = new ArrayList<EntryCursor>();
-    for (var table : compaction.inputs().toList()) {
-      if (span.touches(table.info().firstKey(), table.info().lastKey())) {
-        sources.add(table.cursorPastCache(span));
-      }
+    for (var run : compaction.runsIn(span)) {
+      sources.add(new LevelCursor(run, span, Table::cursorPastCache));
     }
     var newest = MergingCursor.of(sources, Span.Way.ASCENDING);
     return new EntryCursor() {

@@ -26,8 +26,7 @@ record PooledFileSystem(FileSystem files, ReadPool pool) implements FileSystem {
 
   @Override
   public ReadFile open(Path file) throws IOException {
-    // A table's file is opened under a lock that all its readers take.
-    return new PooledFile(ReadMode.WAITING.call(() -> pool.read(0, () -> files.open(file))), pool);
+    return new PooledFile(pool.read(0, () -> files.open(file)), pool);
   }
 
   @Override

@@ -7,8 +7,8 @@ public enum ReadMode {
   CACHE_ONLY,
   /// The read waits for the disk, but is refused if the queue of the [ReadPool] is full.
   REFUSABLE,
-  /// The read is never refused, and does not queue behind refusable ones. It is for a thread that
-  /// holds a lock which the applying thread may need.
+  /// The read is never refused, and does not queue behind refusable ones. It is for work that must
+  /// not fail and whose amount is bounded, such as the prefetch for a log entry.
   WAITING;
 
   private static final ScopedValue<ReadMode> CURRENT = ScopedValue.newInstance();

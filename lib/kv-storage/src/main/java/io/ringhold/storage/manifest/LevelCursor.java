@@ -8,13 +8,19 @@ import java.util.Iterator;
 import java.util.List;
 
 /// Walks tables that do not overlap one after the other, and opens each only when it is reached.
-final class LevelCursor extends EntryCursor {
+public final class LevelCursor extends EntryCursor {
+  public interface Opener {
+    EntryCursor open(Table table, Span span) throws IOException;
+  }
+
+  private final Opener opener;
   private final Iterator<Table> tables;
   private final Span span;
   private EntryCursor table = nothing();
 
   /// @param tables the tables to iterate over, which do not overlap, in ascending key order
-  LevelCursor(List<Table> tables, Span span) {
+  public LevelCursor(List<Table> tables, Span span, Opener opener) {
+    this.opener = opener;
     this.tables = span.ascending() ? tables.iterator() : tables.reversed().iterator();
     this.span = span;
   }
@@ -25,7 +31,7 @@ final class LevelCursor extends EntryCursor {
       if (!tables.hasNext()) {
         return false;
       }
-      table = tables.next().cursor(span);
+      table = opener.open(tables.next(), span);
     }
     at(table);
     return true;

@@ -148,7 +148,7 @@ public final class Version {
     for (int level = 1; level < LEVELS; level++) {
       var tables = touched(levels[level], span);
       if (!tables.isEmpty()) {
-        cursors.add(new LevelCursor(tables, span));
+        cursors.add(new LevelCursor(tables, span, Table::cursor));
       }
     }
   }

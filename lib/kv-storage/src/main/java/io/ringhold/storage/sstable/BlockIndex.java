@@ -5,6 +5,7 @@ import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.LittleEndian;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /// The index of a table, read through the cache a page at a time. Only the first key of each page
@@ -90,6 +91,8 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     if (page == null) {
       page = decode(number, heads.read(number), rows.read(number));
       put(number, page, policy);
+      // If another thread has cached the page first, blocks can be found again only through that.
+      page = Objects.requireNonNullElse(peek(number), page);
     }
     return page;
   }

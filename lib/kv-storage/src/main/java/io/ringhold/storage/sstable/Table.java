@@ -128,23 +128,34 @@ public final class Table extends ClockCache.Member {
     markUsed();
     var table = open;
     if (table == null) {
-      ReadMode.requireDiskAccess(); // before the monitor, whose holder may wait for the disk
-      table = ReadMode.WAITING.call(this::openOnce);
+      table = publish(read());
       directory.tableCache().tables().shrink();
     }
     return table;
   }
 
-  private synchronized OpenTable openOnce() throws IOException {
+  /// Reads without the monitor, or the applying thread could wait for a request that is queued for
+  /// the disk.
+  private OpenTable read() throws IOException {
+    ReadMode.requireDiskAccess();
+    try {
+      return OpenTable.read(path(), file, info, cache);
+    } catch (CorruptFileException e) {
+      throw directory.isLeft() ? new TableGoneException(path()) : e;
+    }
+  }
+
+  /// Returns the copy that was published first, if several threads have read the table at once.
+  private synchronized OpenTable publish(OpenTable read) throws TableGoneException {
     var table = open;
+    if (table == null && !gone) {
+      open = read;
+      directory.tableCache().tables().add(this, read.heapBytes());
+      return read;
+    }
+    read.leaveBlockCache();
     if (table == null) {
-      try {
-        table = OpenTable.read(path(), file, info, cache);
-      } catch (CorruptFileException e) {
-        throw directory.isLeft() ? new TableGoneException(path()) : e;
-      }
-      open = table;
-      directory.tableCache().tables().add(this, table.heapBytes());
+      throw new TableGoneException(path());
     }
     return table;
   }

@@ -5,6 +5,7 @@ import io.ringhold.storage.io.ReadFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The file of a [Table]. The [TableCache] may close it between two reads, and the next read opens
@@ -51,24 +52,41 @@ final class TableFile extends ClockCache.Member implements ReadFile {
     }
   }
 
+  /// Opens the file without the monitor, so that no reader waits for another one's turn at the
+  /// disk.
   private ReadFile acquire() throws IOException {
-    ReadFile file;
-    synchronized (this) {
-      if (closed) {
-        throw new TableGoneException(path);
+    if (retain(null) instanceof ReadFile file) {
+      return file;
+    }
+    var opened = openFile();
+    ReadFile file = null;
+    try {
+      file = Objects.requireNonNull(retain(opened));
+    } finally {
+      if (opened != file) {
+        opened.close();
       }
-      file = open == null ? openFile() : open;
-      open = file;
-      readers++;
-      markUsed();
-      if (cached) {
-        return file;
-      }
-      cached = true;
-      directory.tableCache().files().add(this, 1);
     }
     directory.tableCache().files().shrink();
     return file;
+  }
+
+  /// Counts a reader of the open file, or else of `opened`. Returns null if there is neither.
+  private synchronized @Nullable ReadFile retain(@Nullable ReadFile opened)
+      throws TableGoneException {
+    if (closed) {
+      throw new TableGoneException(path);
+    }
+    open = open == null ? opened : open;
+    if (open != null) {
+      readers++;
+      markUsed();
+      if (!cached && opened != null) {
+        cached = true;
+        directory.tableCache().files().add(this, 1);
+      }
+    }
+    return open;
   }
 
   private ReadFile openFile() throws IOException {

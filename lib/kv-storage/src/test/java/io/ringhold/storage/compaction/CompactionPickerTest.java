@@ -92,7 +92,8 @@ class CompactionPickerTest {
             IntStream.range(0, Version.LEVELS)
                 .mapToObj(level -> levels.getOrDefault(level, List.of()))
                 .toList());
-    return describe(picker.pick(version, entry -> entry.copyOfKey()[0] >= 'a', nowMs));
+    return describe(
+        picker.pick(version, entry -> entry.copyOfKey()[0] >= 'a', nowMs, Long.MAX_VALUE));
   }
 
   private String describe(@Nullable Compaction compaction) {

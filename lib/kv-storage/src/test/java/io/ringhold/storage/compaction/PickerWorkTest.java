@@ -39,9 +39,11 @@ class PickerWorkTest {
   private static long bytesAllocatedToPick(Version version) {
     var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     // The first pick also loads classes, which is no work for each table.
-    var _ = new CompactionPicker(4, 96 << 20, TABLE_BYTES).pick(version, _ -> true, 0);
+    var _ =
+        new CompactionPicker(4, 96 << 20, TABLE_BYTES).pick(version, _ -> true, 0, Long.MAX_VALUE);
     long before = thread.getCurrentThreadAllocatedBytes();
-    var _ = new CompactionPicker(4, 96 << 20, TABLE_BYTES).pick(version, _ -> true, 0);
+    var _ =
+        new CompactionPicker(4, 96 << 20, TABLE_BYTES).pick(version, _ -> true, 0, Long.MAX_VALUE);
     long allocated = thread.getCurrentThreadAllocatedBytes() - before;
     return allocated;
   }
