@@ -30,8 +30,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
       String node,
       PeerGrpc.PeerBlockingStub peer,
       AskShardsRequest.One request,
-      CompletableFuture<Optional<AskShardsResponse>> response)
-      implements ForwardLinger.Request {
+      CompletableFuture<Optional<AskShardsResponse>> response) {
     boolean isSmall() {
       return request.getSerializedSize() <= REQUEST_BYTES_MAX;
     }

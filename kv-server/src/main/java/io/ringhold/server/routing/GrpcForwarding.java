@@ -25,7 +25,6 @@ import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.PeerBatcher;
-import io.ringhold.server.time.Time;
 import io.ringhold.server.tracing.RequestSpan;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
@@ -174,8 +173,7 @@ public final class GrpcForwarding implements Forwarding {
       return completedFuture(Optional.empty());
     }
     steps
-        .computeIfAbsent(
-            node, _ -> ForwardLinger.batcher(Time.SYSTEM, AskShardsCall::sendByEarliestDeadline))
+        .computeIfAbsent(node, _ -> PeerBatcher.withinScopes(AskShardsCall::sendByEarliestDeadline))
         .add(part);
     return part.response();
   }

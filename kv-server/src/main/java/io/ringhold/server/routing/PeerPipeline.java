@@ -17,7 +17,6 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.PeerBatcher;
-import io.ringhold.server.time.Time;
 import io.ringhold.server.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +31,9 @@ final class PeerPipeline {
   private final PeerClients peers;
   private final String node;
 
-  // Reads are answered much sooner than writes, so each kind is sent at its own pace.
-  private final PeerBatcher<PointRequest> reads = ForwardLinger.batcher(Time.SYSTEM, this::send);
-  private final PeerBatcher<PointRequest> writes = ForwardLinger.batcher(Time.SYSTEM, this::send);
+  // Reads are answered much sooner than writes, so each kind has calls of its own.
+  private final PeerBatcher<PointRequest> reads = PeerBatcher.withinScopes(this::send);
+  private final PeerBatcher<PointRequest> writes = PeerBatcher.withinScopes(this::send);
 
   PeerPipeline(PeerClients peers, String node) {
     this.peers = peers;

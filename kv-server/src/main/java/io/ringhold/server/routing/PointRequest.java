@@ -16,8 +16,7 @@ record PointRequest(
     PipelineRequest.One message,
     Deadline deadline,
     Context caller,
-    CompletableFuture<PipelineResponse.One> response)
-    implements ForwardLinger.Request {
+    CompletableFuture<PipelineResponse.One> response) {
   static final int CALL_REQUESTS_MAX = 256;
 
   /// The size limit of a shared call. A node that is short of memory still accepts calls this

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /// Batches the requests for one other node. Only a few calls are open at a time, and all requests
 /// that wait share the next one. So batches grow by themselves when that node is slow or busy.
@@ -27,6 +28,19 @@ public final class PeerBatcher<R> {
     this.callsMax = callsMax;
     this.executor = executor;
     this.sender = sender;
+  }
+
+  /// Returns a batcher that waits for no answer. The requests of one [BatchingScope] share a call.
+  ///
+  /// @param sender sends a batch without blocking, and sees to it that each request is answered
+  public static <R> PeerBatcher<R> withinScopes(Consumer<List<R>> sender) {
+    return new PeerBatcher<>(
+        1,
+        BatchingScope::atEndOrNow,
+        batch -> {
+          sender.accept(batch);
+          return CompletableFuture.completedFuture(batch);
+        });
   }
 
   public void add(R request) {
