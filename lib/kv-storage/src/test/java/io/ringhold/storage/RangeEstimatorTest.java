@@ -18,7 +18,6 @@ class RangeEstimatorTest {
   private static final int KEYS = 20_000;
   private static final int BLOCKS = 256;
   private static final long NOW_MS = 1_000;
-  private static final Predicate<Entry> ALL = _ -> true;
 
   private final Random random = new Random(1);
   private final MemoryFileSystem files = new MemoryFileSystem();
@@ -42,7 +41,7 @@ class RangeEstimatorTest {
     flush(KEYS, i -> put("a", i, random.nextInt(400)));
     shard.write(put("b", 0, 1));
     long read = files.bytesRead();
-    assertThat(estimate(KeyRange.all(), ALL, 16).keys()).isEqualTo(KEYS + 1);
+    assertThat(estimate(KeyRange.all(), _ -> true, 16).keys()).isEqualTo(KEYS + 1);
     assertThat(files.bytesRead() - read).isLessThan(shard.stats().tableBytes() / 10);
   }
 
@@ -55,25 +54,25 @@ class RangeEstimatorTest {
     for (int i = 0; i < KEYS / 4; i++) {
       shard.write(put("a", random.nextInt(KEYS), 50));
     }
-    assertCloseToAScan(KeyRange.all(), ALL);
+    assertCloseToAScan(KeyRange.all(), _ -> true);
     shard.flush(Bytes.EMPTY);
     background.runAll();
-    assertCloseToAScan(KeyRange.all(), ALL);
+    assertCloseToAScan(KeyRange.all(), _ -> true);
   }
 
   @Test
   void onlyTheRangeAndTheChosenKeysCountWhateverTheSizeOfTheirNeighbours() {
     flush(KEYS, i -> i % 20 == 0 ? put("b", i, 150) : put(i % 2 == 0 ? "a" : "c", i, 0));
     for (var prefix : new String[] {"a", "b", "c"}) {
-      assertCloseToAScan(KeyRange.prefix(Bytes.utf8(prefix)), ALL);
+      assertCloseToAScan(KeyRange.prefix(Bytes.utf8(prefix)), _ -> true);
     }
     assertCloseToAScan(KeyRange.all(), entry -> entry.sequence() % 3 > 0);
-    assertThat(estimate(KeyRange.prefix(Bytes.utf8("bb")), ALL, BLOCKS).keys()).isZero();
+    assertThat(estimate(KeyRange.prefix(Bytes.utf8("bb")), _ -> true, BLOCKS).keys()).isZero();
   }
 
   @Test
   void theCostOfAScanIsKnownWithoutReadingTheTablesInsideTheRange() {
-    assertThat(estimate(KeyRange.all(), ALL, BLOCKS).keys()).isZero();
+    assertThat(estimate(KeyRange.all(), _ -> true, BLOCKS).keys()).isZero();
     flush(KEYS, i -> put("a", i, 100));
     try (var snapshot = shard.snapshot()) {
       long read = files.bytesRead();

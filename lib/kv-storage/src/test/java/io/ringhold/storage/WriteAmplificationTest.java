@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
@@ -162,7 +163,8 @@ class WriteAmplificationTest {
       var added =
           manifest.live().tables().stream()
               .map(VersionEdit.Added::table)
-              .map(table -> new VersionEdit.Added(levelOfTable.get(table.number()), table))
+              .map(table ->
+                  new VersionEdit.Added(requireNonNull(levelOfTable.get(table.number())), table))
               .toList();
       manifest.commit(new VersionEdit(null, List.copyOf(levelOfTable.keySet()), added));
     }

@@ -91,8 +91,8 @@ final class ColdReadsTrial {
                 (double) data.bytes() / (blockCache + PAGE_CACHE_BYTES),
                 "times the block cache and the page cache of a node")
             .targetAtLeast(10));
-    rows.add(Row.of("leader-changes", terms() - termsBefore, "terms began").atMost(0));
-    rows.add(Row.of("failed", failed, "requests").atMost(0));
+    rows.add(Row.of("leader-changes", (double) (terms() - termsBefore), "terms began").atMost(0));
+    rows.add(Row.of("failed", (double) failed, "requests").atMost(0));
     return rows;
   }
 

@@ -84,7 +84,13 @@ final class LargeOptions {
       throw new IllegalArgumentException("--large does not go with other parts");
     }
     if (DoubleStream.of(
-            records(1), duration(1).toNanos(), absence, rollAbsence, entries, baseline, giveUp)
+            records(1),
+            (double) duration(1).toNanos(),
+            absence,
+            rollAbsence,
+            entries,
+            baseline,
+            giveUp)
         .anyMatch(number -> number <= 0)) {
       throw new IllegalArgumentException(
           "--megabytes, --duration, --absence, --roll-absence, --entries, --baseline and --give-up must be more than 0");

@@ -61,8 +61,9 @@ final class WriteGates {
     rows.add(Row.of("tables", figures.tableBytes() / recordBytes, "times the records"));
     rows.add(Row.of("disk-written", figures.writtenBytes() / 1e6, "MB/s"));
     rows.add(Row.of("disk-read", figures.readBytes() / 1e6, "MB/s"));
-    rows.add(Row.of("longest-pause", figures.longestPause().toMillis(), "ms").atMost(1_000));
-    rows.add(Row.of("failed", figures.failed(), "requests").atMost(0));
+    rows.add(
+        Row.of("longest-pause", (double) figures.longestPause().toMillis(), "ms").atMost(1_000));
+    rows.add(Row.of("failed", (double) figures.failed(), "requests").atMost(0));
     return rows;
   }
 

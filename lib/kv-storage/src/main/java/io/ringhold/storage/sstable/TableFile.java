@@ -54,6 +54,7 @@ final class TableFile extends ClockCache.Member implements ReadFile {
 
   /// Opens the file without the monitor, so that no reader waits for another one's turn at the
   /// disk.
+  @SuppressWarnings("ReferenceEquality") // Two handles of one file must each be closed.
   private ReadFile acquire() throws IOException {
     if (retain(null) instanceof ReadFile file) {
       return file;
