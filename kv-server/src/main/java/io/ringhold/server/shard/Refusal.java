@@ -39,14 +39,6 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     DEADLINE
   }
 
-  /// @param cause says how many reads wait for the disk
-  public static Refusal diskIsBusy(String node, @Nullable String cause) {
-    return of(
-        Reason.OVERLOADED,
-        "on node %s, %s, which is its limit; nothing was done. Try again later, or give the node more memory or a faster disk"
-            .formatted(node, cause));
-  }
-
   public static Refusal clocksDiffer(int shard, long byMs) {
     return of(
         Reason.CLOCKS_DIFFER,

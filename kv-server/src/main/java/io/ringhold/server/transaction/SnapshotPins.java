@@ -127,8 +127,6 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
     } catch (Failure why) {
       drop(name); // a retry would be refused again, so its reader must learn to take a new one
       throw why;
-    } catch (StorageException.ReadRefused e) {
-      throw Errors.refused(Refusal.diskIsBusy(node, e.getMessage()));
     } catch (StorageException _) {
       throw Errors.snapshotEnded(node);
     }

@@ -13,7 +13,6 @@ import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.ShardView;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.storage.io.ReadMode;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.TxnRow;
 import io.ringhold.txn.TxnWrite;
@@ -190,7 +189,7 @@ public final class PinnedShard implements AutoCloseable {
   /// Reads a page. Fails with `CLOCKS_DIFFER` if one of its values may already have expired in the
   /// pinned state, which is in doubt when the nodes' clocks differ.
   public QueryResult.Page page(Query.Scan query) {
-    QueryResult.Page page = ReadMode.REFUSABLE.call(() -> view.page(query));
+    QueryResult.Page page = view.page(query);
     if (page.expiresAtMs() <= latestMs) {
       long doubtMs = latestMs - view.snapshot().position().timestampMs();
       throw Errors.refused(Refusal.clocksDiffer(replica.shard(), doubtMs));

@@ -197,7 +197,10 @@ public final class ReplicaReader {
   /// Returns the refusal for a failed read of the store. An error of the disk closes the replica.
   Refusal unreadable(StorageException cause) {
     if (cause instanceof StorageException.ReadRefused) {
-      return Refusal.diskIsBusy(replica.view().node(), cause.getMessage());
+      return Refusal.of(
+          Refusal.Reason.OVERLOADED,
+          "on node %s, %s, which is its limit; nothing was done. Try again later, or give the node more memory or a faster disk"
+              .formatted(replica.view().node(), cause.getMessage()));
     }
     replica.stateMachine().unreadable(cause);
     return replica.view().unavailable();
