@@ -22,7 +22,6 @@ import io.ringhold.server.shard.ShardTransactions;
 import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.tracing.RequestSpan;
-import io.ringhold.storage.CacheProbe;
 import io.ringhold.txn.Coordinator;
 import io.ringhold.txn.Coordinator.Plan;
 import io.ringhold.txn.Txn;
@@ -216,7 +215,7 @@ public final class TxnCoordinators {
             .filter(check -> shards.shardOfStored(check.key()) == shard)
             .limit(CONDITIONS_PEEKED_MAX)
             .filter(check -> !(check instanceof TxnCondition.IfCount))
-            .filter(check -> !CacheProbe.misses(() -> replica.store().get(check.key())))
+            .filter(check -> replica.reader().isCached(check.key()))
             .anyMatch(check -> !check.fits(peek(replica, check.key())));
   }
 

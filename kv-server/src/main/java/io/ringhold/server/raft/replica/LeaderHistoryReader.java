@@ -36,8 +36,7 @@ record LeaderHistoryReader(Replica replica, ChangeHistory.Query query, Deadline 
       // Only a backup log reads all keyspaces. It would have a gap if clients could crowd it out.
       ReadMode mode =
           query.source().filter().keyspace().isPresent() ? ReadMode.REFUSABLE : ReadMode.WAITING;
-      return mode.call(
-          () -> page(snapshot, after.orElse(snapshot.sequence()), completeAtMs));
+      return mode.call(() -> page(snapshot, after.orElse(snapshot.sequence()), completeAtMs));
     } catch (StorageException e) {
       throw Errors.refused(replica.reader().unreadable(e));
     }

@@ -19,6 +19,7 @@ import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.CacheProbe;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.io.ReadMode;
@@ -101,6 +102,11 @@ public final class ReplicaReader {
     return answer(new Query.Get(key)) instanceof QueryResult.Value found
         ? Optional.ofNullable(found.value())
         : Optional.empty();
+  }
+
+  /// Whether [#peek] can answer for this key without the disk.
+  public boolean isCached(Bytes key) {
+    return !CacheProbe.misses(() -> replica.store().get(key));
   }
 
   /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
