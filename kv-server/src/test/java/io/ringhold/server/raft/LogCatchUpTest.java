@@ -40,13 +40,23 @@ class LogCatchUpTest {
   void aFollowerThatMissedLessThanItsShardCopiesNoTableWhoeverLeads() throws Exception {
     try (var cluster = new TestCluster(root, Weakness.none())) {
       String leader = cluster.awaitLeader();
-      fill(cluster, leader, LARGE, 30);
+      // The follower will miss less than the shard holds, but more than its flushed tables do.
+      fill(cluster, leader, LARGE, 8);
       String away = othersThan(leader).getFirst();
       awaitCaughtUp(cluster, away);
+      long applied = cluster.replica(away).appliedIndex();
+      for (String node : othersThan(away)) {
+        var division = cluster.replica(node).view().division();
+        await()
+            .atMost(TIMEOUT)
+            .until(() ->
+                division.getCommitInfos().stream().allMatch(i -> i.getCommitIndex() >= applied));
+      }
       cluster.stop(away);
 
       fill(cluster, cluster.awaitLeader(), LARGE + "r", 90);
       for (String node : othersThan(away)) {
+        cluster.replica(node).truncator().truncate();
         cluster.raft(node).flusher().flush();
         assertThat(logBytes(cluster, node)).isGreaterThan(LogLimits.BYTES_MIN + (8 << 20));
       }

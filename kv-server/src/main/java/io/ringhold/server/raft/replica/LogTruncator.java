@@ -78,7 +78,7 @@ public final class LogTruncator {
                 durable,
                 keepsLogForAbsent ? List.copyOf(peers.values()) : List.of(),
                 holds,
-                copyBytes(),
+                copyBytes(sizes.bytesAfter(durable)),
                 budget)
             .truncation();
     replica
@@ -101,9 +101,11 @@ public final class LogTruncator {
     return indexes;
   }
 
-  private long copyBytes() {
-    long tables = replica.store().stats().tableBytes();
-    return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, tables));
+  /// Returns what a copy of the shard would cost. It also brings the writes that are in no table
+  /// yet, because they are in a memtable or still have to be applied.
+  private long copyBytes(long unflushedLogBytes) {
+    long bytes = replica.store().stats().tableBytes() + unflushedLogBytes;
+    return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, bytes));
   }
 
   /// Returns the indexes from which any voter wants the log kept, for a copy or a lagging replica.
