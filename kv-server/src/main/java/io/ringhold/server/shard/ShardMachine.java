@@ -11,6 +11,7 @@ import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
+import io.ringhold.storage.io.ReadMode;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Participant;
 import io.ringhold.txn.TxnRow;
@@ -411,6 +412,10 @@ public final class ShardMachine {
   ///
   /// @param awaited the attempts from the [QueryResult.Locked] of this read's last try, or null
   public QueryResult answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
+    return ReadMode.REFUSABLE.call(() -> answerOrFindLocks(query, awaited));
+  }
+
+  private QueryResult answerOrFindLocks(Query query, @Nullable Set<Attempt> awaited) {
     long freeSince = transactions.freeSince();
     if (freeSince != ShardTransactions.LOCKED) {
       QueryResult answer = answer(query);

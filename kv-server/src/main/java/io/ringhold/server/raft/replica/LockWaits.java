@@ -14,7 +14,6 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.storage.io.ReadMode;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.TxnId;
 import io.ringhold.txn.TxnLogCommand.Abort;
@@ -153,7 +152,7 @@ final class LockWaits {
 
   /// Answers a query, and waits for the locks that it meets. A follower refuses instead of waiting.
   QueryResult read(Leader leader, Query query, Deadline deadline) throws InterruptedException {
-    QueryResult answer = ReadMode.REFUSABLE.call(() -> machine.answerUnlessLocked(query, null));
+    QueryResult answer = machine.answerUnlessLocked(query, null);
     while (answer instanceof QueryResult.Locked(var awaited)) {
       if (leader.notLeading() instanceof Refusal refusal) {
         return new QueryResult.Refused(refusal);
@@ -164,7 +163,7 @@ final class LockWaits {
         Bytes key = query instanceof Query.Get get ? get.key() : null;
         return new QueryResult.Refused(Refusal.locked(machine.shard(), key));
       }
-      answer = ReadMode.REFUSABLE.call(() -> machine.answerUnlessLocked(query, awaited));
+      answer = machine.answerUnlessLocked(query, awaited);
     }
     return answer;
   }

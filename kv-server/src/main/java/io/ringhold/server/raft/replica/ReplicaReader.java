@@ -145,7 +145,7 @@ public final class ReplicaReader {
   private CompletableFuture<QueryResult> answerAsOfNow(Query query, Deadline deadline) {
     QueryResult first;
     try {
-      first = ReadMode.REFUSABLE.call(() -> replica.machine().answerUnlessLocked(query, null));
+      first = replica.machine().answerUnlessLocked(query, null);
     } catch (StorageException e) {
       return completedFuture(new QueryResult.Refused(unreadable(e)));
     }
