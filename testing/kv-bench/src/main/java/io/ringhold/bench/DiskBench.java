@@ -3,38 +3,49 @@ package io.ringhold.bench;
 import io.ringhold.bench.DiskModel.Volume;
 import io.ringhold.bench.DiskResult.Row;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /// Carries out a [DiskScenario]. It reads only metrics that older servers have too.
 record DiskBench(LargeOptions options, DiskModel disk) {
   static final long BYTES_PER_SECOND = 125_000_000;
 
-  private static final Volume VOLUME =
-      new Volume(BYTES_PER_SECOND, Duration.ofMillis(1), 512 << 20);
   private static final int COLD_MEGABYTES = 680;
   private static final int COLD_SECONDS = 4;
   private static final int RECORDS_PER_COUNTER = 4;
   private static final int WRITTEN_MEGABYTES = 6_144;
   private static final int SMALL_RECORD_BYTES = 100;
-  private static final int SUSTAINED_SECONDS = 120;
 
-  /// @param other the result of the checkout that this one is compared with
-  DiskResult run(DiskScenario scenario, LargeClusters clusters, Optional<DiskResult> other)
+  /// Returns the result of each checkout, in their order.
+  ///
+  /// @param checkouts this checkout last, after the one that it is compared with, if there is one
+  List<DiskResult> run(DiskScenario scenario, List<LargeClusters> checkouts)
       throws IOException, InterruptedException, ExecutionException {
-    List<Row> rows =
-        switch (scenario) {
-          case COLD_READS -> coldReads(clusters);
-          case WRITE_AMPLIFICATION -> writeAmplification(clusters);
-          case WRITE_AMPLIFICATION_SMALL ->
-              WriteGates.ofSmallRecords(
-                  clusters.load(onOneNode(SMALL_RECORD_BYTES - Records.KEY_BYTES)), other);
-          case SLOW_DISK_PUTS -> WriteGates.ofSustainedPuts(sustainedPuts(clusters), other);
-        };
-    return new DiskResult(clusters.store(), scenario, rows);
+    List<List<WriteGates.PutsRound>> puts =
+        scenario == DiskScenario.SLOW_DISK_PUTS
+            ? new SlowDiskPutsTrial(options, disk, onOneNode(LargeOptions.VALUE_BYTES))
+                .run(checkouts)
+            : List.of();
+    var results = new ArrayList<DiskResult>();
+    for (LargeClusters clusters : checkouts) {
+      int before = results.size();
+      List<Row> rows =
+          switch (scenario) {
+            case COLD_READS -> coldReads(clusters);
+            case WRITE_AMPLIFICATION -> writeAmplification(clusters);
+            case WRITE_AMPLIFICATION_SMALL ->
+                WriteGates.ofSmallRecords(
+                    clusters.load(onOneNode(SMALL_RECORD_BYTES - Records.KEY_BYTES)),
+                    results.stream().findFirst());
+            case SLOW_DISK_PUTS ->
+                WriteGates.ofSustainedPuts(
+                    puts.get(before), puts.stream().limit(before).findFirst());
+          };
+      results.add(new DiskResult(clusters.store(), scenario, rows));
+    }
+    return results;
   }
 
   /// Each replica writes the same tables, so one node shows them at a third of the cost.
@@ -83,48 +94,6 @@ record DiskBench(LargeOptions options, DiskModel disk) {
               clusters.logs());
       return WriteGates.ofLargeRecords(load, overwrite, data.bytes());
     } finally {
-      clusters.remove(cluster);
-    }
-  }
-
-  private WriteGates.SustainedPuts sustainedPuts(LargeClusters clusters)
-      throws IOException, InterruptedException {
-    Dataset data = onOneNode(LargeOptions.VALUE_BYTES);
-    String label = clusters.store() + " slow-disk-puts";
-    Duration half = options.duration(SUSTAINED_SECONDS).dividedBy(2);
-    RingholdCluster cluster = clusters.startLoaded("slow-disk-puts", data, disk.variables());
-    try (var writers = clusters.callers(cluster, data, 1)) {
-      disk.set(VOLUME);
-      writers.startPuts(LargeClusters.WRITERS);
-      try (var monitor =
-          new ClusterMonitor(label + ", warm-up", cluster, writers, clusters.logs())) {
-        monitor.sleep(options.baseline().multipliedBy(2));
-      }
-      long tablesBefore = TableWrites.written(cluster);
-      DiskModel.Counters diskBefore = disk.counters();
-      ClusterMonitor.Writes first;
-      ClusterMonitor.Writes middle;
-      ClusterMonitor.Writes last;
-      try (var monitor = new ClusterMonitor(label, cluster, writers, clusters.logs())) {
-        first = monitor.writes();
-        monitor.sleep(half);
-        middle = monitor.writes();
-        monitor.sleep(half);
-        last = monitor.writes();
-      }
-      DiskModel.Counters used = disk.counters().since(diskBefore);
-      long tableBytes = TableWrites.written(cluster) - tablesBefore;
-      double seconds = (last.atNanos() - first.atNanos()) / 1e9;
-      return new WriteGates.SustainedPuts(
-          last.rateSince(first),
-          last.rateSince(middle),
-          tableBytes / seconds,
-          used.writtenBytes() / seconds,
-          used.readBytes() / seconds,
-          last.longestPause(),
-          writers.stop().getFirst().allErrors);
-    } finally {
-      disk.set(Volume.UNMODELLED);
       clusters.remove(cluster);
     }
   }

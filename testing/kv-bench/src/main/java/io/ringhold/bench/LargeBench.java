@@ -3,9 +3,10 @@ package io.ringhold.bench;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
@@ -48,20 +49,15 @@ final class LargeBench {
   /// The gates of the other checkout are shown, but only those of this one decide the exit code.
   private void runOnDisks() throws IOException, InterruptedException, ExecutionException {
     var bench = new DiskBench(options, new DiskModel(general.home, servers.directory()));
-    Optional<LargeClusters> others = Optional.empty();
+    var checkouts = new ArrayList<LargeClusters>();
     for (Path home : general.others) {
-      others =
-          Optional.of(new LargeClusters("other", home.toAbsolutePath(), general, options, servers));
+      checkouts.add(new LargeClusters("other", home.toAbsolutePath(), general, options, servers));
     }
+    checkouts.add(clusters);
     for (DiskScenario scenario : options.scenarios(DiskScenario.class)) {
-      Optional<DiskResult> other = Optional.empty();
-      if (others.isPresent()) {
-        other = Optional.of(bench.run(scenario, others.get(), Optional.empty()));
-        print.accept(other.get());
-      }
-      DiskResult result = bench.run(scenario, clusters, other);
-      print.accept(result);
-      passed &= result.passed();
+      List<DiskResult> results = bench.run(scenario, checkouts);
+      results.forEach(print);
+      passed &= results.getLast().passed();
     }
   }
 

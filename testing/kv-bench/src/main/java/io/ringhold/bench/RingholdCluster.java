@@ -164,6 +164,21 @@ final class RingholdCluster implements Cluster {
     var _ = runLocal("stop", Integer.toString(node));
   }
 
+  /// Stops the processes of all nodes with SIGSTOP, until [#resume] is called.
+  void suspend() throws IOException, InterruptedException {
+    signal("-STOP");
+  }
+
+  void resume() throws IOException, InterruptedException {
+    signal("-CONT");
+  }
+
+  private void signal(String signal) throws IOException, InterruptedException {
+    for (ProcessHandle node : nodes) {
+      new ProcessBuilder("kill", signal, Long.toString(node.pid())).start().waitFor();
+    }
+  }
+
   void wipe(int node) throws IOException, InterruptedException {
     var _ = runLocal("wipe", Integer.toString(node));
   }

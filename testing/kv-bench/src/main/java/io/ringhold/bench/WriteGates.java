@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Judges the figures of the scenarios of the disk that write.
 final class WriteGates {
@@ -12,14 +15,12 @@ final class WriteGates {
   private static final String PUTS = "puts";
   private static final double AMPLIFICATION_TARGET = 3;
 
-  /// The figures of `slow-disk-puts`. All rates are for one second.
+  /// The figures of one round of `slow-disk-puts`. All rates are for one second.
   ///
-  /// @param laterPuts the rate in the second half of the time
   /// @param tableBytes what flushes and compactions wrote
   /// @param writtenBytes what the disk wrote, which includes the Raft log
-  record SustainedPuts(
+  record PutsRound(
       double puts,
-      double laterPuts,
       double tableBytes,
       double writtenBytes,
       double readBytes,
@@ -48,23 +49,49 @@ final class WriteGates {
     return rows;
   }
 
-  static List<Row> ofSustainedPuts(SustainedPuts figures, Optional<DiskResult> other) {
-    double recordBytes = figures.puts() * LargeOptions.RECORD_BYTES;
+  /// @param other the rounds of the other checkout, which alternated with these
+  static List<Row> ofSustainedPuts(List<PutsRound> rounds, Optional<List<PutsRound>> other) {
+    double puts = mean(rounds, PutsRound::puts);
+    double recordBytes = puts * LargeOptions.RECORD_BYTES;
     var rows = new ArrayList<Row>();
     rows.add(
         Row.of(
             PUTS,
-            figures.puts(),
-            "a second; %s in the second half".formatted(DiskResult.number(figures.laterPuts()))));
-    other.ifPresent(base -> rows.add(compared(PUTS, figures.puts(), base).atLeast(1.8)));
+            puts,
+            rounds.stream()
+                .map(round -> DiskResult.number(round.puts()))
+                .collect(Collectors.joining(" ", "a second; in each round: ", ""))));
+    other.ifPresent(base ->
+        rows.add(
+            Row.of(
+                    PUTS + "-against",
+                    medianRatio(rounds, base),
+                    "times that of the other checkout, as the median of the rounds")
+                .atLeast(1.8)));
     rows.add(Row.of("records", recordBytes / 1e6, "MB/s").targetAtLeast(20));
-    rows.add(Row.of("tables", figures.tableBytes() / recordBytes, "times the records"));
-    rows.add(Row.of("disk-written", figures.writtenBytes() / 1e6, "MB/s"));
-    rows.add(Row.of("disk-read", figures.readBytes() / 1e6, "MB/s"));
     rows.add(
-        Row.of("longest-pause", (double) figures.longestPause().toMillis(), "ms").atMost(1_000));
-    rows.add(Row.of("failed", (double) figures.failed(), "requests").atMost(0));
+        Row.of("tables", mean(rounds, PutsRound::tableBytes) / recordBytes, "times the records"));
+    rows.add(Row.of("disk-written", mean(rounds, PutsRound::writtenBytes) / 1e6, "MB/s"));
+    rows.add(Row.of("disk-read", mean(rounds, PutsRound::readBytes) / 1e6, "MB/s"));
+    long pause =
+        rounds.stream().mapToLong(round -> round.longestPause().toMillis()).max().orElseThrow();
+    rows.add(Row.of("longest-pause", (double) pause, "ms").atMost(1_000));
+    long failed = rounds.stream().mapToLong(PutsRound::failed).sum();
+    rows.add(Row.of("failed", (double) failed, "requests").atMost(0));
     return rows;
+  }
+
+  private static double mean(List<PutsRound> rounds, ToDoubleFunction<PutsRound> figure) {
+    return rounds.stream().mapToDouble(figure).average().orElseThrow();
+  }
+
+  private static double medianRatio(List<PutsRound> ours, List<PutsRound> theirs) {
+    double[] ratios =
+        IntStream.range(0, ours.size())
+            .mapToDouble(round -> ours.get(round).puts() / theirs.get(round).puts())
+            .sorted()
+            .toArray();
+    return (ratios[(ratios.length - 1) / 2] + ratios[ratios.length / 2]) / 2;
   }
 
   private static Row amplification(String name, TableWrites writes) {

@@ -24,9 +24,8 @@ class WriteGatesTest {
     return new TableWrites(100, written, largest, settled, Duration.ZERO);
   }
 
-  private static WriteGates.SustainedPuts puts(double rate, long pauseMillis, long failed) {
-    return new WriteGates.SustainedPuts(
-        rate, rate, 0, 0, 0, Duration.ofMillis(pauseMillis), failed);
+  private static WriteGates.PutsRound puts(double rate, long pauseMillis, long failed) {
+    return new WriteGates.PutsRound(rate, 0, 0, 0, Duration.ofMillis(pauseMillis), failed);
   }
 
   @ParameterizedTest
@@ -63,17 +62,15 @@ class WriteGatesTest {
   })
   void sustainedPutsAreComparedWithTheOtherCheckout(
       double otherRate, double rate, long pauseMillis, long failedPuts, String failed) {
-    var other = result(WriteGates.ofSustainedPuts(puts(otherRate, 0, 0), Optional.empty()));
-    assertThat(
-            failedGates(
-                WriteGates.ofSustainedPuts(
-                    puts(rate, pauseMillis, failedPuts), Optional.of(other))))
-        .isEqualTo(failed);
+    // The first and the last round are outliers, which do not move the median.
+    var other = List.of(puts(1000, 0, 0), puts(otherRate, 0, 0), puts(otherRate, 0, 0));
+    var own = List.of(puts(1, pauseMillis, failedPuts), puts(rate, 0, 0), puts(9000, 0, 0));
+    assertThat(failedGates(WriteGates.ofSustainedPuts(own, Optional.of(other)))).isEqualTo(failed);
   }
 
   @Test
   void aMissedTargetIsShownButFailsNoGate() {
-    var result = result(WriteGates.ofSustainedPuts(puts(0, 0, 0), Optional.empty()));
+    var result = result(WriteGates.ofSustainedPuts(List.of(puts(0, 0, 0)), Optional.empty()));
     assertThat(result.line())
         .startsWith("slow-disk-puts of ringhold: passed")
         .containsPattern("missed records +0 MB/s");
