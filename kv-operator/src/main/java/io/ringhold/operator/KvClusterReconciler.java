@@ -100,7 +100,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
             tlsSpread.map(KvClusterReconciler::safeSpread).orElse(KubeView.Tls.SPREAD)));
   }
 
-  /// Returns the configured wait for certificates to reach pods, or 5 minutes if it is below 3.
+  /// Returns the configured wait for certificates to reach pods, or 5 min if it is under 3 min.
   static Duration safeSpread(Duration asked) {
     if (asked.compareTo(TLS_SPREAD_MIN) >= 0) {
       return asked;
@@ -136,8 +136,9 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
         && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null);
   }
 
-  /// Reconciles from cached objects. Returns empty if fresh reads are needed: after a long wait, or
-  /// for any write, even of the status, as later steps rely on it, for example on its times.
+  /// Reconciles from cached objects. Returns empty, to ask for uncached reads, if an operation has
+  /// had none for a minute, or if anything must be written. That includes the status, because later
+  /// steps rely on its contents, such as its timestamps.
   private Optional<UpdateControl<KvCluster>> cachedRound(ResourceID id, KvCluster resource) {
     ObservedState cached = observer.fromCaches(resource);
     Plan next = Planner.next(cached);

@@ -73,7 +73,8 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
     return update.rescheduleAfter(problem == null ? CaBundleCopy.PERIOD : AFTER_FAILURE);
   }
 
-  /// Makes the change that a deletion needs. The finalizer stays until then, or the cluster goes.
+  /// Runs `change` to clean up after a deleted resource. The finalizer is kept, and the change
+  /// retried, until it succeeds or the KvCluster is deleted.
   DeleteControl delete(HasMetadata resource, String clusterName, Change change) {
     KvCluster cluster = cluster(resource, clusterName);
     String problem = cluster == null ? null : problem(cluster, change);

@@ -74,7 +74,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     }
   }
 
-  /// Returns the password in the user's Secret, which it creates with a random one if missing.
+  /// Returns the password in the user's Secret. A missing Secret is created with a random password.
   String password(KvCluster cluster) throws NotAppliedException {
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);

@@ -86,7 +86,6 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
         : changes.delete(user, user.getSpec().cluster, (_, access) -> access.dropUser(name(user)));
   }
 
-  /// Returns the name under which the cluster knows the user.
   private static String name(KvUser user) {
     return user.getSpec().serviceAccount == null
         ? user.getMetadata().getName()

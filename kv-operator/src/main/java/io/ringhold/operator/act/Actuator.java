@@ -140,9 +140,9 @@ public final class Actuator {
     return NodeRequest.newBuilder().setNode(name).setEpoch(epoch).build();
   }
 
-  /// Applies an object on the condition that its version and uid are those observed. So one of two
-  /// operators that want different sizes fails, and a new object of this name is not changed. If
-  /// none was observed, the fields of one that somebody has created since are not taken by force.
+  /// Applies an object only if its uid and resource version are still those observed. So of two
+  /// operators with conflicting writes one fails, and a recreated object is not changed. If no
+  /// object was observed, the apply is not forced, in case somebody has created one since.
   private void apply(ObservedState seen, HasMetadata wanted) {
     HasMetadata there = seen.kube().object(wanted).orElse(null);
     if (there == null) {

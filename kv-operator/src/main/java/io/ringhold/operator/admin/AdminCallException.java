@@ -43,7 +43,7 @@ public final class AdminCallException extends Exception {
         "UNREACHABLE", "no member runs", new IllegalStateException("no pods"));
   }
 
-  /// Returns the server's reason, such as `EPOCH_OLD`, or gRPC's code if no server has answered.
+  /// Returns the server's reason, such as `EPOCH_OLD`, or the gRPC status code if none was sent.
   public String reason() {
     return reason;
   }

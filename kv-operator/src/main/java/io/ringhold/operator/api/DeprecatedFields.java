@@ -30,7 +30,7 @@ public final class DeprecatedFields {
     return operation.stepTime.isEmpty() ? operation.stepAt : operation.stepTime;
   }
 
-  /// Returns `seconds`, or the deprecated `text` if `seconds` has the API server's default.
+  /// Returns `seconds`, unless it has its default value and the deprecated duration `text` is set.
   private static Duration either(int seconds, @Nullable String text) {
     if (text == null || seconds != DEFAULT_SECONDS) {
       return Duration.ofSeconds(seconds);

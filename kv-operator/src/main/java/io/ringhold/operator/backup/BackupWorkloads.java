@@ -101,8 +101,8 @@ record BackupWorkloads(KubernetesClient client) {
     return cluster;
   }
 
-  /// Creates the job unless it exists, and returns its completion time. Throws if it still runs or
-  /// has failed; in that case the message includes `advice`.
+  /// Creates the job unless it exists, and returns its completion time. Throws [Unfinished] if the
+  /// job still runs, or [JobFailed], with `advice` in the message, if it has failed.
   String completion(Job wanted, String advice) throws Unfinished {
     Job job = existing(wanted) instanceof Job running ? running : client.resource(wanted).create();
     JobStatus status = requireNonNullElse(job.getStatus(), new JobStatus());

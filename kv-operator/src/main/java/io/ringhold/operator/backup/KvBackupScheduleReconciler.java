@@ -113,8 +113,8 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         : BackupObjects.withRate(spec.mibPerSecond, keep, "--keep-for=" + spec.keepDays + "d");
   }
 
-  /// Puts a backup's time into the status, with the restorable period from its job's termination
-  /// message. Without one the old period is cleared, as its backups may have been deleted.
+  /// Records a backup's time in the status, and the restorable period from its job's termination
+  /// message. If that message is gone, it clears the period, as old backups may have been deleted.
   private void noteBackup(CronJob create, String time, BackupStatus status) {
     String[] period = workloads.lastMessage(create).split("/", -1);
     status.restorableFrom = period.length == 2 ? period[0] : null;
@@ -181,8 +181,8 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     }
   }
 
-  /// Publishes the time of the last success as a gauge. Before the first, it shows the schedule's
-  /// creation, so an alert also finds one that has never worked. After its deletion it shows NaN.
+  /// Registers a gauge for a schedule's last success, in epoch seconds. Until the first success it
+  /// is the creation time, so alerts cover a schedule that never worked. After deletion it is NaN.
   private void publish(
       String name,
       KvBackupSchedule schedule,

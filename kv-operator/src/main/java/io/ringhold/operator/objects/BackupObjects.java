@@ -257,12 +257,13 @@ public record BackupObjects(
         .addToVolumeMounts(StatefulSets.mount("tmp", "/tmp"));
   }
 
-  /// Escapes an argument, or Kubernetes would expand `$(NAME)` to a secret that errors could show.
+  /// Escapes `$`, or Kubernetes could expand `$(NAME)` to a secret that error messages might show.
   private static String literal(String argument) {
     return argument.replace("$", "$$");
   }
 
-  /// Maps one key of the Secret to a variable. Mapping all would let JAVA_TOOL_OPTIONS run code.
+  /// Maps one key of the repository's Secret to an environment variable. Mapping the whole Secret
+  /// would let its author run code through JAVA_TOOL_OPTIONS.
   private EnvVar secret(String name, boolean optional) {
     return new EnvVarBuilder()
         .withName(name)

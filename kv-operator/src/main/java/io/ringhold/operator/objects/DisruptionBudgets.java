@@ -15,7 +15,6 @@ public final class DisruptionBudgets {
   /// also while no operator runs.
   public static final String CLOSED = "ringhold.io/evictions-refused";
 
-  /// The label with a pod's name, which Kubernetes gives to each pod of a stateful set.
   private static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
 
   private DisruptionBudgets() {}

@@ -104,7 +104,6 @@ public final class ResourceNames {
         : cluster.getSpec().tls.secretName;
   }
 
-  /// Returns the name of the Secret with the certificate for administrators.
   static String admin(KvCluster cluster) {
     return cluster.getMetadata().getName() + "-admin";
   }
@@ -127,7 +126,6 @@ public final class ResourceNames {
     return labels;
   }
 
-  /// Returns metadata with the name, the labels and an owner reference to the KvCluster.
   static ObjectMeta owned(KvCluster cluster, String name) {
     return new ObjectMetaBuilder()
         .withName(name)

@@ -20,8 +20,8 @@ public final class Services {
   /// a value, as [ObjectDiff] would not notice an extra label that has to go.
   private static final String CLOSED = "ringhold-restoring";
 
-  /// The `appProtocol` that makes a service mesh pass bytes on. Otherwise it goes by the port's
-  /// name and reads HTTP, so it fails on TLS, and repeats a write whose node died before answering.
+  /// The `appProtocol` that makes a service mesh forward plain TCP. Otherwise the mesh infers HTTP
+  /// from the port's name, fails on TLS, and repeats a write whose node died before answering.
   private static final String OPAQUE = "tcp";
 
   private Services() {}

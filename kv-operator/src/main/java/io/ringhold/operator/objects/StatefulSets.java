@@ -46,7 +46,7 @@ public final class StatefulSets {
   private static final String TLS_DIR = "/etc/ringhold-tls";
   private static final String REPLICATION_VARIABLE = "RINGHOLD_REPLICATION";
 
-  /// How long a stopping pod still serves, so that it is seen to be unready before it refuses.
+  /// How long a stopping pod keeps serving, so that it is marked unready before it refuses calls.
   private static final String SHUTDOWN_DELAY = "5s";
 
   private StatefulSets() {}
@@ -122,7 +122,7 @@ public final class StatefulSets {
     return hash(podSettings);
   }
 
-  /// Whether `hash` matches the spec's pod settings, as this or an older operator hashes them.
+  /// Whether `hash` is the hash of the spec's pod settings, in the current or the older format.
   public static boolean isWish(KvCluster cluster, @Nullable String hash) {
     KvClusterSpec spec = cluster.getSpec();
     Map<String, Object> podSettings = podSettings(spec);

@@ -33,7 +33,6 @@ public final class TlsObjects {
   public static final String KEY = "tls.key";
   public static final String AUTHORITIES = "ca.crt";
 
-  /// The name of the file that lists the token issuers which the nodes trust.
   static final String ISSUERS = "issuers.json";
 
   private TlsObjects() {}
@@ -88,8 +87,8 @@ public final class TlsObjects {
         && !nodes.isFrom(authority.certificate());
   }
 
-  /// Returns the application namespaces that a new CA should have reached by now, and may not have.
-  /// It allows one more minute, so that a copy that was a few seconds late is not reported.
+  /// Returns the application namespaces whose copy of a new CA is overdue: missing, or written too
+  /// recently to have reached the pods. A minute's grace keeps short delays from being reported.
   public static List<String> lateCopies(KvCluster cluster, KubeView kube, Instant now) {
     Duration spread = kube.tls().spread();
     if (kube.tls().copies().isEmpty()
@@ -113,9 +112,9 @@ public final class TlsObjects {
         .orElse(Instant.MIN);
   }
 
-  /// Returns the CAs to trust: the present one, then earlier ones until they expire or a rotation
-  /// is complete. So a new CA, even one that replaces a lost one, is trusted everywhere before
-  /// anybody shows a certificate of it.
+  /// Returns the CAs to trust: the current one, then earlier ones until they expire or a rotation
+  /// is complete. The overlap lets everybody learn a new CA, even one that replaces a lost CA,
+  /// before any certificate from it is used.
   private static List<X509Certificate> authorities(
       KvCluster cluster, KubeView kube, ClusterCa present, Instant now) {
     TlsKeyPair inUse = keyPair(kube.objects(), ResourceNames.certificate(cluster));
@@ -145,7 +144,8 @@ public final class TlsObjects {
               copy -> copy.hasSpread(authority.own().certificate(), kube.tls().spread(), now));
     }
 
-    /// Whether to reissue a certificate as its hosts differ. That waits until the CA is trusted.
+    /// Whether to reissue a certificate now because it does not name exactly `hosts`. If an earlier
+    /// CA issued it, this waits until the current CA is trusted everywhere.
     private boolean needsOtherHosts(TlsKeyPair issued, List<String> hosts) {
       return !issued.hosts().equals(Set.copyOf(hosts))
           && (issued.isFrom(authority.own().certificate())

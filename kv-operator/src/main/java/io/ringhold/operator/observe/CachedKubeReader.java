@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads Kubernetes objects from the informers and from cached API server responses, and never
 /// sends a list request. Any result may be stale.
 final class CachedKubeReader implements KubeReader {
-  /// How long objects without an informer are cached. One for Secrets would need to list them all.
+  /// How long objects without an informer are cached. An informer would have to list all Secrets.
   private static final Duration OBJECTS_KEPT = Duration.ofMinutes(1);
 
   /// How long the token issuer's documents are cached. It is short, so new keys soon reach nodes.

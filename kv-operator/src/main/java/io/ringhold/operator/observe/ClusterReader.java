@@ -158,8 +158,8 @@ final class ClusterReader {
         copies(member.getNode(), cluster, health));
   }
 
-  /// Whether a member copies shards, so that a rollout waits for it. A copy that may never end does
-  /// not count, because the new template may be what repairs it.
+  /// Whether a member is copying shards or is the target of a move, so a rollout waits for it. It
+  /// is false after a failed copy or while moves are paused, as the rollout may be the repair.
   private static boolean copies(String node, ClusterResponse cluster, HealthResponse health) {
     List<CopyStatus> copies =
         health.getShardsList().stream()
@@ -211,7 +211,8 @@ final class ClusterReader {
         cluster.getFeatureLevel() >= LEAVES_MAINTENANCE_LEVEL);
   }
 
-  /// For older servers, counts the replicas that answer as complete, but none if placement changes.
+  /// Returns the nodes whose replica of an AVAILABLE shard is assumed complete, for servers too old
+  /// to report it: those that answer, or none while the shard's placement is changing.
   private static List<String> surelyComplete(Available.Shard placed, HealthResponse health) {
     return health.getNodesList().stream()
         .filter(node -> node.getAnswers() && node.getState() != Member.State.WAITING)

@@ -35,7 +35,8 @@ final class Informers {
   private static final List<Class<? extends HasMetadata>> WAKING =
       List.of(Pod.class, PersistentVolumeClaim.class, StatefulSet.class);
 
-  /// The kinds that are cached but trigger no reconciliation, so that undone writes cause no loop.
+  /// The kinds that are cached but trigger no reconciliation. Otherwise the operator would loop
+  /// against a controller that reverts its writes.
   private static final List<Class<? extends HasMetadata>> SILENT =
       List.of(Service.class, ConfigMap.class, ServiceAccount.class, PodDisruptionBudget.class);
 
@@ -76,7 +77,6 @@ final class Informers {
     return new InformerEventSource<>(informer.build(), context);
   }
 
-  /// Removes managed fields and a Node's image list from an object before it is cached.
   private static <R extends HasMetadata> R trim(R object) {
     object.getMetadata().setManagedFields(List.of());
     if (object instanceof Node node && node.getStatus() != null) {

@@ -11,7 +11,7 @@ public sealed interface KvView {
   /// The cluster's state, confirmed by a majority of the meta group.
   ///
   /// @param moves the number of moves that have not ended
-  /// @param imbalance splits and moves that would even out the load; 0 while moves are open
+  /// @param imbalance the splits, moves and leader changes of a rebalance; 0 while moves are open
   record Known(
       String clusterId,
       long epoch,

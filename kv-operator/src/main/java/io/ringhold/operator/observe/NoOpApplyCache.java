@@ -20,7 +20,7 @@ public final class NoOpApplyCache {
         there.getMetadata().getUid(), new Answer(there.getMetadata().getResourceVersion(), wanted));
   }
 
-  /// Returns the desired objects last applied to these live ones, if those are unchanged since.
+  /// Returns the desired objects recorded by [#add] for the current versions of these live objects.
   public List<HasMetadata> of(List<HasMetadata> objects) {
     return objects.stream()
         .flatMap(there ->

@@ -159,7 +159,8 @@ public final class Observer {
         : Optional.ofNullable(reader.get(Service.class, namespace, name));
   }
 
-  /// Whether a pod is the set's own, or an orphan that it adopts. A debug copy has the labels too.
+  /// Whether a pod has a member's name, and is owned by the cluster's stateful set or by no
+  /// controller. Labels are not enough, because a debug copy of a pod has them too.
   private static boolean isMember(KvCluster cluster, List<HasMetadata> ours, Pod pod) {
     return ResourceNames.isMember(cluster, pod.getMetadata().getName())
         && ObjectOwner.controller(pod)

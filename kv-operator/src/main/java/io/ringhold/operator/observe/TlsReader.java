@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class TlsReader {
   private TlsReader() {}
 
-  /// Collects the cluster's TLS state. `ours` are the Kubernetes objects that the cluster owns.
   static KubeView.Tls read(
       KubeReader reader,
       KvCluster cluster,
@@ -88,7 +87,8 @@ public final class TlsReader {
             Secret.class, cluster.getMetadata().getNamespace(), ResourceNames.certificate(cluster));
   }
 
-  /// Returns the operator's credentials: the nodes' own certificate, which permits everything.
+  /// Returns the operator's credentials: the nodes' own certificate, which permits everything, or
+  /// plaintext if that Secret is missing or unusable.
   public static AdminCredentials credentials(KvCluster cluster, @Nullable Secret certificate) {
     return Optional.ofNullable(certificate)
         .flatMap(TlsReader::secure)
@@ -96,7 +96,7 @@ public final class TlsReader {
         .orElse(AdminCredentials.PLAIN);
   }
 
-  /// Returns TLS credentials, or empty if the Secret is unusable. An error could quote the key.
+  /// Returns TLS credentials, or empty if unusable. The error is dropped, as it may quote the key.
   private static Optional<ChannelCredentials> secure(Secret certificate) {
     try {
       ChannelCredentials credentials =

@@ -72,7 +72,6 @@ record VolumeReader(
         .allMatch(this::letsGrow);
   }
 
-  /// Whether a storage class allows expansion. A volume without a class cannot be expanded.
   private boolean letsGrow(@Nullable String storageClass) {
     if (storageClass == null || storageClass.isEmpty()) {
       return false;

@@ -51,7 +51,6 @@ final class DiskReplacement {
         .or(() -> old.filter(member -> isAskedFor(seen, member)).map(_ -> awaitNewDisk(name)));
   }
 
-  /// Returns a plan that waits until the member's pod, on a new volume, has asked to join.
   private static Plan awaitNewDisk(String name) {
     return Plan.await(
         Operation.Type.Replace, name, "AwaitNewDisk", "waits for the new disk to ask");
@@ -139,7 +138,7 @@ final class DiskReplacement {
         .findFirst();
   }
 
-  /// Returns why a member's disk is to be replaced: on request, lost volume, or machine long gone.
+  /// Returns why to replace a disk, if at all: a request, a lost volume, or a long-gone machine.
   private static Optional<String> why(
       ObservedState seen, int ordinal, Optional<KvView.Member> old, KubeView.Volume volume) {
     if (old.filter(member -> isAskedFor(seen, member) && MemberLoss.isOn(volume, member))
@@ -165,8 +164,8 @@ final class DiskReplacement {
         .anyMatch(member -> !MemberLoss.waitedForUntil(seen, member).isAfter(seen.now()));
   }
 
-  /// Whether `spec.replaceDisks` names this member's disk, and that can begin. It waits while the
-  /// member is in `spec.maintenance`, or while the replication factor is yet to rise from 1.
+  /// Whether `spec.replaceDisks` names this member's disk and the replacement may begin: not in
+  /// `spec.maintenance`, nor while the member answers and the replication factor is to rise from 1.
   private static boolean isAskedFor(ObservedState seen, KvView.Member member) {
     boolean awaitsReplicas =
         member.answers()
@@ -197,7 +196,7 @@ final class DiskReplacement {
                 "deletes the volume of %s: %s".formatted(name, why)));
   }
 
-  /// Returns why a healthy disk must wait: another member is unready, or is about to lose its disk.
+  /// Returns why a live member must keep its disk: another pod is unready or its claim is deleted.
   private static Optional<String> whyNotNow(
       ObservedState seen, String name, KubeView.Volume volume) {
     if (Planner.known(seen).member(name).filter(KvView.Member::answers).isEmpty()) {

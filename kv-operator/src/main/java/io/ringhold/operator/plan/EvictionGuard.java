@@ -47,8 +47,9 @@ final class EvictionGuard {
         : Optional.of(write(seen, closed, "RefuseEvictions", message));
   }
 
-  /// Whether the usual budget of one unavailable pod could let a `needed` pod be evicted. It does
-  /// when all others are ready, and a member is ready before its AVAILABLE replicas are full.
+  /// Whether the open budget, which allows one unavailable pod, could let a `needed` pod be
+  /// evicted, now or soon. That is so when all other pods are ready, and also while a member lacks
+  /// data that its readiness does not wait for, such as an AVAILABLE replica.
   private static boolean couldBeEvicted(ObservedState seen, KvView.Known kv, List<String> needed) {
     List<String> unready = unready(seen);
     return unready.isEmpty()
@@ -65,7 +66,7 @@ final class EvictionGuard {
         && LastReplicaGuard.shardsOn(kv, name).anyMatch(shard -> !shard.current().contains(name));
   }
 
-  /// Chooses a broken member that no shard needs, which stays evictable as that may repair it.
+  /// Chooses a broken member that no shard needs. It stays evictable, as a restart may repair it.
   private static Optional<String> exempt(ObservedState seen, KvView.Known kv) {
     List<String> unready = unready(seen);
     if (unready.size() > 1) {
@@ -99,7 +100,7 @@ final class EvictionGuard {
         .toList();
   }
 
-  /// Plans a write of the budget under the running operation's type, which keeps its start time.
+  /// Plans a write of the budget as a step of the running operation, whose start time thus stays.
   private static Plan write(ObservedState seen, HasMetadata budget, String step, String message) {
     var running = seen.status().operation;
     Operation.Type type =

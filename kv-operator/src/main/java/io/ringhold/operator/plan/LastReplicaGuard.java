@@ -36,7 +36,7 @@ final class LastReplicaGuard {
         : Optional.of("%s is not known to have another complete replica".formatted(shard.label()));
   }
 
-  /// Returns why an unreachable member's disk must stay: the shard has no other complete replica.
+  /// Returns why an unreachable member's disk must stay, if the shard has no other complete copy.
   private static Optional<String> ofSilentDisk(AvailableShard shard, String name) {
     return hasAnother(shard, name)
         ? Optional.empty()
@@ -49,8 +49,8 @@ final class LastReplicaGuard {
     return shard.complete().stream().anyMatch(other -> !other.equals(name));
   }
 
-  /// Plans to move the shards with N = 1 off a working member by putting it into maintenance; a
-  /// drain would need a spare member. If the disk is to stay after all, [Maintenance] ends that.
+  /// Plans to move AVAILABLE shards with one replica off a live member by putting it into
+  /// maintenance, as a drain would need a spare member. If the disk stays, [Maintenance] undoes it.
   static Optional<Plan> empty(KvView.Known kv, String name) {
     KvView.Member member = kv.member(name).filter(KvView.Member::answers).orElse(null);
     if (member == null
@@ -73,7 +73,8 @@ final class LastReplicaGuard {
             : Plan.await(Operation.Type.Replace, name, "EmptyDisk", message));
   }
 
-  /// Plans to end a maintenance that the user did not ask for, as it would block another's repair.
+  /// Plans to end a maintenance that the spec does not ask for, while `danger` delays replacing the
+  /// member's disk. The maintenance would block the repair of other members.
   static Optional<Plan> giveWay(ObservedState seen, String name, String danger) {
     KvView.Known kv = Planner.known(seen);
     return kv.member(name)

@@ -59,7 +59,8 @@ final class Maintenance {
                     .formatted(String.join(", ", worked))));
   }
 
-  /// Whether a member whose disk is lost stays in maintenance, so no shard with N = 1 moves back.
+  /// Whether a member's disk is lost and an AVAILABLE shard has only one replica. The member then
+  /// stays in maintenance, so that no such shard moves back to it.
   private static boolean awaitsItsDisk(ObservedState seen, KvView.Member member) {
     int ordinal = ResourceNames.ordinal(member.name());
     return Planner.known(seen).available().stream().anyMatch(shard -> shard.n() == 1)

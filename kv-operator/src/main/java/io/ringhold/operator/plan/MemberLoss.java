@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class MemberLoss {
   private MemberLoss() {}
 
-  /// Returns the machine that a member's volume is bound to, if it is deleted or out of service.
+  /// Returns the machine of a member's local volume, if that machine is deleted or out of service.
   public static Optional<String> goneMachine(ObservedState seen, int ordinal) {
     return seen.kube()
         .volume(ordinal)
@@ -63,7 +63,7 @@ public final class MemberLoss {
         .anyMatch(KvView.Member::answers);
   }
 
-  /// Whether the member's disk is on this volume. It is not on a new volume with the same name.
+  /// Whether this volume holds the member's disk, by store id. A recreated claim does not.
   static boolean isOn(KubeView.Volume volume, KvView.Member member) {
     return member.storeId().equals(volume.storeId());
   }

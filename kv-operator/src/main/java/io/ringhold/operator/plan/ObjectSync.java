@@ -138,7 +138,7 @@ public final class ObjectSync {
     return object.getKind() + " " + object.getMetadata().getName();
   }
 
-  /// Whether a rollout waits for the user, because only an operator upgrade changed the template.
+  /// Whether a rollout is deferred, as the spec asks, since only an operator upgrade calls for it.
   public static boolean isDeferred(ObservedState seen) {
     return isDeferred(seen, () -> wanted(seen, 0));
   }
@@ -175,8 +175,8 @@ public final class ObjectSync {
         seen.kube().volumes().stream().mapToInt(volume -> volume.ordinal() + 1).max().orElse(0));
   }
 
-  /// Returns how many members the pods list as founders, the only ones that an empty disk asks to
-  /// join. If all are lost, it grows to all members; no earlier, because that restarts the pods.
+  /// Returns how many members the pods list as founders, through which an empty disk joins. It
+  /// rises to all members only once every founder is lost, because a change restarts the pods.
   public static int founders(ObservedState seen) {
     int founders = writtenFounders(seen);
     boolean areLost =

@@ -73,7 +73,7 @@ public final class Recovery {
     };
   }
 
-  /// Plans to cancel an unfinished recovery. Even one shown as only requested may have begun.
+  /// Plans to cancel an unfinished recovery, even in state Requested, where it may have begun.
   private static Optional<Plan> cancel(ObservedState seen, RecoveryStatus now) {
     Plan cancel =
         Plan.act(
@@ -153,7 +153,8 @@ public final class Recovery {
             "asks a surviving member to carry out the plan " + wanted.planId);
   }
 
-  /// Whether the user removed a refused plan from the spec and set it again: its condition is gone.
+  /// Whether a refused plan was removed from the spec and set again, as shown by the missing
+  /// Recovered condition.
   private static boolean isSetAgain(ObservedState seen, RecoveryStatus before) {
     return before.state == RecoveryState.Refused
         && seen.status().conditions.stream().noneMatch(one -> one.getType().equals(CONDITION));

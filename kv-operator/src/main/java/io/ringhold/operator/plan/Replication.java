@@ -12,13 +12,13 @@ import java.util.stream.IntStream;
 /// Plans a change of `replicationFactor`. It acts only after a dry run was accepted, so a refusal
 /// holds up no other step. The servers plan and carry out the moves.
 public final class Replication {
-  /// The voters that the meta group should have, or the replication factor if that is lower.
+  /// The meta group should have at least this many voters, or the replication factor if lower.
   private static final int META_VOTERS = 3;
 
   private Replication() {}
 
-  /// Plans to set the replication factor early if a change is half done, or if a lost member can
-  /// only be removed with fewer replicas. Later steps would wait for healthy shards for ever.
+  /// Plans to set the replication factor ahead of other steps, if a change is half done, or if it
+  /// is to be lowered while a member is lost. Those steps would wait for healthy shards for ever.
   static Optional<Plan> repair(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     boolean halfDone =

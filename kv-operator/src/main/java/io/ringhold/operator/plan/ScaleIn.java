@@ -190,7 +190,6 @@ final class ScaleIn {
         : await(name, "Drain", message);
   }
 
-  /// Returns the names of the other active members.
   private static List<String> others(KvView.Known kv, String name) {
     return kv.members().stream()
         .filter(member -> member.state() == State.ACTIVE && !member.name().equals(name))

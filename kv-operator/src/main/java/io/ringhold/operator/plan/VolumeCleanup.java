@@ -12,7 +12,7 @@ import java.util.Optional;
 final class VolumeCleanup {
   private VolumeCleanup() {}
 
-  /// Plans to annotate a volume claim with its disk's store id, known only while its member runs.
+  /// Plans to annotate a volume claim with its disk's store id, which only a running pod reveals.
   static Optional<Plan> note(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     return seen.kube().volumes().stream()

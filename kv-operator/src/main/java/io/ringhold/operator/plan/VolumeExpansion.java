@@ -64,7 +64,6 @@ final class VolumeExpansion {
         .collect(Collectors.joining(", "));
   }
 
-  /// Returns the existing volumes that request less than `spec.storage.size`.
   private static List<KubeView.Volume> small(ObservedState seen) {
     return seen.kube().volumes().stream()
         .filter(volume -> volume.capacityBytes() > 0 && volume.requestedBytes() < bytes(seen))

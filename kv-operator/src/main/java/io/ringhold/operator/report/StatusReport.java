@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// Computes a KvCluster's status from the observed state and the current operation. The result
 /// stays the same while nothing changes, so an idle cluster causes no writes.
 public final class StatusReport {
-  /// The binary suffixes of quantities. Each is 1,024 times the one before.
   private static final List<String> UNITS = List.of("", "Ki", "Mi", "Gi", "Ti", "Pi");
 
   private final ObservedState seen;

@@ -108,7 +108,8 @@ public record ClusterCa(TlsKeyPair own) {
         && own.isValidFor(AUTHORITY_RENEWED_BEFORE, now);
   }
 
-  /// Whether a certificate needs no renewal yet. A renewal waits until everybody trusts this CA.
+  /// Whether a certificate needs no renewal yet. Until everybody trusts this CA, a certificate from
+  /// a trusted CA is kept unless it expires within `spread`.
   ///
   /// @param authorities the trusted CAs; a certificate that none of them has issued is not good
   /// @param isCopied whether the applications in other namespaces trust this authority

@@ -23,7 +23,7 @@ public record Arc(long start, long end) {
     return this.equals(ALL) ? 1 : length / 0x1p63;
   }
 
-  /// Divides the arc into `of` equal parts, and returns the first hash after the first `parts`.
+  /// Returns the hash that lies about `parts / of` of the way through this arc, to split it there.
   public long behind(int parts, int of) {
     return start + parts * Long.divideUnsigned(end - start - 1, of) + 1;
   }

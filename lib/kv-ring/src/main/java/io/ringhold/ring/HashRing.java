@@ -11,7 +11,7 @@ import java.util.List;
 /// Consistent hashing after Karger et al. (STOC 1997): a node that joins or leaves changes only the
 /// ranges that end at its own places.
 final class HashRing {
-  /// The points of each node on the ring. The nodes' shares then differ by about 8 % (1/sqrt(150)).
+  /// The number of ring points per node. Nodes' shares then differ by about 8 % (1/sqrt(150)).
   static final int VIRTUAL_NODES = 150;
 
   // A place carries the number of its node in its low bits, so that sorting the places sorts the

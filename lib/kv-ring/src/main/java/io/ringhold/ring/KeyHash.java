@@ -29,7 +29,6 @@ public final class KeyHash {
     return Arrays.compareUnsigned(end, behindTag) <= 0;
   }
 
-  /// Returns the index of the `}` that closes the key's tag, or -1 if the key has no tag.
   private static int endOfTag(byte[] key, int open) {
     int close = open < 0 ? -1 : indexOf(key, '}', open + 1);
     return close > open + 1 ? close : -1;

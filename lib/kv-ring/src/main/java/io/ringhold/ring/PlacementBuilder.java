@@ -73,7 +73,6 @@ final class PlacementBuilder {
     }
   }
 
-  /// Adds replicas to every shard until it has the replication factor.
   void fill() {
     int wanted = replicas.size() * replication;
     int average = wanted / nodes.size();

@@ -17,8 +17,8 @@ public final class PlacementPlanner {
     return replan(new Placement(0, unplaced(shards)), nodes, replication);
   }
 
-  /// Returns a balanced placement after nodes have joined or left. It keeps every replica that can
-  /// stay, and returns `previous` itself if nothing changes.
+  /// Returns a balanced placement after nodes have joined or left. Replicas stay where they are
+  /// unless zones or balance require a move. Returns `previous` itself if nothing changes.
   public static Placement replan(Placement previous, List<Node> nodes, int replication) {
     Zones.requireEnough(nodes, replication);
     if (nodes.stream().map(Node::name).distinct().count() < nodes.size()) {

@@ -162,8 +162,8 @@ public final class WeightPlanner {
         && Zones.staySpread(replicas.get(shard), from, to, nodes);
   }
 
-  /// Whether an exchange keeps two nodes' counts of replicas and of leaders even: each is
-  /// unchanged, or the node that has one more hands one over.
+  /// Whether an exchange keeps two nodes' replica counts and leader counts as even as before: each
+  /// count is unchanged, or the node that has exactly one more gives one to the other.
   private boolean keepsCounts(Step step) {
     NodeWeight more = on(step.heavy()).minus(on(step.light()));
     return keeps(step.given().replicas(), more.replicas())
@@ -185,7 +185,7 @@ public final class WeightPlanner {
             >= step.trades().stream().mapToLong(trade -> Math.abs(uneven.of(trade.given()))).sum();
   }
 
-  /// Whether [PlacementPlanner] would keep this placement, which unequal zones can prevent.
+  /// Whether [PlacementPlanner] would keep this placement. With unequal zones it may change it.
   private boolean isLeftAlone(List<List<String>> next) {
     return PlacementPlanner.replan(new Placement(0, next), nodes, next.get(0).size())
         .replicas()

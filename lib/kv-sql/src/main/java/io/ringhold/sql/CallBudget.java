@@ -18,7 +18,7 @@ final class CallBudget {
   private static final int BYTES_AROUND_VALUE = 32;
   private static final Duration TIME = Duration.ofSeconds(2);
 
-  /// The time after which a call fails, even in the middle of a row, where it cannot be resumed.
+  /// The hard time limit of a call. It then fails, even in the middle of a row, without a cursor.
   private static final Duration TIME_MAX = Duration.ofSeconds(15);
 
   private static final long YIELD_AFTER_NANOS = 1_000_000;

@@ -30,7 +30,6 @@ sealed interface Expr {
     VERSION("version"),
     EXPIRES_AT("expires_at");
 
-    /// The columns that `SELECT *` selects.
     static final List<Column> STAR = List.of(KEY, VALUE, VERSION, EXPIRES_AT);
 
     private final String title;

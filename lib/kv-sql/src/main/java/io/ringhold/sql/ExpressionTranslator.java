@@ -187,7 +187,7 @@ final class ExpressionTranslator {
     return binary(operator, of(both.getLeftExpression()), of(both.getRightExpression()));
   }
 
-  /// Builds a binary expression. It folds constants, and normalizes key conditions for [KeyRanges].
+  /// Builds a binary expression, folding some constants and normalizing key tests for [KeyRanges].
   private Expr binary(Operator operator, Expr left, Expr right) {
     // A constant text is compared with the bytes of an integer key. Programs whose statements have
     // no parameters may rely on a joined text not being one.

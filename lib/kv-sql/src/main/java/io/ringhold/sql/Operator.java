@@ -67,8 +67,8 @@ enum Operator {
     };
   }
 
-  /// Compares two values, but returns NULL for a text and a number. Otherwise `DELETE ... WHERE age
-  /// < '18'` would delete every row with a numeric age.
+  /// Evaluates `<`, `<=`, `>` or `>=`, but gives SQL NULL if only one operand is a number.
+  /// Otherwise `DELETE ... WHERE age < '18'` would delete every row with a numeric age.
   private static Value ordered(Value a, Value b, IntPredicate holds) {
     return a.isNumber() == b.isNumber()
         ? Value.of(holds.test(Value.compare(a, b)))

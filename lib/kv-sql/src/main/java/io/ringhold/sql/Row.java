@@ -103,7 +103,8 @@ final class Row {
     }
   }
 
-  /// Whether the JSON value has a member named like the column. A copy of the key does not count.
+  /// Whether the JSON value has a member named like this built-in column, and so hidden by it. A
+  /// member `key` that only repeats the row's key does not count.
   boolean hasMemberHiddenBy(Expr.Column column) {
     try {
       return containsInQuotes(column.title())
@@ -147,7 +148,7 @@ final class Row {
     return found;
   }
 
-  /// Returns the member name that `name` means: an exact match, or else one that ignores case.
+  /// Returns `name` as `members` spells it: an exact match, else one ignoring case, else `name`.
   static String spelling(Map<String, JsonText> members, String name) {
     return members.containsKey(name)
         ? name
@@ -181,7 +182,7 @@ final class Row {
     };
   }
 
-  /// Evaluates AND (`deciding` false) or OR (true): one such operand decides, even beside NULLs.
+  /// Evaluates AND if `deciding` is false, or else OR. An operand equal to `deciding` beats NULLs.
   private Value decidedBy(boolean deciding, List<Expr> operands) {
     Value result = Value.of(!deciding);
     for (Expr operand : operands) {

@@ -95,7 +95,7 @@ final class RowScanner {
     hasAdvanced = true;
   }
 
-  /// Whether the next row is a sibling value of the last key read, so a page must not end here.
+  /// Whether the next entry is another value of the last key read, so a call must not end here.
   boolean isWithinKey() {
     return page.peek() instanceof SqlStore.Entry next && next.key().equals(lastKey);
   }
@@ -104,7 +104,6 @@ final class RowScanner {
     return ranges.isEmpty() && page.isEmpty();
   }
 
-  /// Returns a cursor from which the next call continues after the keys that were read.
   Cursor cursor(long returned, List<List<Value>> kept) {
     return new Cursor(position, returned, kept, notices.undecided(), new IsolationState.Nothing());
   }

@@ -80,7 +80,7 @@ final class Tokenizer {
     return tokens;
   }
 
-  /// Whether the last token is the keyword ESCAPE, which follows an operand, and not a member name.
+  /// Whether the last token is the word ESCAPE after an operand, so a keyword and no member name.
   private static boolean endsWithEscape(List<String> tokens) {
     return tokens.size() > 1
         && tokens.getLast().equalsIgnoreCase("\"escape\"")

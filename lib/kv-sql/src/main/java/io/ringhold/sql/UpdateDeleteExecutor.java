@@ -117,7 +117,8 @@ record UpdateDeleteExecutor(
     return entry.map(scanner::row).filter(row -> row.compute(where).isTrue()).map(change);
   }
 
-  /// Writes the collected changes, which are in key order, and then the remaining rows one by one.
+  /// Writes the collected changes, which are in key order, and then the remaining rows, each on its
+  /// own. If the call's budget runs out, the result has a cursor to continue from.
   private CallResult rowByRow(List<SqlStore.Change> collected, NonAtomicReason why)
       throws InterruptedException {
     long changed = 0;

@@ -6,7 +6,7 @@ import io.ringhold.client.KvException;
 public final class ExitCode {
   public static final int OK = 0;
 
-  /// The servers refused (a condition, a limit), the key is absent, or replicas differ.
+  /// The command was refused or failed locally, the key is absent, or a check found a problem.
   public static final int REFUSED = 1;
 
   /// The arguments are wrong, or a file is missing or malformed.

@@ -38,7 +38,7 @@ public final class JsonStream {
     }
   }
 
-  /// Moves to the next value. It steps into the current array or object unless [#value] read it.
+  /// Moves to the next value, entering the current array or object unless [#value] consumed it.
   public At next() throws Json.SyntaxException {
     return checked(() -> {
       JsonToken token = parser.nextValue();
