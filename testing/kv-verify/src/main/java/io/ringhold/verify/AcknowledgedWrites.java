@@ -102,7 +102,7 @@ public final class AcknowledgedWrites {
     }
   }
 
-  /// Returns the value and version of the key's last acknowledged write; absent if there is none.
+  /// Returns the key's state after its last acknowledged write; a null value and version 0 if none.
   public synchronized State newest(String key) {
     History history = histories.get(key);
     return history == null ? State.NEVER_WRITTEN : history.newest;

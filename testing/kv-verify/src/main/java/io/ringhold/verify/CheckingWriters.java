@@ -163,7 +163,7 @@ public final class CheckingWriters implements AutoCloseable {
       }
     }
 
-    /// Records a failed write, and returns whether the key's state is still known.
+    /// Records a failed write, and returns false if it may have been applied nevertheless.
     private boolean failed(String key, @Nullable String value, boolean expected, KvException e) {
       return switch (e.kind()) {
         case REFUSED -> {

@@ -58,7 +58,7 @@ public final class ProcessCluster implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(killer);
   }
 
-  /// Sets an environment variable for the next start of every node, including nodes added later.
+  /// Sets an environment variable for all later starts of every node, including nodes added later.
   public void set(String variable, String value) {
     settings.put(variable, value);
     nodes.forEach(node -> node.set(variable, value));
@@ -217,7 +217,7 @@ public final class ProcessCluster implements AutoCloseable {
     return words.toString();
   }
 
-  /// Returns all servers that the cluster has had, including those that have left it.
+  /// Returns the current nodes, the removed nodes, and the extra servers made by [#variant].
   public List<ServerProcess> servers() {
     var servers = new ArrayList<>(nodes);
     servers.addAll(strays);

@@ -26,12 +26,12 @@ public final class ServerProcess {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(45);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  /// The JVM flags for short-lived servers, for which the optimizing compiler costs more than it
-  /// gains, except in measurements. They get several compiler threads, because on busy processors a
+  /// The JVM flags for test servers, except in measurements. The servers are short-lived, so the
+  /// optimizing compiler is off. They get several compiler threads, because on busy processors a
   /// single one among dozens of other threads would leave the server interpreted for a minute.
   ///
-  /// Without the full compiler the code cache is a fifth of its usual size. Whenever it or the
-  /// class metadata grow, the serial collector would then stop the server for a full collection.
+  /// The code cache (otherwise a fifth of its usual size) and the metaspace are enlarged, because
+  /// the serial collector would stop the server for a full collection whenever either grows.
   private static final List<String> SHORT_LIFE =
       List.of(
           "-XX:TieredStopAtLevel=1",
@@ -73,7 +73,6 @@ public final class ServerProcess {
     return environment;
   }
 
-  /// Sets an environment variable for the server's next start.
   void set(String variable, String value) {
     var changed = new HashMap<>(environment);
     changed.put(variable, value);

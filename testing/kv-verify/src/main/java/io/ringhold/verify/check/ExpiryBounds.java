@@ -19,7 +19,7 @@ final class ExpiryBounds {
         : write.start() + Math.max(0, write.ttlNanos() - SLACK_NANOS);
   }
 
-  /// Returns the time by which a write must have expired; [Long#MAX_VALUE] if that is unknown.
+  /// Returns the time by which a value must have expired; [Long#MAX_VALUE] without TTL or receipt.
   static long latestEnd(KeyOperation.Write write) {
     return write.ttlNanos() == 0 || write.receipt() == null
         ? Long.MAX_VALUE

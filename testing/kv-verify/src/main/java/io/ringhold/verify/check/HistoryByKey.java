@@ -38,7 +38,7 @@ final class HistoryByKey {
     return keys;
   }
 
-  /// Returns all writes of the history that were or may have been applied, with their versions.
+  /// Returns all writes that were or may have been applied, with their versions where known.
   List<VersionedWrite> changes() {
     return changes;
   }
@@ -66,7 +66,7 @@ final class HistoryByKey {
     }
   }
 
-  /// Records the shard version that an increment, TTL or multi-key write got, or 0 if unknown.
+  /// Adds a [Verb] write to `changes` with its version (0 if unknown), unless it changed nothing.
   private void addVersions(Operation operation) {
     switch (operation.outcome()) {
       case Outcome.Ok ok when !ok.versions().isEmpty() ->

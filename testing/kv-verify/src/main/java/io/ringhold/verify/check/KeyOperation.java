@@ -20,12 +20,12 @@ sealed interface KeyOperation {
     return source().startNanos();
   }
 
-  /// Returns the end time, or [Operation#NEVER] if it may take effect after its client gave up.
+  /// Returns the end time; [Operation#NEVER] for a write of unknown outcome, which may apply later.
   default long end() {
     return source().endNanos();
   }
 
-  /// Returns the time before which every acknowledged write must be visible to this operation.
+  /// Returns a time such that this operation must see every write acknowledged before that time.
   default long asOf() {
     return start();
   }
@@ -95,7 +95,7 @@ sealed interface KeyOperation {
   /// @param version the key's version at that moment; 0 if it had no value
   record Refused(Operation source, Condition condition, long version) implements KeyOperation {}
 
-  /// Returns the time before which every acknowledged write must be visible to the operation.
+  /// Returns a time such that the operation must see every write acknowledged before that time.
   static long asOf(Operation operation) {
     if (!(operation.action() instanceof Action.Get(var _, var level))) {
       return operation.startNanos();

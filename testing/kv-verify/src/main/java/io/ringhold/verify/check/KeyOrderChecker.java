@@ -40,7 +40,7 @@ final class KeyOrderChecker {
     }
   }
 
-  /// Returns the operations on a key that contradict its version order. `log` may be null.
+  /// Returns a violation for each contradiction between a key's operations and its version order.
   static List<Violation> check(
       KeyHistory key, @Nullable ShardVersions log, UnknownWrites unknownWrites) {
     var replay = new KeyOrderChecker(key, log, unknownWrites);
@@ -130,7 +130,8 @@ final class KeyOrderChecker {
     }
   }
 
-  /// Checks that the current version named by a failed condition was written, and does fail it.
+  /// Checks a refused conditional write: the key's version that the error reports must have been
+  /// written, must not have expired, and must really fail the condition.
   private void checkRefusal(KeyOperation.Refused refused) {
     long version = refused.version();
     boolean holds =

@@ -45,7 +45,7 @@ final class RegisterModel {
   private long lastSeenAbsent = Long.MIN_VALUE;
 
   /// Converts a key's operations to register steps. To keep the search small, a write of unknown
-  /// outcome is dropped if no operation saw it, and otherwise must precede the first that did.
+  /// outcome is dropped if nothing saw its effect. Such a put must precede the first that saw it.
   static List<Step> steps(List<KeyOperation> accesses) {
     var model = new RegisterModel();
     accesses.forEach(model::noteVersion);

@@ -32,7 +32,6 @@ final class RetryChecker {
     return retries;
   }
 
-  /// Returns the history with all attempts of each request merged into one operation.
   List<Operation> merged() {
     return merged;
   }

@@ -67,7 +67,7 @@ final class ScanChecker {
     final List<Receipt> reads = new ArrayList<>();
     int next;
 
-    /// The range of shard versions that fit all keys attributed to the current read of the shard.
+    /// The shard versions at which the scan's current read of this shard may have taken place.
     VersionRange states = new VersionRange(0, 0);
 
     boolean canShow(KeyHistory key, Outcome.@Nullable Found found, ShardVersions log) {

@@ -34,7 +34,6 @@ final class ShardVersions {
       new RunningMaximum<>(change -> -change.first());
   private final RunningMaximum<VersionedWrite> byIndex = new RunningMaximum<>(VersionedWrite::last);
 
-  /// Sorts a shard's writes of known version, and finds the gaps between their versions.
   private ShardVersions(int shard, List<VersionedWrite> changes) {
     this.shard = shard;
     this.changes =
@@ -50,7 +49,7 @@ final class ShardVersions {
     gaps.put(next, new Gap(next, Long.MAX_VALUE - 1, null));
   }
 
-  /// Groups the writes of known version by shard, and returns each shard's sequence by its number.
+  /// Groups the writes of known version by shard, and returns the groups by shard number.
   static Map<Integer, ShardVersions> of(
       Collection<VersionedWrite> changes, Map<String, KeyHistory> keys) {
     Map<Integer, List<VersionedWrite>> known = new HashMap<>();
@@ -78,7 +77,7 @@ final class ShardVersions {
     return shard;
   }
 
-  /// Returns the shard's known writes in the order of their versions.
+  /// Returns the shard's writes whose versions are known, in the order of those versions.
   List<VersionedWrite> changes() {
     return changes;
   }
@@ -87,7 +86,7 @@ final class ShardVersions {
     return gaps.values();
   }
 
-  /// Returns the highest version that no known write took, below the last known one; 0 if none.
+  /// Returns the highest version in a gap between known writes or before the first; 0 without gaps.
   long lastMissing() {
     var last = gaps.lowerEntry(gaps.lastKey());
     return last == null ? 0 : last.getValue().last();

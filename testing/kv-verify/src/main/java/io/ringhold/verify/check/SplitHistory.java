@@ -22,8 +22,8 @@ public final class SplitHistory {
                 && ok.receipt().shard() >= shards);
   }
 
-  /// Breaks a batch into one operation for each key, unless all keys have one hash tag, because
-  /// after a split they may be in different shards. Other operations are returned unchanged.
+  /// Breaks a batch into one operation for each key, because after a shard split its keys may be in
+  /// different shards. A batch whose keys share a hash tag, and any other operation, is unchanged.
   static Stream<Operation> apart(Operation operation) {
     return operation.action() instanceof Action.Batch(var puts) && !isOfOneTag(puts)
         ? IntStream.range(0, puts.size()).mapToObj(index -> part(operation, puts, index))

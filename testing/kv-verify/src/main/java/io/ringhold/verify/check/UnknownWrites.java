@@ -25,8 +25,8 @@ final class UnknownWrites {
   /// How long after its client gave up a write may still be applied. No fault delays it longer.
   private static final long LATE_NANOS = Duration.ofMinutes(2).toNanos();
 
-  /// How many later acknowledged writes prove that a client has stopped resending a request. It
-  /// resends its last 8, so up to 15 others (7 older, 8 newer) can be answered meanwhile.
+  /// How many later acknowledged writes prove that a client has stopped resending a request. A
+  /// client resends its last 8, so up to 15 others (7 older, 8 newer) can be answered meanwhile.
   private static final int REPEATED_UNTIL = 16;
 
   /// A group of one client's writes to a shard. Each write tells the shard which earlier ones the
@@ -99,8 +99,8 @@ final class UnknownWrites {
     return here;
   }
 
-  /// Counts the unexplained versions in a gap that a write to a key of unknown shard has. That
-  /// write may explain them, or may belong to another shard.
+  /// Counts the versions in a shard's gap that also occur as the version of a write whose shard is
+  /// unknown. Such a write may fill that part of the gap, or may belong to another shard.
   int perhapsTaken(Gap gap) {
     return perhaps.subSet(gap.first(), true, gap.last(), true).size();
   }
@@ -156,8 +156,8 @@ final class UnknownWrites {
     return versions.getCount() < needed ? Long.MAX_VALUE : versions.getMax();
   }
 
-  /// Returns the lowest version that a write of unknown outcome cannot have got, because the last
-  /// read of one of its keys would then have seen it; [Long#MAX_VALUE] if there is no such bound.
+  /// Returns the version from which on a write of unknown outcome cannot have been applied, as the
+  /// last read of one of its keys would then have seen it; [Long#MAX_VALUE] without such a bound.
   long unseenFrom(VersionedWrite doubt, ShardVersions log) {
     return VersionedWrite.writes(doubt.source().action()).stream()
         .mapToLong(write -> unseenFrom(key(write), log))

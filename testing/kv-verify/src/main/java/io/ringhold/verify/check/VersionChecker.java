@@ -31,7 +31,8 @@ final class VersionChecker {
     this.unknownWrites = unknownWrites;
   }
 
-  /// Checks a shard's version order and, if the history has all its writes (`alone`), the gaps.
+  /// Checks a shard's version order. If the history has all writes to the shard (`alone`), it also
+  /// reports versions that no write explains.
   static List<Violation> check(ShardVersions log, UnknownWrites unknownWrites, boolean alone) {
     var versions = new VersionChecker(log, unknownWrites);
     versions.checkOrder();

@@ -28,8 +28,8 @@ record VersionRange(long from, long to) {
         next == null ? Long.MAX_VALUE : next.getValue().change().first());
   }
 
-  /// Returns the range of shard versions in which a key may have had no value, as seen from version
-  /// `since` on. It may be too wide, so a checker may miss a violation but reports no false one.
+  /// Returns a range that covers all shard versions from `since` on at which the key may have had
+  /// no value. It may be too wide, so a checker may miss a violation but reports no false one.
   static VersionRange without(KeyHistory key, long since) {
     NavigableMap<Long, KeyOperation.Write> writes = key.writes();
     var now = writes.floorEntry(since);

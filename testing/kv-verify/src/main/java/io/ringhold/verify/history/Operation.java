@@ -49,7 +49,7 @@ public record Operation(
     };
   }
 
-  /// Whether the operation has changed something, or is a write of unknown outcome.
+  /// Whether the operation is a write that succeeded or whose outcome is unknown.
   public boolean mayHaveWritten() {
     return action.isWrite() && !(outcome instanceof Outcome.Failed);
   }

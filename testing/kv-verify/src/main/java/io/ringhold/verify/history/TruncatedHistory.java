@@ -9,7 +9,7 @@ import java.util.Map;
 /// Trims a history whose recording process was killed. It lacks the writes that were in flight,
 /// though others may have read them, and the checkers would blame the store for that.
 public final class TruncatedHistory {
-  /// Twice a write's deadline. A client that recorded nothing for longer has no write in flight.
+  /// Twice a write's deadline. A client silent for longer is assumed to have no write in flight.
   private static final long WRITE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   private TruncatedHistory() {}

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// @param keys the keys within the folder; for a request on a range, its prefix
 /// @param number what is put or added, or the hours to live
 public record Verb(Name name, String folder, List<String> keys, long number) implements Action {
-  /// The prefix of all verbs' keys. It sorts last, so it shifts no other key in a scan's pages.
+  /// The key prefix of all verbs. It sorts last, so these keys move no others to later scan pages.
   public static final String PREFIX = "verbs/";
 
   /// The prefix of the counter keys that all clients increment. Other verb keys have one client.
@@ -74,7 +74,7 @@ public record Verb(Name name, String folder, List<String> keys, long number) imp
     return ok.entries().isEmpty() ? "" : ok.entries().getFirst().value();
   }
 
-  /// Whether a write changed nothing: its range was empty, or the key to set a TTL on was absent.
+  /// Whether a range delete or set-TTL response ("0" or "false") says that no key was affected.
   public static boolean foundNothing(Outcome.Ok ok) {
     return answer(ok).equals("0") || answer(ok).equals("false");
   }

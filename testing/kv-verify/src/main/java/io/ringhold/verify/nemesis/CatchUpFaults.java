@@ -36,33 +36,34 @@ record CatchUpFaults(
   private static final String KEYSPACE = "catch-up";
   private static final int VALUE_BYTES = 1_000_000;
 
-  /// The writers count down from here, between those of [SessionFaults] and [OverloadFaults].
+  /// The first writer's client id in the history. The further ids count down, and stay between
+  /// those of [SessionFaults] and [OverloadFaults].
   private static final int FIRST_PROCESS = -50;
 
-  /// A follower that applies less than about 2 MB a second counts as failed, and slows nobody.
+  /// The slow follower's bandwidth. Below about 2 MB/s its leader would not throttle writes for it.
   private static final int SLOW_KILOBITS_PER_SECOND = 40_000;
 
-  /// The slow follower misses this many writes at first. The log still has them when it returns.
+  /// The writes that the slow follower misses while frozen: few enough to stay in the Raft log.
   private static final int BACKLOG_WRITES = 32;
 
-  /// The writes of a round are sent together, so that they keep their rate on a busy cluster.
+  /// How many writes each round sends concurrently, so that the rate holds on a busy cluster.
   private static final int WRITES_PER_ROUND = 8;
 
-  /// Rounds of this length write up to 8 MB a second, while the slow follower receives 5.
+  /// The shortest round of writes. That gives up to 8 MB/s, while the slow follower receives 5.
   private static final Duration ROUND = Duration.ofSeconds(1);
 
   private static final Duration WRITING_MAX = Duration.ofSeconds(25);
 
-  /// The shard gets this many values, and the disk keeps room for a quarter of them. So the copy
-  /// fits only in the place of the stale replica.
+  /// The number of 1 MB values stored in the shard. The follower's disk keeps room for a quarter of
+  /// them, so a new copy of the shard fits only after the stale replica is deleted.
   private static final int STORED_VALUES = 16;
 
-  /// These writes make the log longer than any node keeps it for a small shard.
+  /// The writes that the frozen follower misses: more than any node keeps in a small shard's log.
   private static final int MISSED_WRITES = 96;
 
   private static final Duration TRUNCATION_MAX = Duration.ofSeconds(70);
 
-  /// A node checks every 10 s whether it should give up a stale replica.
+  /// How long the disk stays full. A node checks every 10 s whether to delete a stale replica.
   private static final Duration FULL_FOR = Duration.ofSeconds(20);
 
   Fault slowFollower(NetworkNamespaces network) {
@@ -103,8 +104,8 @@ record CatchUpFaults(
         });
   }
 
-  /// Writes on until the other nodes have deleted the log that the frozen node lacks. They keep it
-  /// for a minute if that node was catching up when it froze.
+  /// Keeps writing, for up to 70 s, until the other nodes have deleted the log entries that the
+  /// frozen node lacks. They keep those for a minute if that node was catching up when it froze.
   private void awaitTruncation(ServerProcess frozen, String tag, Random random)
       throws InterruptedException {
     long endNanos = System.nanoTime() + TRUNCATION_MAX.toNanos();
@@ -124,7 +125,7 @@ record CatchUpFaults(
   }
 
   private interface Injection {
-    /// @param tag puts keys into a shard of which the node is a follower
+    /// @param tag a hash tag whose keys belong to a shard of which `node` is a follower
     void run(ServerProcess node, String tag, Random random)
         throws IOException, InterruptedException;
   }
@@ -174,7 +175,7 @@ record CatchUpFaults(
     }
   }
 
-  /// Overwrites the keys in turn, until so many writes have succeeded or [#WRITING_MAX] is over.
+  /// Overwrites `keys` keys in rotation, until `writes` puts have succeeded or [#WRITING_MAX] ends.
   private void write(String tag, int keys, int writes, Random random) throws InterruptedException {
     var succeeded = new AtomicInteger();
     long endNanos = System.nanoTime() + WRITING_MAX.toNanos();

@@ -13,8 +13,8 @@ record ClockFaults(
     ProcessCluster cluster, FaketimeClocks clocks, VictimPicker victims, FaultLog log) {
   private static final int WRONG_MILLIS_MIN = 5_000;
 
-  /// The longest time that a node's clock stays wrong. A shard's time never goes back, so it needs
-  /// a minute to lag behind its clients by more than the tolerated skew, which the fault tests.
+  /// The longest time that a node's clock stays wrong. A shard's time never goes back, so after a
+  /// clock is set back, the shard needs a minute to lag by more than the tolerated clock skew.
   private static final int WRONG_MILLIS_MAX = 100_000;
 
   List<Fault> faults() {

@@ -20,7 +20,7 @@ record DiskLossFaults(
     FaultLog log,
     Consumer<Violation> violations) {
   private interface Loss {
-    /// Empties or rolls back the node's disk, restarts it, and waits until it asks to be replaced.
+    /// Wipes or rolls back the node's disk, restarts the node, and waits until it needs replacing.
     void inflict(ServerProcess node) throws IOException, InterruptedException;
   }
 

@@ -9,8 +9,8 @@ import java.io.IOException;
 /// The writes fail because of a limit for the size of files, which Linux lets others change while a
 /// process runs. What the server prints meanwhile is lost too.
 final class DiskWriteErrors {
-  /// How long writes fail. It is enough for a write of each busy shard, and no longer, because a
-  /// replica writes when it reopens.
+  /// How long writes fail: long enough to hit a write of each busy shard, and short enough not to
+  /// hit the writes with which a failed replica reopens.
   private static final int MILLIS = 20;
 
   private DiskWriteErrors() {}

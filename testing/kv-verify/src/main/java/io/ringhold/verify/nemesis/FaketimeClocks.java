@@ -116,7 +116,6 @@ public final class FaketimeClocks implements NodeEnvironment, AutoCloseable {
     Files.move(next, offset, ATOMIC_MOVE);
   }
 
-  /// Resets every node's clock offset to zero.
   void reset() throws IOException {
     for (Path offset : offsets.values()) {
       write(offset, Duration.ZERO);

@@ -62,7 +62,7 @@ public final class FaultLog implements AutoCloseable {
       this.span = span;
     }
 
-    /// Records that the fault is partly healed, and that only this outage remains.
+    /// Records that from now on this fault causes `outage`, instead of the outage recorded so far.
     void now(Outage outage) {
       span = change(number, span, outage);
     }

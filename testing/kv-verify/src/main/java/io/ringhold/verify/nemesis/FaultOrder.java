@@ -42,8 +42,9 @@ final class FaultOrder {
     return drawn;
   }
 
-  /// Whether to skip a fault in favour of kinds that have not run yet. In a run's extra time no
-  /// kind repeats. Before that only REOPEN is held back, as it ties up the only spare node.
+  /// Whether to skip a fault in favour of kinds that have not run yet. In a run's overtime no kind
+  /// repeats. Before that only a repeated REOPEN is skipped, as it reserves nodes for so long that
+  /// other faults find none to hit.
   static boolean standsBack(
       Fault fault, List<Fault> allFaults, Predicate<Fault> took, boolean isOvertime) {
     return isOvertime

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Polls for a condition on behalf of a fault, and reports what it waits for. The timeout is long
 /// while other faults may interfere, and short once they are healed. Thread-safe.
 final class FaultWaiter {
-  /// The timeout of a wait while other faults run. Repeated 75 s freezes can block it for minutes.
+  /// The timeout of a wait while other faults run, whose 75 s freezes can block it for minutes.
   static final Duration AMID_FAULTS = Duration.ofMinutes(8);
 
   static final Duration AFTER_FAULTS = Duration.ofSeconds(90);
@@ -65,7 +65,8 @@ final class FaultWaiter {
     this.progress = progress;
   }
 
-  /// Notes that fault injection has ended, so that a wait times out after 90 s, not 8 minutes.
+  /// Notes that fault injection has ended. A wait then times out once it has gone on for 90 s after
+  /// this call, instead of after 8 minutes.
   void faultsEnded() {
     faultsEndedAt = nanos.getAsLong();
   }

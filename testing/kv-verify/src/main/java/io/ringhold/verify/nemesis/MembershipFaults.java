@@ -40,7 +40,7 @@ final class MembershipFaults {
   private final int nodesAtFirst;
   private final Fault join = new Fault(FaultKind.MEMBERSHIP, "join", 1, (fault, _) -> join(fault));
 
-  /// Creates the faults. They hold the lock `newFaults` to keep other faults from beginning.
+  /// Creates the faults. The GROW fault holds `newFaults` to keep other faults from beginning.
   MembershipFaults(
       ProcessCluster cluster,
       RetryingAdmin admin,
@@ -149,8 +149,8 @@ final class MembershipFaults {
     }
   }
 
-  /// Waits for running moves, and adds a node if every node has a replica of every shard, so that
-  /// no replica could move. It returns whether that was the case.
+  /// Waits until the cluster has settled, and returns whether every node holds every shard, so that
+  /// no replica could move. In that case it first lets a new node join.
   private boolean makeRoom() throws IOException, InterruptedException {
     admin.awaitSettled();
     boolean full = cluster.nodes().size() <= admin.awaitState().replication();
@@ -160,7 +160,7 @@ final class MembershipFaults {
     return full;
   }
 
-  /// Wraps a fault so that, if no node is free to receive a replica, a node joins in its place.
+  /// Wraps a fault so that a node join runs instead if no node is free to receive a replica.
   private Fault.Injection orJoin(Fault.Injection injection) {
     return (fault, random) -> {
       if (!makeRoom()) {

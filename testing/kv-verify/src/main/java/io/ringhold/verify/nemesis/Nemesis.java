@@ -43,9 +43,9 @@ public final class Nemesis implements AutoCloseable {
   /// The longest delay before the first fault of each kind, so that short runs have one of each.
   private static final int FIRST_REST_MILLIS_MAX = 500;
 
-  /// The run time allowed for each fault of one injector thread. A run that is long enough for all
-  /// of them is inconclusive if one never ran. It allows for a second try: on a slow machine a kill
-  /// takes 20 s, and a wiped disk 3 minutes in which no other node is killed.
+  /// The run time budgeted for each fault of an injector thread. If a run lasts the thread's whole
+  /// budget, each of its faults must occur or the run is inconclusive. The budget allows a retry:
+  /// on a slow machine a kill takes 20 s, and a disk wipe 3 minutes in which no node is killed.
   private static final Duration TIME_FOR_EACH = Duration.ofMinutes(2);
 
   /// How long an interrupted fault must have lasted to count as injected. A changed clock is
@@ -289,7 +289,7 @@ public final class Nemesis implements AutoCloseable {
     isOvertime = true;
   }
 
-  /// Makes [#stop] wait only a few seconds more for unfinished faults. Any thread may call it.
+  /// Makes unfinished faults give up waiting in 15 s, so that [#stop] returns soon. Thread-safe.
   public void beginShutdown() {
     waiter.beginShutdown();
   }
@@ -308,7 +308,7 @@ public final class Nemesis implements AutoCloseable {
     return placements.samples();
   }
 
-  /// Ends all faults and waits until all nodes are ready.
+  /// Ends and heals all faults, restarts stopped nodes, and waits until the running ones are ready.
   public void stop() throws InterruptedException, IOException {
     stopping.countDown();
     threads.forEach(Thread::interrupt);
@@ -340,7 +340,7 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  /// Starts all stopped nodes, except those that a running fault has claimed and will start.
+  /// Starts all stopped nodes, except those that a running fault has reserved and will start.
   private void startAll() {
     for (ServerProcess node : cluster.nodes()) {
       Optional<VictimPicker.Claim> free = victims.of(node);

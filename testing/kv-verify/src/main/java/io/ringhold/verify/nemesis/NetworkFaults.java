@@ -109,7 +109,7 @@ record NetworkFaults(
         random);
   }
 
-  /// Partitions the network so that each node reaches a majority, but no two the same one.
+  /// Orders the nodes in a ring, in which each receives packets only from the next `size / 2`.
   private void ring(Fault fault, List<ServerProcess> nodes, Random random)
       throws IOException, InterruptedException {
     int size = nodes.size();

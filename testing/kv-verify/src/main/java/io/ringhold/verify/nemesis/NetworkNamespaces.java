@@ -42,7 +42,6 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     }
   }
 
-  /// Returns advice on what to do if this process may not create namespaces.
   static String howToGetThem() {
     return "network faults need root, ip, tc and iptables";
   }
@@ -81,7 +80,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
   }
 
   /// Returns the command prefix that starts a node in its namespace and its own session. Linux
-  /// shares processors by session, so a starting node does not wait for all threads of the others.
+  /// shares CPU time by session, so the other nodes' many threads do not starve a starting node.
   private List<String> launcher(int node) {
     return List.of("ip", "netns", "exec", name(node), "setsid");
   }
@@ -96,7 +95,6 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     dropIncoming(node, from.host());
   }
 
-  /// Drops the packets that the clients send to a node.
   void dropFromClients(ServerProcess node) throws IOException {
     dropIncoming(node, subnet + "1");
   }
@@ -153,7 +151,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     return places.stream().map(Place::host).toList().indexOf(node.host());
   }
 
-  /// Removes packet drops and send limits, except cuts by [#part]. Receive limits stay too.
+  /// Removes all packet drops and rate limits, except those of [#part] and [#slowIncoming].
   void heal() throws IOException {
     for (int node = 0; node < places.size(); node++) {
       in(node, "iptables -w -F INPUT");

@@ -38,10 +38,9 @@ final class OverloadFaults {
   private final Consumer<Operation> history;
   private final int clients;
 
-  /// The id of the next extra client. None is reused, as the checkers take an id for one session.
+  /// The next extra client's id. None is reused, as the checkers treat each id as one session.
   private int nextProcess = FIRST_PROCESS;
 
-  /// Creates the fault, which adds three times `usualClients`, the run's normal client count.
   OverloadFaults(
       ProcessCluster cluster, FaultLog log, Consumer<Operation> history, int usualClients) {
     this.cluster = cluster;

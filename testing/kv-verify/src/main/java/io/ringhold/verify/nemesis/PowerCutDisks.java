@@ -111,7 +111,7 @@ public final class PowerCutDisks implements NodeEnvironment {
     Files.deleteIfExists(fillerOf(node));
   }
 
-  /// Returns the file that fills a node's disk. Its directory does not exist on the host's disk.
+  /// Returns the filler file for a node's disk. It is in `lost+found`, so never on the host's disk.
   private static Path fillerOf(ServerProcess node) {
     return seenBy(node.pid(), node.dataDirectory()).resolve("lost+found/filler");
   }

@@ -38,7 +38,7 @@ record ReplicationFaults(RetryingAdmin admin, FaultLog log, Lock newFaults, Opti
     }
   }
 
-  /// Sets the replication factor. New faults wait meanwhile, as it is refused if a node is down.
+  /// Sets the replication factor, and holds back new faults, as a stopped node blocks the change.
   private void order(int replicas) throws InterruptedException {
     newFaults.lock();
     try {

@@ -107,7 +107,7 @@ final class RetryingAdmin {
     until("the moves to end", _ -> admin.isSettled().known(), WaitReasons::moves);
   }
 
-  /// Polls the cluster state until `holds` accepts it. `what` and `why` describe a long wait.
+  /// Polls the cluster state until `holds` accepts it. Messages name the goal and obstacle (`why`).
   void until(String what, Predicate<ClusterState> holds, Function<ClusterState, String> why)
       throws InterruptedException {
     ask(what, POLL, () -> look(holds, why));
@@ -150,9 +150,8 @@ final class RetryingAdmin {
         });
   }
 
-  /// Calls `change` with the cluster's current epoch, and retries transient failures. A final
-  /// refusal after an attempt of unknown outcome counts as success, as that attempt made the
-  /// change.
+  /// Calls `change` with the cluster's current epoch, and retries transient failures. A permanent
+  /// refusal after an attempt of unknown outcome is taken to mean that this attempt succeeded.
   ///
   /// @param what names the change in messages, such as "the removal of node-1"
   void change(String what, LongFunction<Object> change) throws InterruptedException {

@@ -9,7 +9,7 @@ import java.util.List;
 public final class SetsidLauncher {
   private SetsidLauncher() {}
 
-  /// Returns an environment that starts each node under `setsid`, or `base` if that is missing.
+  /// Wraps `base` so that nodes start under `setsid`; returns `base` if `setsid` cannot be run.
   public static NodeEnvironment over(NodeEnvironment base) {
     try {
       Shell.run("setsid", "true");

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// It counts samples, not seconds. A sample needs answers from the same nodes that have to do the
 /// work, so a slow machine gives fewer samples and gets more time.
 final class StallChecker {
-  /// The status polls after a fault or an election in which a lack of progress is not counted.
+  /// How many polls without progress are ignored after a fault, an election or the last progress.
   static final int GRACE = 10;
 
-  /// The number of counted polls without progress at which a move or follower is reported as stuck.
+  /// How many polls without progress, beyond [#GRACE], make a move or follower count as stuck.
   static final int LIMIT = 20;
 
   /// @param position changes with any progress

@@ -32,7 +32,7 @@ record StatusSample(ClusterState state, Map<String, NodeStatus> nodes) {
         .max(Comparator.comparingLong(NodeStatus.Replica::term));
   }
 
-  /// Sums the bytes copied so far by all unfinished moves to a node, as one may hold up another.
+  /// Sums the bytes copied by all unfinished moves to a node, as one move may wait for another.
   long bytesCopiedTo(@Nullable String node) {
     return state.unfinishedMoves().stream()
         .filter(move -> Objects.equals(move.to(), node))

@@ -32,12 +32,12 @@ final class VictimPicker {
       return node;
     }
 
-    /// Counts the node as down for the rest of the run. A fault that needs it can still claim it.
+    /// Counts the node as down for the rest of the run. Only [VictimPicker#of] still reserves it.
     void lose() {
       keepAsLost(node);
     }
 
-    /// Releases the node. Further calls do nothing, because another fault may have claimed it.
+    /// Releases the node. Further calls do nothing, as another fault may have reserved it since.
     @Override
     public void close() {
       if (!closed) {
@@ -66,7 +66,7 @@ final class VictimPicker {
     return (cluster.nodes().size() - 1) / 2;
   }
 
-  /// Reserves a random running node for a fault; empty if no further node can be spared.
+  /// Reserves a random unreserved running node; empty if one more fault would leave no majority.
   synchronized Optional<Claim> any(Random random) {
     return firstFree(shuffled(random));
   }
@@ -76,7 +76,8 @@ final class VictimPicker {
     return claim(node);
   }
 
-  /// Reserves the unreserved node that leads the most shards; empty if none leads or can be spared.
+  /// Reserves the unreserved running node that leads the most shards. It is empty if no such node
+  /// leads a shard, or if one more fault would leave no majority.
   Optional<Claim> leader(Random random) {
     Map<String, Integer> led = led();
     List<ServerProcess> leaders = shuffled(random);
@@ -87,7 +88,7 @@ final class VictimPicker {
     return firstFree(leaders);
   }
 
-  /// Reserves all running nodes; none if one is reserved, or a failed fault has left one down.
+  /// Reserves all running nodes; none if one is reserved already, or after any [Claim#lose].
   synchronized List<Claim> all() {
     List<ServerProcess> running =
         cluster.nodes().stream().filter(ServerProcess::isRunning).toList();
@@ -96,7 +97,7 @@ final class VictimPicker {
         : running.stream().flatMap(node -> claim(node).stream()).toList();
   }
 
-  /// Returns the given node that leads the most shards, without reserving it for a fault.
+  /// Returns the one of `nodes` that leads the most shards, without reserving it for a fault.
   ServerProcess busiest(List<ServerProcess> nodes) {
     Map<String, Integer> led = led();
     return Collections.max(

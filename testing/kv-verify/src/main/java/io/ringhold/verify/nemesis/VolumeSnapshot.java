@@ -26,7 +26,7 @@ public record VolumeSnapshot(ServerProcess node, Path copy) {
     return new VolumeSnapshot(node, copy);
   }
 
-  /// Returns the path to a node's files. A [PowerCutDisks] disk is mounted only for its server.
+  /// Returns a node's data directory, through `/proc` if only its process has the disk mounted.
   private static Path filesOf(ServerProcess node) {
     Path directory = node.dataDirectory();
     return Files.exists(directory.resolve("disk"))

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// nor a read that any replica may answer. A cluster that has just been founded has [#START] to
 /// give its first answers.
 final class AvailabilityChecker {
-  /// The longest time that a shard with a connected majority may leave all requests unanswered.
+  /// The longest time that a shard with a connected majority may answer no read, or no write.
   static final Duration MAX = Duration.ofSeconds(10);
 
   /// The time allowed for a new cluster's first responses, with cold JVMs and all clients at once.
@@ -78,8 +78,8 @@ final class AvailabilityChecker {
 
   private AvailabilityChecker() {}
 
-  /// Returns the intervals in which a shard with a connected majority answered no read, or no
-  /// write: all of at least 100 ms, or else the longest one for each shard's reads and writes.
+  /// Returns the intervals of at least 100 ms in which a shard with a connected majority answered
+  /// no read, or no write. Where a shard's reads or writes have none, their longest gap is given.
   static List<Standstill> of(
       List<Operation> history, List<Placement> placements, List<FaultLog.OutageSpan> outages) {
     List<Standstill> all = new ArrayList<>();
@@ -245,7 +245,7 @@ final class AvailabilityChecker {
     return silences;
   }
 
-  /// Returns the intervals in which at least one client was sending requests.
+  /// Returns the intervals in which some request was in flight, joined across gaps of up to 1 s.
   private static List<Span> asked(List<Operation> operations) {
     List<Operation> sorted = new ArrayList<>(operations);
     Collections.sort(sorted, Comparator.comparingLong(Operation::startNanos));

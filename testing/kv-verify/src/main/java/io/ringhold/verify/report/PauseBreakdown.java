@@ -38,7 +38,7 @@ record PauseBreakdown(
   private static final Set<Cause> OF_WRITES_ONLY =
       Set.of(Cause.COMMIT, Cause.WRITE_QUEUE, Cause.HANDOVER);
 
-  /// How long a node may still write log lines after a fault on it was recorded, before it is hit.
+  /// The longest delay between recording a fault and its hitting the node, which may log meanwhile.
   private static final long STRIKING_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
   private record Slice(Wait waitsFor, long beginNanos, long endNanos) {}
@@ -156,8 +156,8 @@ record PauseBreakdown(
                     && !one.voters().containsKey(shard)));
   }
 
-  /// Whether a node has logged nothing since a fault took it down. The outage alone does not show
-  /// that, as it also covers a node that is only slow or has recovered.
+  /// Whether the node of the log event `last` is down at `nanos`, and has logged no state since the
+  /// fault hit it. An outage alone also covers a node that is only slow or has recovered.
   private boolean isSilenced(Changed last, long nanos) {
     return outages.stream()
         .filter(span -> span.beginNanos() <= nanos && span.endNanos() > nanos)
@@ -165,8 +165,8 @@ record PauseBreakdown(
         .anyMatch(span -> last.nanos() < span.beginNanos() + STRIKING_NANOS_MAX);
   }
 
-  /// Returns the cause (overload, no connection or a split) of over half of the requests that ended
-  /// in this interval, or UNEXPLAINED. Such requests never reach a replica, so only clients know.
+  /// Returns the error cause (overload, no connection or a split) shared by over half of the
+  /// requests that ended in the slice, or UNEXPLAINED. Only clients see these errors, no replica.
   private static Cause toldToClients(Slice slice, List<Operation> operations) {
     List<Cause> causes =
         operations.stream()

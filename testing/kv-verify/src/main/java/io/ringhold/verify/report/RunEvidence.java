@@ -83,7 +83,7 @@ public record RunEvidence(
     return history.stream().mapToLong(Operation::endNanos).max().orElse(0);
   }
 
-  /// Returns a line for each difference between the replicas of a shard.
+  /// Returns a line for each shard whose replicas differ; empty too if they were not compared.
   public List<String> differences() {
     return replicas == null ? List.of() : replicas.differences();
   }

@@ -41,7 +41,7 @@ public record RunSummary(
     List<String> reasons,
     List<String> notLookedAt,
     Verdict verdict) {
-  /// Computes a run's statistics and verdict. `notLookedAt` names further untested things.
+  /// Computes a run's statistics and verdict. `notLookedAt` adds to its list of untested features.
   public static RunSummary of(RunEvidence evidence, List<String> notLookedAt) {
     Duration length = Duration.ofNanos(evidence.endNanos() - evidence.beginNanos());
     List<String> reasons = VoidReasons.in(evidence, length);

@@ -30,8 +30,8 @@ record ShardMoment(
     boolean isBeingSplitOff) {
   record Wait(Cause cause, List<String> nodes) {}
 
-  /// Returns what the shard waits for. It tests the most basic need first: running processes, open
-  /// replicas, a leader, and then whatever that leader says that it lacks.
+  /// Returns why the shard is not answering. It reports the first thing that is missing: processes
+  /// that are not stalled, open replicas, a leader, and then what the leader logs that it awaits.
   Wait waitsFor() {
     if (stalled.contains(ProcessStallRecorder.PROCESS)) {
       return new Wait(Cause.PROCESS_STALL, List.of(ProcessStallRecorder.PROCESS));
@@ -48,7 +48,7 @@ record ShardMoment(
 
   /// Returns what a shard without a working leader waits for: an election if a replica has logged
   /// that it hears no leader, or else failure detection if a replica is closed, since the others
-  /// still follow that one. Otherwise the wait is unexplained.
+  /// presumably still follow the closed one. Otherwise the wait is unexplained.
   private Wait election() {
     List<String> electing = running(Condition.ELECTING);
     if (electing.isEmpty() && !running(Condition.CLOSED).isEmpty()) {

@@ -4,7 +4,7 @@ package io.ringhold.verify.report;
 public enum Verdict {
   /// Enough operations and faults took place, and no response contradicts another.
   OK,
-  /// Something was answered, or is stored, that no correct store could have answered or stored.
+  /// A check failed: a wrong response or stored value, a server crash, or a lack of progress.
   VIOLATED,
   /// The run is inconclusive: it had too few operations or faults, or a checker gave up.
   VOID

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /// Lists why a run is inconclusive (VOID), such as too few operations or a fault that never ran.
 final class VoidReasons {
-  /// A run with fewer operations per second and client is inconclusive. It is low, because a slow
+  /// A run with fewer operations per second and client is inconclusive. The limit is low, as a slow
   /// cluster is not wrong: one that shares two processors with Kubernetes reaches about three.
   private static final int OPERATIONS_PER_SECOND_MIN = 1;
 

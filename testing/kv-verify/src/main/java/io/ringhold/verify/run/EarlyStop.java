@@ -60,7 +60,6 @@ final class EarlyStop {
                 .formatted(planned.toSeconds(), file));
   }
 
-  /// Returns the message that a run is inconclusive because a signal ended it before its time.
   static String reason(Duration planned) {
     return "a signal ended the run early; it was planned for %d s".formatted(planned.toSeconds());
   }

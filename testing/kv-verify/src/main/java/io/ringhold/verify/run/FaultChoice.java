@@ -25,7 +25,7 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> unme
     return new FaultChoice(kinds, List.of(), List.of());
   }
 
-  /// Parses the values of `--nemesis` (none: the default kinds), and checks their prerequisites.
+  /// Parses the values of `--nemesis` and checks prerequisites. An empty list selects the defaults.
   static FaultChoice of(List<String> words, List<FaultPrerequisite> prerequisites) {
     Set<FaultKind> named = EnumSet.noneOf(FaultKind.class);
     Set<FaultKind> possible = EnumSet.noneOf(FaultKind.class);
@@ -72,7 +72,6 @@ record FaultChoice(Set<FaultKind> kinds, List<String> leftOut, List<String> unme
     }
   }
 
-  /// Returns the names of the selected kinds, such as `kill, pause`.
   String words() {
     return kinds.isEmpty() ? "none" : words(kinds);
   }

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 
 /// The entry point of `kv verify`. It handles signals and turns errors into exit codes.
 public final class Main {
-  /// Signals this close count as one, as `timeout` signals both the process and its group.
+  /// Signals within this time count as one, as `timeout` signals both the process and its group.
   private static final Duration SAME_SIGNAL = Duration.ofSeconds(1);
 
   private static final int INTERRUPTED = 128 + 2;
@@ -39,7 +39,7 @@ public final class Main {
     return stop;
   }
 
-  /// Installs a signal handler by reflection, as javac's `sun.misc.Signal` warning is unavoidable.
+  /// Installs a signal handler. Reflection avoids javac's unsuppressible `sun.misc.Signal` warning.
   static void onSignal(String name, Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");

@@ -49,14 +49,14 @@ import org.jspecify.annotations.Nullable;
 final class StrongRun {
   private static final Duration CALM = Duration.ofSeconds(3);
 
-  /// The run's length divided by this number is its final phase, which has load but no faults.
+  /// A run's final phase, which has load but no faults, lasts its length divided by this number.
   private static final int FINAL_PHASE_DIVISOR = 12;
 
-  /// A run this long is inconclusive unless a cross-shard transaction and a snapshot read succeed.
+  /// From this length on, a run with transactions on a cluster of its own is inconclusive unless a
+  /// cross-shard transaction and a snapshot read succeed.
   private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
 
-  /// The entries that a node's Raft logs keep with `--short-logs`. They last for about 20 s of
-  /// load.
+  /// The entries that each Raft log keeps with `--short-logs`: about 20 s of load.
   private static final int SHORT_LOG_ENTRIES = 2_000;
 
   private static final long SLOW_COPY_BYTES_PER_SECOND = 512 << 10;
@@ -188,7 +188,7 @@ final class StrongRun {
     }
   }
 
-  /// Returns a violation for each server exit that no kill or stop has caused.
+  /// Returns a violation for each exit of a current node that no kill or stop has caused.
   private static List<Violation> deaths(ProcessCluster cluster) {
     return cluster.nodes().stream()
         .flatMap(node ->
@@ -302,8 +302,8 @@ final class StrongRun {
     }
   }
 
-  /// Waits until each kind of fault has occurred. Cluster changes run one at a time and can take
-  /// minutes, so a run may take up to twice its length.
+  /// Extends the run, by up to its planned length, until each selected kind of fault has occurred.
+  /// Cluster changes need this, because they run one at a time and can take minutes.
   private void awaitEachKind(Nemesis nemesis) throws InterruptedException {
     if (nemesis.lacksAKind() && !stop.isAsked()) {
       watcher.phase("overtime for the kinds of faults that have not taken place");
@@ -315,7 +315,7 @@ final class StrongRun {
     }
   }
 
-  /// Checks the recorded history and returns the run's summary. `shards` is the initial count.
+  /// Checks the history and returns the run's summary. `shards` is the number before any splits.
   private RunSummary judge(
       int nodes,
       int shards,

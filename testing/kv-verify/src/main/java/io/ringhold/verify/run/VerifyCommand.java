@@ -183,12 +183,12 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private final CredentialOptions credentials;
 
-  /// Creates a command whose runs ignore signals.
+  /// Creates a command that installs no signal handlers, so its runs cannot be ended early.
   VerifyCommand(Console console) {
     this(console, EarlyStop::new);
   }
 
-  /// Creates a command that gets from `stops`, when a run begins, the signal to end it early.
+  /// Creates a command that takes an [EarlyStop] from `stops` at the beginning of each run.
   VerifyCommand(Console console, Supplier<EarlyStop> stops) {
     this.stops = stops;
     this.credentials = new CredentialOptions(console);
@@ -336,7 +336,7 @@ final class VerifyCommand implements Callable<Integer> {
     faults.unmet().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
   }
 
-  /// Returns `--shards`, or else 6, or 3 with split faults, as more shards make node joins slower.
+  /// Returns `--shards`, or else 6, or 3 with the split fault, as more shards slow down node joins.
   private int shardsAtFirst() {
     return requireNonNullElse(shards, nemesis.contains(FaultKind.SPLIT.word()) ? 3 : 6);
   }

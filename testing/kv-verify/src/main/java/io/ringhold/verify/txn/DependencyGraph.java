@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// Finds cycles in the dependencies between transactions, which no serial order can explain.
 final class DependencyGraph {
-  /// The most edges of a strongly connected component that are tried as a shortest cycle's start.
+  /// The most edges of a strongly connected component from which a shortest cycle is searched.
   private static final int SEARCHES_MAX = 64;
 
   /// Why one transaction precedes another. A cycle is named after the last kind that it needs.
@@ -36,8 +36,8 @@ final class DependencyGraph {
   private final int steps;
   private final List<List<Edge>> edges;
 
-  /// Creates a graph of `steps` transactions. Higher nodes stand for points in time, so real-time
-  /// order needs three edges for each transaction instead of one for each pair.
+  /// Creates a graph whose nodes below `steps` are transactions. The other nodes are their end
+  /// times, so real-time order needs three edges for each transaction instead of one for each pair.
   DependencyGraph(int steps) {
     this.steps = steps;
     edges = Stream.<List<Edge>>generate(ArrayList::new).limit(2L * steps).toList();

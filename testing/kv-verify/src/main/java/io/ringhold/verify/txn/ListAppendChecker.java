@@ -50,7 +50,7 @@ final class ListAppendChecker {
             .toList();
   }
 
-  /// Checks a history. Each violation names its anomaly, and is reported once for each key.
+  /// Checks a history, and returns a violation for each dependency cycle and each anomaly of a key.
   static List<Violation> of(List<TxnRecord> history) {
     var check = new ListAppendChecker(history);
     check.steps.forEach(check::note);

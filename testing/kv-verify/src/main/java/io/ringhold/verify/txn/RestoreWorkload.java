@@ -139,7 +139,7 @@ final class RestoreWorkload implements AutoCloseable {
   }
 
   /// Reads the bank accounts from the backup and the archived log at `wanted` random times between
-  /// the first backup and `end`. A time in a gap of the log is replaced by another.
+  /// the first backup and `end`. If the log has a gap at such a time, it tries another time.
   Restores restore(String keyspace, int wanted, Instant end, Random random, BooleanSupplier goesOn)
       throws IOException, InterruptedException {
     var restores = new Restores(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());

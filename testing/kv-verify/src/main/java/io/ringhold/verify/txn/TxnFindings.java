@@ -22,7 +22,7 @@ public record TxnFindings(
   public static final TxnFindings NONE =
       new TxnFindings(List.of(), Map.of(), List.of("transactions"));
 
-  /// Checks list appends, bank totals and retries in a history. `shards` is the initial count.
+  /// Checks list appends, bank totals and retries. `shards` is the number of shards before splits.
   static TxnFindings of(List<TxnRecord> history, int shards) {
     List<Violation> violations = new ArrayList<>(ListAppendChecker.of(history));
     for (int index = 0; index < history.size(); index++) {

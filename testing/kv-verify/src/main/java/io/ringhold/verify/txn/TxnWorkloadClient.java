@@ -85,7 +85,7 @@ final class TxnWorkloadClient {
     return entry.map(found -> TxnRecord.numbers(found.value())).orElse(List.of());
   }
 
-  /// Writes the draft's one key with a plain put, on the condition that it is as it was read.
+  /// Sends the draft's put, if any, outside a transaction, on condition that the key is unchanged.
   void put(TxnRecordBuilder draft) {
     draft.puts.forEach((key, numbers) -> {
       long version = draft.checks.getOrDefault(key, TxnRecordBuilder.ABSENT);
@@ -168,7 +168,7 @@ final class TxnWorkloadClient {
   }
 
   /// Sends a transaction to random nodes, up to 5 times. A failed condition is final even after an
-  /// attempt of unknown outcome, because the cluster would remember it if that one had committed.
+  /// attempt of unknown outcome: had that attempt committed, the cluster would repeat its response.
   private TxnResponse answer(TxnRequest request) {
     boolean open = false;
     for (int tries = 1; ; tries++) {
@@ -199,7 +199,7 @@ final class TxnWorkloadClient {
     }
   }
 
-  /// Records how many shards a transaction touched at least, by the initial map or its receipts.
+  /// Sets `draft.shards` to a lower bound of the shards touched, from the initial map and receipts.
   private void countShards(TxnRecordBuilder draft, Stream<Integer> answered) {
     long atFirst =
         Stream.concat(draft.checks.keySet().stream(), draft.asks.stream())

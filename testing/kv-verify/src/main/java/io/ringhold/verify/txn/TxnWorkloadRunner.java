@@ -162,7 +162,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
         }));
   }
 
-  /// Creates a client. Its seed lies below the run's, as the other clients take those above.
+  /// Creates a client with a seed below the run's, as non-transactional clients use those above.
   private TxnWorkloadClient client(int number) {
     return new TxnWorkloadClient(kv, nodes, map, options.keyspace(), options.seed() - 1 - number);
   }
@@ -192,7 +192,7 @@ public final class TxnWorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// Reads all keys from a snapshot, since a transaction of unknown outcome may still commit.
+  /// Records a final scan of a prefix, at a snapshot since an unanswered transaction may commit.
   private void readAll(Kind kind, String prefix) throws InterruptedException {
     TxnWorkloadClient client = client(0);
     for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {

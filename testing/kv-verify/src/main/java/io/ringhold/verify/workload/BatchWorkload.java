@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 final class BatchWorkload implements Workload {
   private static final int KEYS = 6;
 
-  /// One batch in this many has a put-if-absent. That is usually refused, and the outcome of the
-  /// other parts then stays unknown.
+  /// One batch in this many has a put-if-absent. That put is usually refused, and the outcome of
+  /// the batch on its other shards then stays unknown.
   private static final int BATCHES_PER_CONDITION = 30;
 
   private final String prefix;

@@ -32,7 +32,6 @@ final class ClientGroup {
   private Workload workload;
   private int stepsLeft = STEPS;
 
-  /// Creates group `number` (from 0) of `groups`, and gives it its first key and workload.
   private ClientGroup(int number, int groups) {
     this.groups = groups;
     this.key = number;

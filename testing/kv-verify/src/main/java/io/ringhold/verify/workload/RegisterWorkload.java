@@ -14,7 +14,7 @@ final class RegisterWorkload implements Workload {
 
   private final String key;
 
-  /// The last version of the key that any client saw. It is often enough stale to fail conditions.
+  /// The key's version as last seen by any client; 0 if absent. When stale, it fails conditions.
   private volatile long lastSeen;
 
   private volatile @Nullable Receipt lastReceipt;

@@ -40,8 +40,8 @@ final class Resolver {
       }
     }
 
-    /// Whether the write's outcome is still unknown. Its client must not acknowledge it meanwhile,
-    /// or the shard forgets the response.
+    /// Whether the write's outcome is still unknown. Meanwhile its client must not raise
+    /// `acknowledged_below` past it, or the shard forgets the response that a resend needs.
     boolean isUnknown() {
       return wasUnknown && !wasAnswered;
     }

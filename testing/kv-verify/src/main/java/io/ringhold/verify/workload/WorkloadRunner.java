@@ -109,7 +109,7 @@ public final class WorkloadRunner implements AutoCloseable {
     }
   }
 
-  /// Tells the clients to stop, and waits until each has finished its current operation.
+  /// Tells the clients to stop, and waits until each has finished its current workload step.
   public void stop() throws InterruptedException {
     running = false;
     for (Future<?> client : clients) {
