@@ -190,7 +190,8 @@ public final class Cli {
     return LeadingOptions.moved(arguments, commands.getCommandSpec()).toArray(String[]::new);
   }
 
-  /// Returns the value that `kv shell` sets for an option, or null. `kv role` gets no `--keyspace`.
+  /// Returns the default that `kv shell` sets for an option, or null. The `--keyspace` of the shell
+  /// does not apply to `kv role`.
   private @Nullable String defaultOf(ArgSpec argument) {
     return argument instanceof OptionSpec option
             && !(option.longestName().equals("--keyspace")

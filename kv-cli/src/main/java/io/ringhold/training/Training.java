@@ -89,8 +89,8 @@ final class Training {
     repeat(32, 30, () -> get(led));
   }
 
-  /// Sends the rarer writes, which a restarted node replays before it serves, so their code must be
-  /// linked. They come last, to leave the profiles of puts and gets alone.
+  /// Sends transactions and other rarer requests, because a restarted node replays such writes
+  /// before it serves, and their code must be linked. They come last, to keep put and get profiles.
   private void rareRequests() throws InterruptedException, ExecutionException {
     repeat(
         8,

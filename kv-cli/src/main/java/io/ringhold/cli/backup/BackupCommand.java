@@ -52,7 +52,8 @@ public final class BackupCommand {
     return warning -> console.say("kv: " + warning);
   }
 
-  /// Warns of what a point-in-time restore may lack, and returns the exit code.
+  /// Warns if the replayed data may lack writes or keys. Only an unfinished restore makes the
+  /// returned exit code "incomplete"; otherwise it is 0.
   static int warnOfMoment(Console console, Replay replay) {
     if (replay.lacksMisdatedWrites()) {
       console.say(
@@ -68,7 +69,8 @@ public final class BackupCommand {
     return warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
   }
 
-  /// Warns of restores that had not finished at the given time, and returns the exit code.
+  /// Warns if restores were running in the backed-up cluster at `at`, and returns the exit code.
+  /// `markers` are the names of their `restoring-...` keyspaces.
   static int warnOfUnfinishedRestores(Console console, Instant at, List<String> markers) {
     if (markers.isEmpty()) {
       return ExitCode.OK;

@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
 public final class ExportCommand extends ClientCommand {
   private static final byte[] NEWLINE = {'\n'};
 
-  /// The line that marks a failed export. Its open quote makes it invalid as JSON and as CSV.
+  /// The last line of a failed `--snapshot` export. Its open quote makes it invalid JSON and CSV.
   private static final String INCOMPLETE = "\"INCOMPLETE: kv export --snapshot failed here\n";
 
   private long leased;
@@ -182,7 +182,7 @@ public final class ExportCommand extends ClientCommand {
         : level.scan(client, keyspace.name(), keys.range());
   }
 
-  /// Appends the failure marker, because output to stdout or a pipe cannot be taken back.
+  /// Appends the [#INCOMPLETE] line, because output to stdout or a pipe cannot be taken back.
   private static void markIncomplete(OutputStream out, KvException cause) {
     try {
       out.write(Utf8.bytes(INCOMPLETE));

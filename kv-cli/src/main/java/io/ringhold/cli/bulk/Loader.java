@@ -70,7 +70,7 @@ final class Loader {
         && queues.add(queue, new Numbered(line, record), (long) key.length + record.value().length);
   }
 
-  /// Waits until all queued records are stored or given up. Returns the error, or null if none.
+  /// Waits until each queued record is stored or has failed. Returns the load's error, or null.
   @Nullable LoadError finish() throws InterruptedException {
     queues.finish();
     return error;

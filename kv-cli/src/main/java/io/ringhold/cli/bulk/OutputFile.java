@@ -114,7 +114,7 @@ final class OutputFile {
     return Files.readAttributes(part, identity).equals(Files.readAttributes(target, identity));
   }
 
-  /// Deletes the temporary file. If that fails, its directory's name explains the leftover.
+  /// Deletes the temporary file and its directory. If that fails, the name explains the leftover.
   private static void discard(Path part) {
     var _ = part.toFile().delete();
     var _ = directoryOf(part).toFile().delete();

@@ -60,7 +60,7 @@ final class TableForm {
     return cells;
   }
 
-  /// Returns some names of the JSON fields that were not exported because they have no column.
+  /// Returns the names of about the first ten JSON fields that had no column and were not exported.
   List<String> leftOut() {
     return List.copyOf(leftOut);
   }

@@ -38,7 +38,7 @@ public final class HealthCommand extends ClientCommand {
       synopsisSubcommandLabel = "COMMAND")
   private static final class Group {}
 
-  /// Returns this command as `kv cluster health`, an alias of `kv health`.
+  /// Returns the command `kv cluster`, whose only subcommand `health` is the same as `kv health`.
   public static CommandLine inGroup(Console console) {
     return new CommandLine(new Group()).addSubcommand(new HealthCommand(console));
   }

@@ -47,12 +47,12 @@ public final class CsvInput {
             .iterator();
   }
 
-  /// Returns the line on which the last row begins, or the row that could not be read.
+  /// Returns the line on which the most recently read row begins, even if reading it failed.
   public long line() {
     return line;
   }
 
-  /// Whether this cell of the last row was in quotes.
+  /// Whether the cell in this column of the most recently read row was in quotes.
   public boolean isQuoted(int column) {
     return quoted.get(column);
   }

@@ -11,8 +11,8 @@ import java.util.List;
 
 /// Writes CSV or TSV rows in UTF-8. It buffers nothing, so there is nothing to close.
 public final class CsvOutput {
-  /// Adds quotes to cells with outer spaces, which readers drop, or with any common separator, at
-  /// which some spreadsheets split them.
+  /// Quotes a cell with leading or trailing spaces, which readers would drop, and a cell with a
+  /// comma, semicolon or tab, at which some spreadsheets would split it.
   private static final QuoteStrategy QUOTES =
       new QuoteStrategy() {
         @Override

@@ -29,8 +29,8 @@ final class ConditionOption {
     return choice != null;
   }
 
-  /// Makes the write under the condition. If that does not hold, the error names the key, where the
-  /// node names only the position of an operation.
+  /// Calls `write` with the chosen condition, if any. If the condition fails, it rewords the error
+  /// to name the key, because the node's message names only the index of the operation.
   <T> T write(byte[] key, Function<Condition, T> write) {
     if (choice == null) {
       return write.apply(Condition.NONE);

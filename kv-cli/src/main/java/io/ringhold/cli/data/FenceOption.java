@@ -46,7 +46,7 @@ final class FenceOption {
     }
   }
 
-  /// Returns the fence's cluster id, which is known only if `kv lock` has started this command.
+  /// Returns the cluster id that `kv lock` put into the environment with this fence, or else "".
   private String clusterOf(String given) {
     return given.equals(environment.get(FENCE)) ? environment.getOrDefault(FENCE_CLUSTER, "") : "";
   }

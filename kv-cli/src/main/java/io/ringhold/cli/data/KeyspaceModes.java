@@ -37,7 +37,7 @@ final class KeyspaceModes {
     return available.getAsInt();
   }
 
-  /// Runs a STRONG-only command. In an AVAILABLE keyspace, the error names the missing feature.
+  /// Runs a STRONG-only command. In an AVAILABLE keyspace it fails, naming the feature `lacking`.
   static int strongOnly(String lacking, IntSupplier strong) {
     try {
       return strong.getAsInt();

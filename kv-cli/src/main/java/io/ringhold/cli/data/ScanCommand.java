@@ -102,7 +102,6 @@ public final class ScanCommand extends ClientCommand {
     return expiresAt == null ? record : record.with("expires_at_ms", expiresAt.toEpochMilli());
   }
 
-  /// Returns the intersection of the ranges that the options select.
   ScanRange range() {
     if (limit < 0) {
       throw Failure.usage("--limit must be 0 (all) or more, not " + limit);

@@ -26,7 +26,7 @@ public final class TerminalWidth {
     return columns.matches("[1-9]\\d{0,4}") ? Integer.parseInt(columns) : UNLIMITED;
   }
 
-  /// Asks the terminal for its size. A second JLine terminal would take the shell's signals.
+  /// Returns the column count from `stty`. A second JLine terminal would take the shell's signals.
   private static String askTerminal() {
     var stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
     try (var answer = stty.start().getInputStream()) {
@@ -36,8 +36,8 @@ public final class TerminalWidth {
     }
   }
 
-  /// Cuts the widest columns until a [Table] of the rows fits. A single column stays whole, since
-  /// it disturbs no other when it wraps.
+  /// Truncates the widest columns so that a [Table] of the rows fits `width`, but none to fewer
+  /// than 12 characters. A table of one column is not truncated, since it can wrap harmlessly.
   public static List<List<String>> fit(List<List<String>> rows, int width) {
     int[] widths =
         IntStream.range(0, rows.getFirst().size())

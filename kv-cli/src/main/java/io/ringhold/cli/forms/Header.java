@@ -131,7 +131,6 @@ record Header(char separator, long line, List<String> names) {
     return this;
   }
 
-  /// The cells of a row by the names of their columns.
   Map<String, String> named(List<String> cells) throws MalformedException {
     var named = new LinkedHashMap<String, String>();
     for (int i = 0; i < Math.max(cells.size(), names.size()); i++) {

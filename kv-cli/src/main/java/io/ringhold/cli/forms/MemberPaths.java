@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberPaths {
   private MemberPaths() {}
 
-  /// Returns the member at a path, or null. A name that itself contains the dots is preferred.
+  /// Returns the member at a dotted path, or null. A member named `a.b` wins over `b` inside `a`.
   static @Nullable Json find(Json.Struct object, String path) {
     for (int end = path.length(); end > 0; end = path.lastIndexOf('.', end - 1)) {
       if (Names.find(object.members().keySet(), path.substring(0, end)) instanceof String name) {

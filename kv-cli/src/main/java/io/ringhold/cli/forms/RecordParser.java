@@ -55,8 +55,8 @@ final class RecordParser {
     return records;
   }
 
-  /// Returns a copy without the fields that `kv get`, `scan` and `watch` add, such as `version`. A
-  /// field such as `context` stays in an object that is not such output.
+  /// Returns a copy without the fields that `kv get`, `scan` and `watch` add, such as `version`.
+  /// Fields such as `context` are removed only if the object looks like those commands' output.
   private static Json.Struct bare(Json.Struct object) {
     var members = new LinkedHashMap<>(object.members());
     if (isOfGet(object)) {

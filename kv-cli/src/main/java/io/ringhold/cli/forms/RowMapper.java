@@ -46,7 +46,7 @@ final class RowMapper {
     return key.columns();
   }
 
-  /// Whether `--key` and `--value` allow a file that has plain `key` and `value` columns.
+  /// Whether a table can be read as plain records: no `--value`, and `--key` uses only `key`.
   boolean fitsRecords() {
     return key.usesOnlyKey() && value == null;
   }
@@ -57,7 +57,8 @@ final class RowMapper {
         : record;
   }
 
-  /// Whether a column becomes a field of the stored JSON value. A plain `key` or expiry does not.
+  /// Whether a column becomes a field of the stored JSON value. With `--value` none does. If the
+  /// key is made from the column `key` alone, that column and `expires_at_ms` do not.
   boolean isMember(String name) {
     return value == null && !isExpiry(name) && !(key.usesOnlyKey() && name.equalsIgnoreCase("key"));
   }

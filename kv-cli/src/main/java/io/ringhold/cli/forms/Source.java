@@ -10,6 +10,6 @@ public sealed interface Source permits JsonSource, TableSource {
   /// Returns the records of the next object or row, which may be none, or null at the end.
   @Nullable List<Parsed> next() throws MalformedException;
 
-  /// Returns the line on which the last object or row begins.
+  /// Returns the line on which the most recently read object or row begins.
   long line();
 }

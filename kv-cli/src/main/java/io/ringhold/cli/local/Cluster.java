@@ -22,7 +22,7 @@ record Cluster(int basePort, int founders, List<Node> nodes) {
   /// The most nodes that a new cluster starts with. More may join later.
   static final int NODES_MAX = 9;
 
-  /// The limit on node numbers, because the port ranges of two protocols are 100 apart.
+  /// The exclusive limit on node numbers, because the protocols' port ranges begin 100 apart.
   static final int NUMBERS = 100;
 
   private static final int REPLICATION = 3;

@@ -43,8 +43,8 @@ record ClusterDirectory(Path path) {
     return dataOf(node).resolve("log").resolve("server.log");
   }
 
-  /// Whether a node starts with the bootstrap member list. An initial node with an empty disk does
-  /// not if later nodes have joined: it joins them, or it could bootstrap a second cluster.
+  /// Whether a node starts with the bootstrap member list, as founding nodes normally do. One with
+  /// an empty disk does not once an added node has joined: it could found a second cluster.
   boolean startsAsFounder(Cluster cluster, Cluster.Node node) {
     return cluster.isFounder(node)
         && (hasJoined(node)
@@ -59,8 +59,8 @@ record ClusterDirectory(Path path) {
     return Files.exists(data.resolve("identity")) && Files.exists(data.resolve("cluster"));
   }
 
-  /// Returns a number for a new node that no node has, and of which no data is left. It is never
-  /// that of an initial node: the others would take the new node for that one with a lost disk.
+  /// Returns the lowest node number that is free and has no directory left. A founding node's
+  /// number is never reused: the cluster would take the new node for that founder with a lost disk.
   int unusedNumber(Cluster cluster) {
     return IntStream.range(cluster.founders(), Cluster.NUMBERS)
         .filter(number -> cluster.find(number).isEmpty())

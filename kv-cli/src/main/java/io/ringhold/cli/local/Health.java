@@ -40,7 +40,7 @@ enum Health {
     return probe(base + "live").isUp() ? LIVE : SILENT;
   }
 
-  /// Whether to stop waiting for a started node: it is ready, or cannot soon become ready alone.
+  /// Whether to stop waiting for a started node: it is ready, or will not become ready soon.
   ///
   /// @param majority whether a majority of the nodes is running
   boolean endsStart(boolean majority) {

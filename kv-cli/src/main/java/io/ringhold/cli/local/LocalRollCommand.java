@@ -133,7 +133,8 @@ final class LocalRollCommand extends LocalSubcommand {
     };
   }
 
-  /// Describes what is unhealthy. Only the report's advice covers shards of AVAILABLE keyspaces.
+  /// Gives up to three reasons why shards are not whole. If no listed shard has one, it gives the
+  /// report's advice, which alone covers the shards of AVAILABLE keyspaces.
   private static String why(ClusterHealth health) {
     List<String> reasons =
         health.shards().stream()

@@ -150,7 +150,7 @@ final class LocalUpCommand extends LocalSubcommand {
     }
   }
 
-  /// Blocks until all nodes have been stopped or have died.
+  /// Prints each start and exit of a node until no node runs. It then throws if any has crashed.
   private void watch(ClusterDirectory directory, Servers servers) throws InterruptedException {
     List<Cluster.Node> nodes = directory.read().nodes();
     Set<Integer> running = nodes.stream().map(Cluster.Node::number).collect(Collectors.toSet());

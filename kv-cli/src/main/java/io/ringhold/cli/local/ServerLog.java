@@ -18,7 +18,7 @@ record ServerLog(Path file) {
   /// The prefix of the log line in which a server says why it cannot start.
   private static final String REASON_PREFIX = "ringhold: ";
 
-  /// The prefix of the reason of a server that exits on purpose, and must be started again.
+  /// How the logged exit reason begins when a server exits on purpose in order to be restarted.
   private static final String PLANNED_EXIT = "the node stops";
 
   private static final String START = "--- kv local starts the node ---\n";

@@ -60,7 +60,7 @@ final class Servers {
     }
   }
 
-  /// Starts one node, and records its process in `cluster.json`.
+  /// Starts a node and records its process in `cluster.json`, unless it runs or [#stopAll] began.
   void start(int number) {
     directory.update(cluster -> {
       Cluster.Node node = cluster.node(number);
@@ -123,9 +123,9 @@ final class Servers {
     return settings;
   }
 
-  /// Waits until these nodes are ready. No node can be ready while less than a majority is running,
-  /// so it is enough then that they are alive. A node with an empty disk is ready only after it was
-  /// admitted, and one in maintenance only after that has ended.
+  /// Waits until each of these nodes is ready, or is copying shards, in maintenance, or waiting to
+  /// be admitted. Without a running majority no node can be ready, so a live one is then enough.
+  /// Throws if a node exits, or after two minutes.
   ///
   /// @param reached is called for each node for which the waiting is over
   void awaitReady(List<Integer> numbers, BiConsumer<Cluster.Node, Health> reached)
@@ -193,7 +193,7 @@ final class Servers {
     return running;
   }
 
-  /// Ends all nodes at the same time. No node can be started by this object any more.
+  /// Stops all nodes at the same time. Later calls of [#start] on this object do nothing.
   void stopAll() throws InterruptedException {
     stopping = true;
     Cluster cluster =
@@ -215,7 +215,8 @@ final class Servers {
     return stopping;
   }
 
-  /// Records that nodes are stopped on purpose. A full disk does not keep them from stopping.
+  /// Marks nodes as stopped on purpose in `cluster.json`, and returns the updated cluster. A failed
+  /// write is ignored, so that nodes can be stopped on a full disk.
   private Cluster markStopped(List<Integer> numbers) {
     UnaryOperator<Cluster> mark =
         cluster -> {
@@ -243,8 +244,8 @@ final class Servers {
     }
   }
 
-  /// Fails unless the process is gone and nobody listens on its ports. The ports show a server
-  /// whose process could not be identified any more.
+  /// Throws unless the node's process has ended and nothing listens on its ports. Checking the
+  /// ports catches a server that still runs but no longer matches the recorded process.
   private static void requireGone(Cluster cluster, Cluster.Node node) throws InterruptedException {
     if (node.process() == null) {
       return;

@@ -99,7 +99,7 @@ public final class Keeper implements AutoCloseable {
     return builder.inheritIO().start();
   }
 
-  /// Deletes the socket file. Both processes try to, since either may die first.
+  /// Deletes the socket file and its directory. `kv` and the keeper both do, as either may die.
   static void remove(Path socket) {
     var _ = socket.toFile().delete();
     var _ = requireNonNull(socket.getParent()).toFile().delete();
@@ -146,7 +146,7 @@ public final class Keeper implements AutoCloseable {
     }
   }
 
-  /// Asks for SIGTERM to all the command's processes, with no SIGKILL deadline. It is thread-safe.
+  /// Has the keeper send SIGTERM to the command's processes, without a time limit. Thread-safe.
   public void terminate() {
     terminating = true;
   }

@@ -97,7 +97,8 @@ final class KeeperProcess {
     }
   }
 
-  /// Waits until the command's processes are gone. Returns whether a lost lock has ended them.
+  /// Waits until the command's processes are gone, and kills them if the lock expires or `kv` dies
+  /// first. Returns whether that happened.
   private boolean supervise(int command, Duration grace) throws InterruptedException {
     boolean lost = false;
     long startedAt = System.nanoTime();

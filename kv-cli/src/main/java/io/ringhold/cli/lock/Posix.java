@@ -76,7 +76,7 @@ final class Posix {
         POSIX_SPAWN_SETSIGMASK);
   }
 
-  /// Makes this process the parent of each descendant that loses its own. Only Linux can.
+  /// Makes this process the parent of its orphaned descendants. Returns false except on Linux.
   boolean adoptOrphans() {
     var signature = FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG);
     return LINKER.defaultLookup().find("prctl").isPresent()
@@ -115,8 +115,8 @@ final class Posix {
     }
   }
 
-  /// The JVM generates code at the first call of each signature. These calls have no effect, and
-  /// let it do that before the lock is held.
+  /// Makes native calls without effect, because the JVM generates code at the first call of each
+  /// signature, and should do so before the lock is held.
   void warmUp() {
     var _ = spawn(arena.allocate(JAVA_INT), List.of(new byte[0]), List.of()); // no such program
     call(link("getpid", FunctionDescriptor.of(JAVA_INT))); // the signature of setsid

@@ -32,8 +32,8 @@ final class ProcessTree {
     return members.stream().noneMatch(ProcessHandle::isAlive);
   }
 
-  /// Sends SIGTERM once to each process. A process that starts later is part of a shutdown, and
-  /// gets the signal only when it has lost its parent.
+  /// Sends SIGTERM to each process, at most once. A child that appears after its parent was
+  /// signalled is taken to be part of the shutdown, and is signalled only once it is orphaned.
   void terminate() {
     refresh();
     var now = new LinkedHashSet<ProcessHandle>();

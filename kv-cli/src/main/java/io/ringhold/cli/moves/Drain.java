@@ -11,7 +11,7 @@ import java.util.List;
 /// Waits until a node that drains is proven to hold nothing. Ctrl-C ends the waiting, not the
 /// drain.
 public record Drain(Console console, KvAdmin admin, String node) {
-  /// Whether the node drains already, so that there is nothing to begin, only to wait for.
+  /// Whether the node is draining already, so that the caller need only wait for the drain.
   public boolean isUnderWay() {
     return isDraining(admin.cluster().known());
   }

@@ -34,7 +34,7 @@ public final class MoveWait {
     this.quiet = quiet;
   }
 
-  /// Polls until the cluster state satisfies `enough`, and returns it. It also waits out outages.
+  /// Polls until the cluster state satisfies `enough`, and returns it. Outages do not end the wait.
   ///
   /// @param mine selects the moves whose progress is shown
   public ClusterState until(Predicate<ClusterState> enough, Predicate<Move> mine)

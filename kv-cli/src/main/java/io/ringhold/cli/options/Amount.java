@@ -28,7 +28,7 @@ record Amount(BigDecimal number, String unit) {
   }
 
   /// Returns the number times `factor`, rounded up because 0 often means "no limit". It is empty on
-  /// overflow, and for decimals with the factor 1, since `1.000` may mean a thousand.
+  /// overflow, for an unknown unit, and for decimals with factor 1: `1.000` may mean a thousand.
   ///
   /// @param factor 0 for a unit that is not known
   Optional<Long> times(long factor) {

@@ -51,7 +51,7 @@ public final class ReadLevelOption {
     return choice != null;
   }
 
-  /// Opens a scan at the chosen read level. Without a level, it works in keyspaces of both modes.
+  /// Opens a scan at the chosen read level. If none was chosen, AVAILABLE keyspaces work too.
   public Scan scan(KvClient client, String keyspace, ScanRange range) {
     return isGiven() ? client.scan(keyspace, range, level()) : client.scan(keyspace, range);
   }

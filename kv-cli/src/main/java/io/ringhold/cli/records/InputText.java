@@ -44,7 +44,7 @@ public final class InputText extends Reader {
     }
   }
 
-  /// Whether the text begins like JSON, or is blank. It reads only what it needs from a slow pipe.
+  /// Whether the text begins with `{` or `[`, or is blank. It waits for no more input than needed.
   public boolean beginsLikeJson() {
     String head = "";
     while (head.isEmpty() && decode()) {

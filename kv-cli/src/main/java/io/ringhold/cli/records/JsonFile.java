@@ -29,8 +29,8 @@ public final class JsonFile {
 
   private static final Pattern LIKE_A_KEY = Pattern.compile("[/:.]|^\\d");
 
-  /// If the first object's field names all look like keys for this many characters, it is read as a
-  /// map of keys to values, without checking that it is the file's only object.
+  /// After this many characters, a first object whose field names have all looked like keys is read
+  /// as a map of keys to values, without checking that it is the file's only object.
   private static final int LOOK_AHEAD_CHARS = 1 << 20;
 
   public sealed interface Item {}
@@ -44,7 +44,7 @@ public final class JsonFile {
   /// When to read an outermost object as a map of keys, which looks just like a single row.
   public enum Maps {
     NEVER,
-    /// The object is a map only if it is the whole file, and each of its names looks like a key.
+    /// The object is a map only if all its names look like keys, and it is the whole file or huge.
     IF_EVIDENT,
     ALWAYS
   }
@@ -89,7 +89,7 @@ public final class JsonFile {
     return new JsonFile(text, Set.of(), Maps.NEVER, new RowsPath(path));
   }
 
-  /// Returns the line on which the last item begins, or the item that could not be read.
+  /// Returns the line on which the most recently read item begins, even if reading it failed.
   public long line() {
     return line > 0 ? line : json.line();
   }

@@ -53,7 +53,7 @@ public final class RecordForm {
       return expiresAt != null && !expiresAt.isAfter(now);
     }
 
-    /// Converts the record to a put with its remaining time to live, never zero (no expiry).
+    /// Converts the record to a put. If it expires, its TTL is at least 1 ms, as 0 means no expiry.
     public Operation.Put put(Instant now) {
       Duration ttl =
           expiresAt == null
@@ -65,7 +65,8 @@ public final class RecordForm {
 
   private RecordForm() {}
 
-  /// Whether these lower-case CSV columns have a value column, and only names such as `key`, `ttl`.
+  /// Whether these lower-case column names describe plain records: there is a value column, and
+  /// each name is `version` or in [#MEMBERS], and appears once.
   public static boolean isHeader(List<String> names) {
     return hasValue(names) && hasOnlyOurs(names);
   }
@@ -176,7 +177,7 @@ public final class RecordForm {
     throw new MalformedException("\"" + name + "\" is not base64 text");
   }
 
-  /// The record with its key and value first; the caller may add members.
+  /// Returns a JSON record with this key and value, to which the caller may add members.
   public static Json.Struct of(byte[] key, byte[] value) {
     return withValue(of(key), value);
   }

@@ -19,9 +19,9 @@ final class Input {
 
   /// When a word in double quotes is read as a JSON string.
   enum Escapes {
-    /// A quoted word is unescaped as JSON only if it has no literal reading, so paths stay intact.
+    /// A quoted word is unescaped as JSON only if it has `\"` inside, so Windows paths stay intact.
     IF_NEEDED,
-    /// Quoted words after the key are unescaped as JSON. The key is read as `get` would read it.
+    /// Quoted words after the key are always unescaped as JSON; the key follows [#IF_NEEDED].
     AFTER_THE_KEY
   }
 

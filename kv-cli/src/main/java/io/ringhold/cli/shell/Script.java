@@ -14,8 +14,8 @@ import java.nio.charset.CodingErrorAction;
 
 /// The shell on a pipe or a file: runs each line as it comes, and stops at the first that fails.
 record Script(Session session, Console console) {
-  /// A lone surrogate that replaces invalid bytes, as valid input never decodes to one. A decoder
-  /// that threw would lose the lines before them.
+  /// The lone surrogate that replaces invalid bytes; valid input never decodes to one. A decoder
+  /// that threw instead would lose the valid lines before those bytes.
   private static final int UNREADABLE = Character.MIN_LOW_SURROGATE;
 
   int run(InputStream in) throws IOException {

@@ -95,8 +95,8 @@ final class Session {
     }
   }
 
-  /// Removes a semicolon that ends a command, as people type it after SQL. It stays where it can be
-  /// part of a key or a value.
+  /// Removes a final semicolon, which people type out of SQL habit. If the command is valid with
+  /// the semicolon as part of a key or value, it is kept, with a warning.
   private String withoutEnd(String line, Console console) {
     if (!line.endsWith(";") || line.equals(";")) {
       return line;

@@ -78,7 +78,7 @@ public final class ShellCommand extends ClientCommand {
         && Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal).isPresent();
   }
 
-  /// Refuses an unknown keyspace at the prompt. In a script, a later line may create it.
+  /// Throws on an unknown keyspace, but only at the prompt: a script may create the keyspace later.
   private void checkKeyspace(String name) {
     if (!isTyped()) {
       return;

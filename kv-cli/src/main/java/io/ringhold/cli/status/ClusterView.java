@@ -58,7 +58,7 @@ public record ClusterView(ClusterMap map, List<Answer> answers) {
         .toList();
   }
 
-  /// The replicas of a shard, by the names of the nodes that answered.
+  /// Returns a shard's replicas by node name, as far as their nodes responded.
   Map<String, Replica> replicas(int shard) {
     var replicas = new TreeMap<String, Replica>();
     for (NodeStatus status : statuses()) {

@@ -111,7 +111,7 @@ public final class ShardsCommand extends ClientCommand {
         .forEach(hot -> console.line("shard %d: %s".formatted(hot.shard(), hot.why())));
   }
 
-  /// Lists each problem of a shard's replicas once, after the nodes that have it.
+  /// Formats the problems of a shard's replicas as `node-1 node-2: problem; node-3: problem`.
   private static String problems(Map<String, Replica> replicas) {
     var nodes = new TreeMap<String, List<String>>();
     replicas.forEach((node, replica) ->

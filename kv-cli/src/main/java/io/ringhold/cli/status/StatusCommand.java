@@ -44,7 +44,7 @@ public final class StatusCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Returns the cluster's key count and size; empty on a failure, which must not hide the nodes.
+  /// Returns the cluster's key count and size; empty on a failure, so the rest is still printed.
   private static Optional<Contents> contents(KvClient client, ClusterView view) {
     try {
       return view.statuses().stream()

@@ -32,7 +32,7 @@ public final class TableCommand {
         .addSubcommand(new CheckCommand(console));
   }
 
-  /// Passes every entry of a table file to `visitor`, which verifies every block's checksum.
+  /// Passes every entry of a table file to `visitor`. Reading verifies each block's checksum.
   private static TableInfo read(Path file, Consumer<EntryCursor> visitor) throws IOException {
     var table = Table.of(new DiskFileSystem(), file);
     table.retain();

@@ -106,7 +106,8 @@ final class AdminRpcClient implements AutoCloseable {
     return channels.computeIfAbsent(address, this::connect);
   }
 
-  /// Checks that a discovered address is in our cluster, since older nodes ignore the id header.
+  /// Throws unless an address that was learned from the member list leads to our cluster. The check
+  /// is needed because older nodes ignore the cluster id header.
   private void confirm(String address) {
     if (options.endpoints().contains(address) || confirmed.contains(address)) {
       return;
@@ -133,8 +134,8 @@ final class AdminRpcClient implements AutoCloseable {
     return channel.build();
   }
 
-  /// Tries a call on node after node until one answers, or the client's deadline has passed. One
-  /// hung node can use up that time, so it also goes on until it has tried most of the addresses.
+  /// Tries a call on node after node until one succeeds. It gives up when the client's deadline has
+  /// passed and most addresses were tried, since one hung node can use up the whole deadline.
   ///
   /// @throws HistoryGone if a shard no longer has the requested part of its change history
   <T> T ask(Function<AdminGrpc.AdminBlockingStub, T> call)

@@ -44,8 +44,8 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Map<Bytes, Int
     }
   }
 
-  /// Replaces the values of a key, or deletes it if there are none. It writes even if a read finds
-  /// them already, because only one replica may have a value, or another may have deleted it.
+  /// Replaces a key's values, or deletes it if there are none. It writes even if a read shows these
+  /// values already: just one replica may have them, or another replica may have deleted them.
   ///
   /// It passes the causal context of a read, so repeated values do not pile up as siblings, and a
   /// request that arrives late does not supersede the values after it.

@@ -40,7 +40,7 @@ public final class Backup {
   private static final Duration PAGE_TIMEOUT_MAX = Duration.ofSeconds(20);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
-  /// How long shards are asked to keep a history of changes for a backup, plus a time per shard.
+  /// How long shards must keep their change history for a backup; [#RECORD_PER_SHARD] is added.
   private static final Duration RECORD = Duration.ofSeconds(30);
 
   private static final Duration RECORD_PER_SHARD = Duration.ofSeconds(5);
@@ -66,8 +66,8 @@ public final class Backup {
             + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt()));
   }
 
-  /// Makes a backup with every write that was acknowledged before this call. For an AVAILABLE
-  /// keyspace that holds only with R + W > N, and if it is not in [Repository.Summary#leftOut].
+  /// Makes a backup with every write acknowledged before this call. For an AVAILABLE keyspace this
+  /// holds only if R + W > N and the keyspace is not in [Repository.Summary#leftOut].
   public static Repository.Summary create(
       KvClientOptions cluster, Repository repository, BackupRate rate, Consumer<String> progress)
       throws IOException, InterruptedException {
@@ -138,7 +138,8 @@ public final class Backup {
     return new BackupThrottle(rate, new ClientLatencyProbe(nodes, cluster));
   }
 
-  /// Throws if one of these keyspaces was dropped, since it may have existed at the backup's time.
+  /// Throws if the manifest lacks a keyspace of `before`. Such a keyspace was dropped during the
+  /// backup, and may still have existed at the backup's point in time.
   private void requireNoneDropped(List<Keyspace> before) throws IOException {
     for (Keyspace keyspace : before) {
       if (manifest.getKeyspacesList().stream().noneMatch(now -> now.getId() == keyspace.getId())) {
@@ -157,7 +158,8 @@ public final class Backup {
     }
   }
 
-  /// Copies all AVAILABLE keyspaces. It retries failed scans, since a new run would add a backup.
+  /// Copies the AVAILABLE keyspaces, and tries each unreadable one three times before leaving it
+  /// out. It retries here because running the command again would create a second backup.
   private void scanAvailableKeyspaces(ClusterResponse cluster)
       throws IOException, InterruptedException {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
@@ -230,8 +232,8 @@ public final class Backup {
   }
 
   /// Stores the changes made since the shards' checkpoints, so that all shards can be restored to
-  /// one moment. It reads on up to the present, because a [LogShipper] that began before this
-  /// backup had published its checkpoints archives nothing older.
+  /// one moment. It reads at least up to the time of this call, because a [LogShipper] that started
+  /// before this backup had published its checkpoints does not archive the earlier changes.
   private void align(HistoryReader history) throws IOException, InterruptedException {
     long presentMs =
         HistoryReader.newestAtMs(new HistoryReader(nodes, RECORD.toMillis()).read(0).build());

@@ -28,7 +28,7 @@ final class BackupThrottle {
       return new Served(operations + other.operations, nanos + other.nanos);
     }
 
-    /// Whether client latencies add up to more than 5 % of the period, so a pause is worthwhile.
+    /// Whether the latencies add up to over 5 % of the period, so pausing the backup is worthwhile.
     boolean mattersIn(long periodNanos) {
       return nanos > LOSS_MAX * periodNanos;
     }
@@ -67,7 +67,8 @@ final class BackupThrottle {
   private long turnBeganAt;
   private long paidUntil;
 
-  /// Whether clients were active in the backup's last pause. While it reads, they may be stalled.
+  /// Whether clients were active in the backup's last pause. If so, the backup pauses again even if
+  /// it then sees no client requests, because its own reads may have stalled them.
   private boolean hadClients;
 
   /// The estimated fraction of their throughput that clients lose while the backup works.
@@ -83,12 +84,12 @@ final class BackupThrottle {
     paidUntil = turnBeganAt;
   }
 
-  /// Returns the throttle for digest reads: a new one if the rate is fixed, or else this one.
+  /// Returns the throttle for digest reads: with a fixed rate a separate one, otherwise this one.
   BackupThrottle forDigests() throws InterruptedException {
     return rate instanceof BackupRate.Fixed ? new BackupThrottle(rate, probe) : this;
   }
 
-  /// Runs a step when the rate allows. `knownBytes` are charged first, which spaces out the steps.
+  /// Runs a step when the rate allows. `knownBytes` are charged before it, and the rest after it.
   void run(long knownBytes, Step step) throws IOException, InterruptedException {
     probe.sleep(Math.max(0, pay(probe.nanos(), knownBytes) - probe.nanos()));
     enter();

@@ -152,7 +152,7 @@ public final class BulkWriter<T> implements AutoCloseable {
       }
     }
 
-    /// Frees the last batch's bytes and waits for the next. An empty batch means there is no more.
+    /// Releases the stored batch's bytes, and waits for the next batch; an empty one means the end.
     private Batch<T> next(long storedBytes) throws InterruptedException {
       lock.lock();
       try {

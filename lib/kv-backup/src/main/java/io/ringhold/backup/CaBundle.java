@@ -41,7 +41,6 @@ final class CaBundle {
     }
   }
 
-  /// Returns trust managers for the CAs in `store`, or for the JVM's default CAs if it is null.
   private static TrustManager[] trusting(@Nullable KeyStore store) throws GeneralSecurityException {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);

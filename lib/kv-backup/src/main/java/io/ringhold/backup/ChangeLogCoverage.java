@@ -20,7 +20,7 @@ final class ChangeLogCoverage {
 
   private final Arc whole;
 
-  /// The version and time up to which each hash subrange has its changes, by its first hash.
+  /// For each hash subrange, by its first hash: up to which version and time no change is missing.
   private final NavigableMap<Long, Reached> pieces = new TreeMap<>(Long::compareUnsigned);
 
   ChangeLogCoverage(Arc whole, long version) {
@@ -60,7 +60,7 @@ final class ChangeLogCoverage {
     return missing;
   }
 
-  /// Whether the page's hash range has all changes up to the page's last version, without a gap.
+  /// Whether all changes in the page's hash range, up to its version, were taken without a gap.
   boolean hasTaken(HistoryPage page) {
     Arc arc = arc(page.getArc());
     return pieces.entrySet().stream()

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /// Copies missing checkpoint files to the repository and fetches digests, from all nodes at once.
 final class CheckpointUploader {
-  /// The files copied from a node at once: one is read, another encrypted, and a third stored.
+  /// The number of files copied from a node at once: one is read, one encrypted, and one stored.
   static final int FILES_PER_NODE = 3;
 
   private static final int CALL_MINUTES_MAX = 10;

@@ -28,7 +28,8 @@ final class HistoryReader {
   private final AdminRpcClient nodes;
   private final long recordMs;
 
-  /// The last version read of each shard, by its first hash. A split-off shard uses its parent's.
+  /// The version after which each shard is read next, by the shard's first hash. A shard that was
+  /// split off since has no entry yet, and uses that of its parent.
   private final NavigableMap<Long, Long> versionByStart = new TreeMap<>(Long::compareUnsigned);
 
   /// Creates a reader of the changes from now on, unless [#continueAfter] sets earlier positions.
@@ -47,7 +48,7 @@ final class HistoryReader {
     segment.getPagesList().forEach(page -> continueAfter(page.getArc(), page.getVersion()));
   }
 
-  /// Reads the next changes of all shards, and reads them again until [#continueAfter] is called.
+  /// Reads the next changes of all shards. Only [#continueAfter] advances the read position.
   /// `archivedAtMs` tells the nodes, for a metric, up to when the changes are archived.
   Segment.Builder read(long archivedAtMs) throws IOException, InterruptedException {
     return nodes.ask(node -> {
@@ -94,7 +95,7 @@ final class HistoryReader {
     return lastPages(segment).mapToLong(HistoryPage::getCompleteAtMs).min().orElseThrow();
   }
 
-  /// Returns the latest time in the segment: of a write, or up to which a shard has sent changes.
+  /// Returns the latest time in the segment: a write's time, or a page's `completeAtMs`.
   static long newestAtMs(Segment segment) {
     return segment.getPagesList().stream()
         .flatMap(page ->

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Applies the operations of a restore to one keyspace. Each key comes once, so batches may
 /// overtake each other. An AVAILABLE keyspace has no batches, so it gets a few keys at a time.
 final class KeyspaceWriter implements AutoCloseable {
-  /// The batch limits for a STRONG keyspace. Only one batch is queued, as delay extends its TTLs.
+  /// The batch limits for a STRONG keyspace. Only one batch may wait, because TTLs are relative, so
+  /// time in the queue postpones the expiry of its keys.
   private static final BulkWriter.Limits STRONG = new BulkWriter.Limits(4, 1, 1_000, 512 << 10);
 
   private static final BulkWriter.Limits AVAILABLE = new BulkWriter.Limits(4, 1, 32, 512 << 10);

@@ -10,7 +10,7 @@ import java.util.List;
 record LogEndMarker(Repository repository) {
   static final String NAME = "log-end";
 
-  /// Records that the archived log is complete up to this time. Store its segment first.
+  /// Records that the archived log is complete up to this time. Upload that part of the log first.
   void note(long untilMs) throws IOException {
     repository.write(NAME, ByteBuffer.allocate(Long.BYTES).putLong(untilMs).array());
   }

@@ -136,7 +136,8 @@ public final class LogShipper implements AutoCloseable {
     }
   }
 
-  /// Returns the last complete backup and the running ones, if newer than the log; oldest first.
+  /// Returns the last complete backup and the running backups that have checkpoints, oldest first,
+  /// without those that were taken before the end of the log.
   private List<Manifest> backupsAfterTheLog() throws IOException {
     // In this order, a backup that finishes meanwhile is not missed.
     List<Manifest> running = repository.manifests(Repository.RUNNING);

@@ -24,7 +24,7 @@ record LogTail(Repository repository) {
   }
 
   /// Returns the last log segment if a shard's clock ran ahead, so that a restore of the newest
-  /// data must end there. Returns empty in the normal case, in which it ends at `lastMomentMs`.
+  /// data must end there. Normally it returns empty, and the restore ends at `lastMomentMs`.
   ///
   /// @throws BackupException if both ways may lose writes, so that a person has to choose
   Optional<SegmentName> defaultEnd(Manifest backup, long lastMomentMs) throws IOException {
@@ -45,8 +45,8 @@ record LogTail(Repository repository) {
   }
 
   /// Whether a backup and the log up to a segment may have only some writes of a transaction or
-  /// batch. Shards are read one after the other, and only their time shows that none of them has a
-  /// part left to write. A full page can also end inside a batch, whose writes carry no id.
+  /// batch. Shards are read one by one, so a transaction is sure to be whole only if all shards'
+  /// times have passed it. A full page can also end inside a batch, whose writes carry no id.
   boolean maySplitTransactions(Manifest backup, SegmentName end) throws IOException {
     Segment last = repository.segment(end);
     if (HistoryReader.hasMore(last) || maySplitFrom(end.completeAtMs(), backup)) {

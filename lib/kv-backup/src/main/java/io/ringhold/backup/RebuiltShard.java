@@ -22,7 +22,7 @@ import java.util.Set;
 
 /// One shard of a backup in the scratch engine: its checkpoint, with changes applied to it.
 final class RebuiltShard {
-  /// The range of user keys, which begin with a positive keyspace id. The shard's history follows.
+  /// The range of user keys, which begin with a positive keyspace id. History keys sort after it.
   private static final KeyRange DATA =
       new KeyRange(Bytes.EMPTY, Bytes.wrap(new byte[] {(byte) 0x80}));
 

@@ -164,7 +164,7 @@ public final class Replay implements AutoCloseable {
     return point.segment() instanceof SegmentName end ? end.toString() : at().toString();
   }
 
-  /// Whether writes before the restore point may be missing, as a shard's clock dated them later.
+  /// Whether writes from before the restore point may be missing because a shard's clock was ahead.
   public boolean lacksMisdatedWrites() {
     return lacksMisdatedWrites;
   }
@@ -244,7 +244,8 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// Fetches the log up to the restore point, and returns the keyspaces that it lists after that.
+  /// Fetches the log up to the restore point. Returns the keyspaces that are listed by the fetched
+  /// segments that reach past that point, since they may have been created just before it.
   private List<Keyspace> readLog() throws IOException {
     Set<Keyspace> afterwards = new LinkedHashSet<>();
     List<SegmentName> log = repository.log().stream().filter(point::mayNeed).toList();

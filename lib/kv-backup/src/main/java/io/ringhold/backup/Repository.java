@@ -41,7 +41,7 @@ public final class Repository implements AutoCloseable {
   private final Encryption encryption;
 
   /// @param uploadedBytes the size without the tables that the repository already had
-  /// @param leftOut the AVAILABLE keyspaces that could not be read
+  /// @param leftOut the AVAILABLE keyspaces that were unreadable, or created during the backup
   /// @param unfinishedRestores see [Replay#unfinishedRestores]
   public record Summary(
       String id,
@@ -91,8 +91,8 @@ public final class Repository implements AutoCloseable {
     }
   }
 
-  /// Records this cluster as the repository's owner, or throws if another is: logs must not mix.
-  /// Writers check repeatedly, as without conditional writes one claim can overwrite another.
+  /// Records this cluster as the owner of an empty repository; throws if another owns it, as logs
+  /// must not mix. Writers repeat this, as without conditional writes the record can be replaced.
   void claimFor(String clusterId) throws IOException {
     byte[] id = clusterId.getBytes(UTF_8);
     Optional<byte[]> claim = bucket.get(CLUSTER);
@@ -184,12 +184,11 @@ public final class Repository implements AutoCloseable {
         .findFirst();
   }
 
-  /// Whether the keyspace is AVAILABLE and the backup has no copy of it. The log never has one.
+  /// Whether the keyspace is AVAILABLE and the backup has no copy of it. The log cannot supply it.
   static boolean lacks(Manifest backup, Keyspace keyspace) {
     return keyspace.hasAvailable() && scanOf(backup, keyspace).isEmpty();
   }
 
-  /// The names of all objects that a backup needs.
   static Set<String> objectsOf(Manifest manifest) {
     Set<String> names = new TreeSet<>(manifest.getSegmentsList());
     manifest.getScansList().forEach(scan -> names.addAll(scan.getPartsList()));

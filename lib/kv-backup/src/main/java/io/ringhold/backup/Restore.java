@@ -339,7 +339,7 @@ public final class Restore {
     }
   }
 
-  /// Runs each keyspace's size and quota check over its saved keys, before anything is deleted.
+  /// Checks the saved keys against each target's size limits and quota, before anything is deleted.
   private void requireWithinLimits(Map<Keyspace, Replay.Puts> limitChecks)
       throws IOException, InterruptedException {
     Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
@@ -384,8 +384,9 @@ public final class Restore {
             progress.accept("keyspace %s: %,d keys %s".formatted(target.getName(), count, done)));
   }
 
-  /// Deletes the target's keys that the restore will not overwrite. The others are left, because
-  /// with last write wins a delete that arrives late could remove a restored value.
+  /// Deletes the target's keys with the selected prefix. In an AVAILABLE keyspace, unless it holds
+  /// sets, it spares the keys that the restore will overwrite, because with last write wins a
+  /// delete that arrives late could remove a restored value.
   private void clear(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
     try (var writer = writer(target, "deleted");
         Scan scan = current(target.getName())) {

@@ -21,7 +21,7 @@ record RestoreMarker(String backup, String hash) {
   private static final String PREFIX = "restoring-";
   private static final Pattern KEYSPACE = Pattern.compile(PREFIX + "\\d{8}-.*-\\p{XDigit}{8}");
 
-  /// How long the marker prevents pruning, so that an abandoned restore does not keep the log.
+  /// How long the marker's object prevents pruning, so an abandoned restore does not keep the log.
   private static final Duration OBJECT_LIFE = Duration.ofDays(7);
 
   static RestoreMarker of(Replay replay, Restore.Selection selection) {
@@ -62,8 +62,8 @@ record RestoreMarker(String backup, String hash) {
     return backup + "." + hash + "." + clusterId;
   }
 
-  /// The backups that unfinished restores need. The keyspaces of the newest backup also show a
-  /// restore that could not write to the repository, or whose object has expired.
+  /// Returns the ids of the backups that unfinished restores need. Marker keyspaces in the newest
+  /// backup count too, in case a restore could not write its object, or the object has expired.
   static Set<String> neededBackups(Repository repository) throws IOException {
     Set<String> needed = new HashSet<>();
     for (Manifest object : repository.manifests(Repository.RESTORING)) {

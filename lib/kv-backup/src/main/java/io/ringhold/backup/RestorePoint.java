@@ -44,8 +44,8 @@ record RestorePoint(
         backup, end == null ? lastMs : uploadedAtMs(repository, end, backup), end, false);
   }
 
-  /// Returns the shipper's clock time for a segment, but at least just after the backup. A shard's
-  /// clock may be ahead, and by its time live values could count as expired.
+  /// Returns a segment's upload time by the shipper's clock, raised to just after the backup if it
+  /// is earlier. A shard's time may be ahead, and by that time live values could count as expired.
   private static long uploadedAtMs(Repository repository, SegmentName end, Manifest backup)
       throws IOException {
     return Math.max(repository.segment(end).getKeyspacesAtMs(), backup.getTakenAtMs() + 1);

@@ -28,8 +28,8 @@ public final class Retention {
   private static final String PRUNING = "pruning/";
   private static final Pattern MARKER = Pattern.compile(PRUNING + "(\\d{1,15})-.*");
 
-  /// The time limit for deleting tables in one run. Its marker blocks backups for twice as long at
-  /// most, to allow for clock skew.
+  /// The time limit for deleting tables in one run. The run's `pruning/` object blocks backups and
+  /// restores for at most twice as long, to allow for clock skew.
   private static final Duration DELETING_MAX = Duration.ofMinutes(10);
 
   /// How long the tables of an unfinished backup are kept for the next attempt.
@@ -141,8 +141,8 @@ public final class Retention {
 
   private record Unneeded(Set<String> objects, List<String> log) {}
 
-  /// Returns the objects that no backup needs. A backup writes its marker, objects and manifest,
-  /// and then deletes the marker, so this order of reads takes none of its objects for unneeded.
+  /// Returns the objects that no backup needs. It lists data, then `running/`, then `backups/`, so
+  /// that it never takes the objects of a backup that begins or finishes meanwhile for unneeded.
   private static Unneeded unneeded(Repository repository, long nowMs) throws IOException {
     Set<String> unneeded = repository.objects();
     unneeded.addAll(RestoreMarker.expiredObjects(repository));

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /// Rebuilds the shards of a backup in small groups, called waves, so that memory and scratch space
 /// do not grow with their number.
 final class ShardRebuilder {
-  /// The total size up to which shards are rebuilt together. A group has room for at least two.
+  /// The most bytes of shards that are rebuilt together, except that two shards are always allowed.
   private static final long BYTES_MAX = 1L << 30;
 
   private final List<List<SavedShard>> waves = new ArrayList<>();

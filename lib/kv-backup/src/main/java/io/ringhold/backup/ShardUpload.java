@@ -33,8 +33,8 @@ final class ShardUpload implements AutoCloseable {
   /// The size of each byte array in an upload. Larger ones would skip the node's young generation.
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /// The most bytes of a file in one upload RPC. An RPC costs a new node as much as a MiB of data,
-  /// but the concurrent RPCs of all shards must fit into the request memory of a small node.
+  /// The most bytes of a file in one upload RPC. For a just-started node, an RPC's overhead equals
+  /// a MiB of data, but the concurrent RPCs of all shards must fit a small node's request memory.
   private static final int PIECE_BYTES = 31 / OrderedPrefetcher.SHARDS_AT_ONCE * CHUNK_BYTES;
 
   /// The files in flight at once, so that a node syncs one while the next arrives.
@@ -43,7 +43,7 @@ final class ShardUpload implements AutoCloseable {
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// The deadline of an upload RPC: long, as all share the network. Pings find a dead node sooner.
+  /// The deadline of an upload RPC: long, as uploads share the network. Pings detect a dead node.
   private static final long CALL_SECONDS_MAX = 120;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();

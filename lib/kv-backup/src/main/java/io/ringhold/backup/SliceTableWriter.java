@@ -22,8 +22,8 @@ record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int m
     return hash.hash().asLong();
   }
 
-  /// Writes the slice as SSTables. `reserved` is added to each version, so that it is above all
-  /// that the target has given out, and the target's next versions are above all of the backup.
+  /// Writes the slice and its [InstallRecord] as SSTables. `reserved` is added to each version, so
+  /// restored versions exceed all earlier ones of the target, and later ones exceed the backup's.
   void write(ShardSlice slice, long reserved, CheckpointWriter out) throws IOException {
     long keys = 0;
     for (var keyspace : saved.headMap(markerId).entrySet()) {

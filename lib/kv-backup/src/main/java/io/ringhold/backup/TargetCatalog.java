@@ -134,7 +134,6 @@ record TargetCatalog(AdminRpcClient nodes) {
     }
   }
 
-  /// Returns a role without its grants on keyspaces that the cluster does not have.
   private static Role withoutDropped(Role role, ClusterResponse cluster) {
     var grants =
         role.getGrantsList().stream()

@@ -11,7 +11,6 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
 
   Subject subject();
 
-  /// The address of each node for clients.
   List<String> endpoints();
 
   /// Connects a new client for the lock benchmark. `client` is its number, from 0.
@@ -25,7 +24,7 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
 
   void restart(int node) throws IOException, InterruptedException;
 
-  /// Stops with SIGTERM and restarts one node after another, each when all are healthy again.
+  /// Restarts the nodes one by one with SIGTERM, and waits for a healthy cluster after each.
   void roll() throws IOException, InterruptedException;
 
   /// Waits until all nodes are healthy, and returns the leader's number.

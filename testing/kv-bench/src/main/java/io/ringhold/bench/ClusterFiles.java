@@ -86,7 +86,6 @@ final class ClusterFiles {
     }
   }
 
-  /// Deletes a directory with all that is in it, if it exists.
   static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;

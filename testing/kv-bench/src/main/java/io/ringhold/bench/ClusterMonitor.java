@@ -27,7 +27,7 @@ final class ClusterMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
-  /// Metrics are scraped once in this many intervals, as that is the costliest probe for a node.
+  /// Metrics are scraped only on every third poll, as a scrape is the costliest probe for a node.
   private static final int INTERVALS_PER_SCRAPE = 3;
 
   private static final String RECEIVED = "ringhold_transfer_received_bytes";
@@ -85,7 +85,7 @@ final class ClusterMonitor implements AutoCloseable {
     thread = Thread.ofPlatform().name("bench-monitor").daemon().start(this::watch);
   }
 
-  /// Announces a planned stop: scrapes the node's metrics once more, and accepts its exit.
+  /// Prepares for a planned stop: scrapes the node's metrics, and no longer fails when it exits.
   void expectStop(int node) {
     scrape(node);
     running.remove(node);
@@ -249,7 +249,6 @@ final class ClusterMonitor implements AutoCloseable {
             state()));
   }
 
-  /// Describes the cluster's health, leaders, replica lags and unfinished moves in one line.
   private String state() {
     var parts = new ArrayList<String>();
     switch (cluster.admin().health()) {

@@ -96,7 +96,8 @@ final class ColdReadsTrial {
     return rows;
   }
 
-  /// Compares 16 callers with one, and returns the rate of the one.
+  /// Adds report rows for the throughput of 16 callers relative to that of a single caller, which
+  /// must be at least `gainMin`. Returns the single caller's rate.
   private Rate gainOfCallers(Workload workload, double gainMin)
       throws InterruptedException, ExecutionException {
     Rate shared = rate(cold, new Cell(workload, CALLERS, 1), measured);

@@ -37,7 +37,7 @@ record DiskBench(LargeOptions options, DiskModel disk) {
     return new DiskResult(clusters.store(), scenario, rows);
   }
 
-  /// Each replica writes the same tables, so one node shows them at a third of the cost.
+  /// Returns a one-node data set. All replicas write the same tables, so more would only cost more.
   private Dataset onOneNode(int valueBytes) {
     return new Dataset(1, options.records(WRITTEN_MEGABYTES), valueBytes, 0);
   }

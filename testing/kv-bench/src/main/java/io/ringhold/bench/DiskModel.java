@@ -36,7 +36,6 @@ final class DiskModel {
     }
   }
 
-  /// The fields of `struct shared`, in its order.
   private enum Field {
     BYTES_PER_SECOND,
     LATENCY_NANOS,
@@ -98,7 +97,7 @@ final class DiskModel {
     return Map.of("LD_PRELOAD", library.toString(), "DISK_MODEL", file.toString());
   }
 
-  /// Changes the disks of all processes, also of running ones.
+  /// Sets the simulated disk's speed and cache for all modelled processes, even running ones.
   void set(Volume volume) {
     shared.put(FIELDS.indexOf(Field.LATENCY_NANOS), volume.latency().toNanos());
     shared.put(FIELDS.indexOf(Field.CACHE_BYTES), volume.cacheBytes());

@@ -10,7 +10,7 @@ record DiskResult(String store, DiskScenario scenario, List<Row> rows) implement
     /// The figure has no limit.
     NONE(""),
     OK("ok"),
-    /// The figure misses a target, which fails no gate.
+    /// The figure misses a target. That is only reported, and the scenario still passes.
     MISSED("missed"),
     FAILED("FAILED");
 

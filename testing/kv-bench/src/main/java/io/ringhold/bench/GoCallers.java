@@ -154,7 +154,7 @@ final class GoCallers implements Callers {
     send("fill " + callers + " 0");
   }
 
-  /// Begins to overwrite random records until [#close].
+  /// Begins to overwrite random records, `callers` at a time, until [#stop] or [#close].
   void startPuts(int callers) {
     send("put " + callers + " 0");
   }

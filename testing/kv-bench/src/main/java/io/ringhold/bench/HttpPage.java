@@ -10,7 +10,6 @@ import java.net.URI;
 record HttpPage(String text) {
   private static final int TIMEOUT_MILLIS = 10_000;
 
-  /// Fetches a page from a local port, and throws if the response is an HTTP error.
   static HttpPage at(int port, String path) throws IOException {
     var url = URI.create("http://127.0.0.1:" + port + path).toURL();
     var connection = url.openConnection(Proxy.NO_PROXY);

@@ -45,7 +45,8 @@ final class LargeBench {
     return passed;
   }
 
-  /// The gates of the other checkout are shown, but only those of this one decide the exit code.
+  /// Runs the disk scenarios, each first on the `--against` checkout if there is one. That
+  /// checkout's results are printed, but do not affect the exit code.
   private void runOnDisks() throws IOException, InterruptedException, ExecutionException {
     var bench = new DiskBench(options, new DiskModel(general.home, servers.directory()));
     Optional<LargeClusters> others = Optional.empty();
@@ -65,7 +66,7 @@ final class LargeBench {
     }
   }
 
-  /// Starts a cluster, and takes scenarios from `left` and runs them while it remains reusable.
+  /// Starts a cluster, and removes and runs scenarios from `left` while they can reuse it.
   private void runOnOneCluster(Deque<LargeScenario> left) throws IOException, InterruptedException {
     String label = left.getFirst().toString();
     boolean isSmall = left.getFirst() == LargeScenario.ENTRIES;

@@ -43,17 +43,15 @@ final class LargeClusters {
     return store;
   }
 
-  /// Returns the directory that keeps the servers' logs after the run.
   Path logs() {
     return logs;
   }
 
-  /// Connects a Go load to a cluster.
   GoCallers callers(RingholdCluster cluster, Dataset data, int clients) throws IOException {
     return GoCallers.scattered(general.home, cluster.endpoints(), data, clients);
   }
 
-  /// Loads a data set into a new cluster, which then replaces the one that was kept for it.
+  /// Loads a data set into a new cluster, stops it, and saves its files for [#startLoaded].
   TableWrites load(Dataset data) throws IOException, InterruptedException {
     RingholdCluster cluster = startEmpty("load", data);
     TableWrites writes;
@@ -77,7 +75,7 @@ final class LargeClusters {
     return start(nextName(label), data, Map.of());
   }
 
-  /// Starts a copy of the cluster that has the data set, and first loads that if none is kept.
+  /// Starts a copy of the saved cluster with this data set. If none is saved, it calls [#load].
   ///
   /// @param variables further environment variables of the servers
   RingholdCluster startLoaded(String label, Dataset data, Map<String, String> variables)
@@ -109,7 +107,6 @@ final class LargeClusters {
     }
   }
 
-  /// Stops a cluster, and deletes all of it but its logs.
   void remove(RingholdCluster cluster) throws IOException, InterruptedException {
     ClusterFiles.keepLogs(cluster.directory(), GROWN_NODES, logs);
     cluster.down();

@@ -101,7 +101,6 @@ final class LargeOptions {
     return !scenarios.isEmpty();
   }
 
-  /// Returns the chosen scenarios of one kind.
   <S extends Scenario> List<S> scenarios(Class<S> kind) {
     return (namesScenarios() ? scenarios : Scenario.all())
         .stream().filter(kind::isInstance).map(kind::cast).toList();

@@ -48,7 +48,6 @@ record Locks(String store, double handovers, double acquisitions) implements Fin
     }
   }
 
-  /// Computes the lock's acquisitions and changes of owner per second from its successive holders.
   static Locks counted(String store, List<Integer> holders) {
     long handovers =
         IntStream.range(1, holders.size())

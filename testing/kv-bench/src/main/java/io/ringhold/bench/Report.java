@@ -83,7 +83,6 @@ final class Report {
     return value.isEmpty() ? unknown : String.format(Locale.ROOT, format, value.getAsDouble());
   }
 
-  /// Formats a row as one line of JSON for each store.
   static String json(Row row) {
     return row.figures().entrySet().stream()
         .map(store -> json(row.cell(), store.getKey(), store.getValue()))

@@ -168,7 +168,7 @@ final class RingholdCluster implements Cluster {
     var _ = runLocal("wipe", Integer.toString(node));
   }
 
-  /// Ends the client, stops all nodes with SIGTERM, and waits for their end.
+  /// Closes the client, stops all nodes with SIGTERM, and waits until they have exited.
   void down() throws IOException, InterruptedException {
     store.close();
     var _ = runLocal("down");
@@ -284,7 +284,6 @@ final class RingholdCluster implements Cluster {
     return HttpPage.at(port + MANAGEMENT_PORT_OFFSET + node, "/q/metrics");
   }
 
-  /// Returns each node's heap use in MiB after a garbage collection.
   List<Long> heapMibAfterGc() throws IOException, InterruptedException {
     List<Long> heaps = new ArrayList<>();
     for (int node = 0; node < size; node++) {

@@ -46,7 +46,6 @@ final class Subject implements AutoCloseable {
         : goCallers().startLoad(cell);
   }
 
-  /// Prints the first failure. Later failures are only counted.
   void logFirstFailure(RuntimeException failure) {
     if (failureLogged.compareAndSet(false, true)) {
       System.err.println("bench: " + name + ": " + failure.getMessage());

@@ -21,7 +21,7 @@ final class Subjects implements AutoCloseable {
     this.servers = servers;
   }
 
-  /// Returns the stores in the order of the table, which compares the first with each other one.
+  /// Returns the stores in the report's column order. The first is compared with all the others.
   List<Subject> all() {
     return all;
   }

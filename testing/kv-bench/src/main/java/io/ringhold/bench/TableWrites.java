@@ -15,7 +15,7 @@ record TableWrites(
     long recordBytes, long writtenBytes, long largestBytes, long settledBytes, Duration took) {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /// A node has settled when the size of its files has stayed the same for so many polls.
+  /// Compactions count as finished once the files' total size is unchanged for this many polls.
   private static final int SETTLED_POLLS = 25;
 
   /// The lowest expected put rate, from which the timeout follows.

@@ -8,11 +8,11 @@ final class Tally {
 
   final Histogram nanos = new Histogram(DIGITS);
 
-  /// The number of requests that failed in the measured interval, which excludes the warm-up.
+  /// The requests that failed in the measured interval. For Go clients it includes the warm-up.
   long errors;
 
-  /// Failures from the start of the callers until the last of them has ended. A request that runs
-  /// into its deadline outlasts a short measurement.
+  /// All failed requests, including those before and after the measured interval. A request that
+  /// times out often fails only after a short measurement has ended.
   long allErrors;
 
   void add(Tally other) {

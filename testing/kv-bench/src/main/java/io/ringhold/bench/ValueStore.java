@@ -7,6 +7,6 @@ interface ValueStore extends Store {
   /// Returns the value of a key, and throws if there is none.
   byte[] value(byte[] key);
 
-  /// Returns values in key order. They are fewer than the limit only at the end of the store.
+  /// Returns up to `limit` values in key order, starting at `from`; fewer only if the keys run out.
   List<byte[]> values(byte[] from, int limit);
 }

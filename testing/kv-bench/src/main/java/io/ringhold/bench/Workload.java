@@ -16,7 +16,7 @@ enum Workload implements Requests {
   MIX,
   /// An increment of one key that all callers share. It needs a STRONG keyspace over gRPC.
   INCREMENT,
-  /// Reads two accounts and writes both in a transaction, until that meets no conflict.
+  /// Reads two accounts and writes both in a transaction, and retries after each conflict.
   TRANSFER;
 
   private static final int SCAN_ENTRIES = 100;

@@ -42,7 +42,6 @@ final class Ycsb implements Requests {
     cells.printTable("YCSB with 10 fields of 100 B", Cell.ofJava(all, outstanding), json);
   }
 
-  /// Runs YCSB's load phase once for each table.
   static void fill(ValueStore store, int records) throws InterruptedException, ExecutionException {
     var binding = new YcsbBinding(store);
     var tables = new HashSet<String>();

@@ -77,7 +77,7 @@ final class RingholdContender implements Contender {
     awaitQuiet(POLL);
   }
 
-  /// Waits until no compaction has written or ended for this long.
+  /// Waits until write pressure is 0, and for `quiet` no compaction ended and no file size changed.
   void awaitQuiet(Duration quiet) {
     Progress before;
     do {
@@ -94,7 +94,7 @@ final class RingholdContender implements Contender {
     return new Progress(shard.stats().compactions(), bytesBelow(directory.toFile()));
   }
 
-  /// A file that is deleted meanwhile counts as empty.
+  /// Returns the size of a file or directory tree. A file that is deleted meanwhile counts as 0.
   private static long bytesBelow(File file) {
     return file.listFiles() instanceof File[] children
         ? Stream.of(children).mapToLong(RingholdContender::bytesBelow).sum()

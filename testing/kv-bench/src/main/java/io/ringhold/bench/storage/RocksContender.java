@@ -59,7 +59,7 @@ final class RocksContender implements Contender {
                   .setCacheIndexAndFilterBlocks(false));
     }
 
-    /// Indexes and filters in the cache, in partitions, with their top level pinned.
+    /// Changes the options to partitioned indexes and filters in the block cache, top level pinned.
     Tuned partitioned() {
       var tables = (BlockBasedTableConfig) options.tableFormatConfig();
       options.setTableFormatConfig(
@@ -103,7 +103,6 @@ final class RocksContender implements Contender {
     iterator = db.newIterator(reads);
   }
 
-  /// Opens RocksDB with partitioned indexes and filters, which are kept in its block cache.
   static RocksContender partitioned(Path directory, long cacheBytes, long memtableBytes) {
     return new RocksContender(directory, new Tuned(cacheBytes, memtableBytes).partitioned());
   }

@@ -29,7 +29,7 @@ public final class StorageBench implements Callable<Integer> {
   static final long MEMTABLE_BYTES = 64 << 20;
   private static final List<Opener> ENGINES = List.of(Opener.RINGHOLD, Opener.ROCKSDB);
 
-  /// The most rounds of the bulk-load benchmark, as each writes all records, however long it takes.
+  /// The most rounds of the bulk-load benchmark, as a round writes all records with no time limit.
   private static final int LOADS_MAX = 7;
 
   enum Part {
