@@ -15,7 +15,7 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
   public enum Permission {
     /// Permits reads. Conditions and deletes need it too, as their responses reveal stored data.
     READ,
-    /// Permits puts and deletes.
+    /// Permits puts. A delete, or a write with a condition, needs [#READ] as well.
     WRITE,
     /// Permits nothing: the user's reads and writes of these keys go to the audit log.
     AUDIT,

@@ -39,7 +39,7 @@ final class AdaptiveTimeout {
     }
   }
 
-  /// Returns the next attempt's timeout. As the node may be dead, it leaves time for a retry.
+  /// Returns the next attempt's timeout. A raised timeout leaves time to retry past a dead node.
   ///
   /// @param left the time until the call's deadline
   /// @param hasTimedOut whether this call has timed out. It then keeps waiting longer, because

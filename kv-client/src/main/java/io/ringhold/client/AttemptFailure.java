@@ -93,7 +93,7 @@ record AttemptFailure(
                     c -> c instanceof ConnectException || c instanceof UnresolvedAddressException));
   }
 
-  /// Whether the next connection to the address may reach a different node.
+  /// Whether the connection failed or led to a wrong peer, so a new one may reach a different node.
   boolean mayBeAnotherNodeNext() {
     return verdict == Verdict.UNREACHABLE
         || verdict == Verdict.STRANGER

@@ -46,7 +46,6 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
         answer.getVersionsList());
   }
 
-  /// Sends each shard's operations as a separate batch, all in parallel.
   BatchResult perShard(String keyspace, List<Mutation> operations, ClusterMap map) {
     Map<Integer, List<Integer>> positions = new TreeMap<>();
     for (int i = 0; i < operations.size(); i++) {
@@ -70,7 +69,6 @@ record BatchSender(ShardCaller calls, ProtoMapper.Guard guard) {
     return batch(keyspace, operations, BatchRequest.Scope.PER_SHARD);
   }
 
-  /// The outcome of one shard's operations, which is either a result or a failure.
   private record Part(@Nullable BatchResult result, @Nullable KvException failure) {}
 
   private Part part(String keyspace, List<Mutation> operations, List<Integer> positions) {

@@ -40,7 +40,7 @@ final class BatchingBarrier {
     }
   }
 
-  /// Releases all waiting batches. An overdue node delays no batch again until it has responded.
+  /// Releases all waiting batches after a timeout, and stops waiting for the unanswered nodes.
   private synchronized void giveUp() {
     awaited.clear();
     latch.countDown();

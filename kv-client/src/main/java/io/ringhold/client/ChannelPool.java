@@ -54,7 +54,7 @@ final class ChannelPool implements AutoCloseable {
     return verifier;
   }
 
-  /// Whether the endpoints have come to lead to a new cluster, which ends this pool for good.
+  /// Whether the endpoints now lead to a different cluster, so that this pool is closed for good.
   boolean isReplaced() {
     return links.isReplaced();
   }
@@ -63,12 +63,10 @@ final class ChannelPool implements AutoCloseable {
     failures.setMembers(addresses);
   }
 
-  /// Closes the connections to all addresses but these, once their running calls have ended.
   void retain(Set<String> addresses) {
     links.retain(addresses);
   }
 
-  /// Makes one attempt of a unary RPC.
   <Q, R> R call(RpcTarget target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws AttemptException {
     // The status changes nothing, and a node tells it even when it has no map to show.
@@ -153,7 +151,6 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /// Makes one attempt of a server-streaming RPC.
   <Q, R> Answers<R> stream(
       RpcTarget target, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
       throws AttemptException {

@@ -43,7 +43,7 @@ final class ClusterBinding {
     return requiredIds;
   }
 
-  /// Returns a binding that pins its calls to the first cluster that answers. Nested ones share it.
+  /// Returns a binding whose calls stay in the first cluster that answers; `this` if it is one.
   ClusterBinding forOperation() {
     return bound != null ? this : new ClusterBinding(shared, new AtomicReference<>(), requiredIds);
   }

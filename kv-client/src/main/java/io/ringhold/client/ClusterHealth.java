@@ -26,7 +26,7 @@ public record ClusterHealth(
     WHOLE,
     /// The shard serves, but one more failure would stop it, or it has too few replicas.
     AT_RISK,
-    /// The shard takes no writes, because it has lost its majority.
+    /// The shard takes no writes: it has no majority or, if it is AVAILABLE, no complete replica.
     UNAVAILABLE,
     /// No node that would know the shard's state could be asked.
     UNKNOWN

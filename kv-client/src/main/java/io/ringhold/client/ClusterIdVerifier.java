@@ -64,8 +64,9 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return endpoints.contains(address);
   }
 
-  /// Whether an address's cluster id must be checked before it gets a request. Older nodes ignore
-  /// the id header, and a retry must know which cluster the very first attempt went to.
+  /// Whether the cluster id at an address must be checked before a request is sent there. Addresses
+  /// from the cluster map are checked because older nodes ignore the id header. An endpoint is
+  /// checked only until one has answered, so that a retry knows the cluster of the first attempt.
   boolean needsConfirmation(String address) {
     return origin.get() == null
         ? isEndpoint(address)
@@ -179,8 +180,9 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return new AttemptException(GrpcErrorClassifier.otherCluster(address, Map.of()));
   }
 
-  /// Asks the endpoints, and returns whether a new cluster has replaced ours: none leads to ours,
-  /// and either all lead to another, or one that led to ours does. A stray endpoint is not enough.
+  /// Asks every endpoint, and returns whether a new cluster has replaced the client's. That is so
+  /// if no endpoint answers from the old cluster, and either all answer from another one, or one
+  /// has changed over. An endpoint that never led to the old cluster is not enough by itself.
   boolean haveEndpointsLeft() {
     Set<String> refusing = new HashSet<>();
     boolean isStillThere = false;

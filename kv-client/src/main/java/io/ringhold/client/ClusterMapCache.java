@@ -195,7 +195,7 @@ final class ClusterMapCache {
     }
   }
 
-  /// Whether an address can get requests. A failed or untried one is probed in the background.
+  /// Whether an address is usable. If not, probes it in the background, unless it has just failed.
   private boolean useOrProbe(String address) {
     if (reachability.isUsable(address)) {
       return true;
@@ -226,7 +226,7 @@ final class ClusterMapCache {
     }
   }
 
-  /// The node to ask about a shard: its leader, otherwise any node, which passes the request on.
+  /// Picks the node for a shard: its leader if known and reachable, or else one that will forward.
   ///
   /// @param avoid an address that has just failed
   RpcTarget target(int shard, @Nullable String avoid) {
@@ -250,7 +250,7 @@ final class ClusterMapCache {
     return new RpcTarget(pick(there.toList(), avoid), false);
   }
 
-  /// Returns the addresses of a shard's reachable replicas, leader first; none without a leader.
+  /// Returns a shard's reachable replicas, leader first; none unless a known leader is reachable.
   List<String> replicas(int shard) {
     ClusterMap map = known;
     if (map == null) {
@@ -274,7 +274,7 @@ final class ClusterMapCache {
     return new RpcTarget(pick(List.of(), avoid), false);
   }
 
-  /// Picks the same node as the last time, unless that node has failed.
+  /// Picks the same node as the last call did, unless that node has failed or is `avoid`.
   RpcTarget sticky(@Nullable String avoid) {
     String chosen = stickyAddress;
     if (chosen == null || chosen.equals(avoid) || reachability.hasFailed(chosen)) {
@@ -289,8 +289,8 @@ final class ClusterMapCache {
     return chosen != null && useOrProbe(chosen) ? new RpcTarget(chosen, false) : anyone(avoid);
   }
 
-  /// Picks the address most likely to respond, `preferred` ones first. While that one works, it
-  /// probes at most one address, so that a short program does not connect to every node.
+  /// Picks the address most likely to respond; among equally good ones, a `preferred` one. If it is
+  /// usable, at most one address is probed, so that a short program does not connect to every node.
   private String pick(List<String> preferred, @Nullable String avoid) {
     List<String> candidates = candidates(preferred, shuffled(endpoints));
     String best = reachability.bestFirst(candidates, avoid).get(0);
@@ -326,8 +326,8 @@ final class ClusterMapCache {
     refresh();
   }
 
-  /// Notes that an attempt got no response. A node that has recently responded to other calls is
-  /// only slow, and stays in use: going through a follower would cost it more.
+  /// Refreshes the map after an attempt got no response, and marks the node as failed. A node that
+  /// has just answered other calls is only slow, and stays in use: forwarding adds to its load.
   ///
   /// @param usual the usual timeout of an attempt
   void unanswered(String address, long beganAtNanos, Duration usual) {

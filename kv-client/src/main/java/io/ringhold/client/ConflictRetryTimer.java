@@ -21,7 +21,7 @@ final class ConflictRetryTimer {
     lastRound = Deadline.in(time.multipliedBy(3).dividedBy(4));
   }
 
-  /// Returns the client with its deadline set to the remaining time.
+  /// Returns the client with its deadline set to the remaining time, or throws if none remains.
   KvClient client() {
     Duration left = deadline.remaining();
     if (left.isZero()) {

@@ -69,7 +69,7 @@ public final class Environment {
     return login == null ? secured : secured.withLogin(login);
   }
 
-  /// Parses `RINGHOLD_CONNECT_TO`: for a node's address, the one to dial, such as a port-forward.
+  /// Parses `RINGHOLD_CONNECT_TO`, which maps node addresses to the addresses to dial instead.
   private Map<String, String> connectTo() {
     var connectTo = new HashMap<String, String>();
     String deprecated = variables.getOrDefault("RINGHOLD_DETOURS", "");

@@ -39,7 +39,7 @@ final class EpochInterceptor implements ClientInterceptor {
     }
   }
 
-  /// Parses an epoch header, and returns 0 if it is not a number.
+  /// Parses a non-negative decimal number, such as an epoch. Returns 0 for any other text.
   static long parse(String epoch) {
     return NUMBER.matcher(epoch).matches() ? Long.parseLong(epoch) : 0;
   }

@@ -37,8 +37,6 @@ final class GrpcErrorClassifier {
 
   private GrpcErrorClassifier() {}
 
-  /// Classifies a gRPC exception.
-  ///
   /// @param sent whether any of the request may have left for the node
   static AttemptFailure of(Exception thrown, boolean sent, String address) {
     var status = Status.fromThrowable(thrown);

@@ -160,12 +160,12 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getReplaceNodeMethod(), request.build()).getEpoch();
   }
 
-  /// Returns the fewest replica moves that would even out the load, without changing anything.
+  /// Returns the replica moves and shard splits that [#rebalance] would begin, but changes nothing.
   public Move.Plan planRebalance(long epoch) {
     return rebalanceWithReport(epoch, true).plan();
   }
 
-  /// Plans the moves that even out the load, and begins them.
+  /// Plans and begins the replica moves or shard splits that even out replicas, data and load.
   public Move.Plan rebalance(long epoch) {
     return rebalanceWithReport(epoch, false).plan();
   }
@@ -357,7 +357,7 @@ public final class KvAdmin {
             .getNodesInDoubtList());
   }
 
-  /// Returns a caller whose attempts get 3/4 of the deadline, as nodes replay logs for a recovery.
+  /// Returns a caller that allows 3/4 of the deadline per attempt, as a recovery replays Raft logs.
   private AnyNodeCaller recoveryCaller() {
     return new AnyNodeCaller(
         binding, options.deadline(), options.deadline().multipliedBy(3).dividedBy(4));
@@ -370,7 +370,7 @@ public final class KvAdmin {
         once(node, AdminGrpc.getStatusMethod(), request, options.attemptTimeout()));
   }
 
-  /// Returns the number and size of the cluster's keys, which the given node collects from all.
+  /// Returns the cluster's number of keys and data size, which `node` collects from all nodes.
   public Contents contents(String node) {
     var request = ContentsRequest.getDefaultInstance();
     return AdminProtoMapper.contents(

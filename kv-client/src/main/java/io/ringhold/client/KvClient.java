@@ -526,8 +526,8 @@ public final class KvClient implements AutoCloseable {
     return Lease.acquire(unfenced, leaseCalls.with(operation), request, Deadline.in(wait));
   }
 
-  /// Returns a client whose writes fail once the fence's lease has ended. With `attach`, the keys
-  /// that it puts are deleted then. It does not renew the lease, and closing it does nothing.
+  /// Returns a client whose writes fail once the fence's lease has ended; with `attach`, its puts
+  /// are also deleted when the lease ends. It never renews the lease, and closing it does nothing.
   public KvClient fenced(Fence fence, boolean attach) {
     return new KvClient(this, ProtoMapper.Guard.of(fence, attach), options)
         .inCluster(FenceOrigins.clusterIdOf(fence));

@@ -37,7 +37,8 @@ public final class Lease implements AutoCloseable {
   private final HeldResources.Resource resource;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /// When the lease ends locally. It counts from the request, so it precedes the server's expiry.
+  /// When this process regards the lease as expired. The time to live counts from before the last
+  /// successful request was sent, so this is earlier than the expiry on the server.
   private volatile Deadline validUntil;
 
   private Lease(
@@ -121,7 +122,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Returns a caller with the longer of two deadlines: this client's or the one for lease calls.
+  /// Returns the lease caller, with its deadline raised to that of `client` if that is longer.
   private ShardCaller acquiring() {
     KvClientOptions view = client.options();
     return view.deadline().compareTo(calls.deadline()) > 0
@@ -213,8 +214,8 @@ public final class Lease implements AutoCloseable {
     resource.release();
   }
 
-  /// Stops renewing the lease, and never releases it. Use this if work that it protects may still
-  /// run: others then wait for its time to live.
+  /// Stops renewing the lease without releasing it. Use this if work that the lease protects may
+  /// still be running: nobody else can acquire the lease until its time to live has run out.
   public void abandon() {
     resource.forget();
     ended.countDown();

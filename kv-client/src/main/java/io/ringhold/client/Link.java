@@ -18,13 +18,13 @@ final class Link {
   private final NodePipeline forwarding;
   private final NodePipeline direct;
 
-  /// When a connection that cannot send requests is given up; null while it is known to work.
+  /// The time by which this connection must send a request to be kept; null while it works.
   private final AtomicReference<@Nullable Deadline> toSend;
 
   private final AtomicLong heardAtNanos = new AtomicLong(System.nanoTime());
   private final AtomicInteger openStreams = new AtomicInteger();
 
-  /// The reference count: one for [OpenLinks] while it offers the link, and one for each attempt.
+  /// The reference count: one while [OpenLinks] holds this link, and one for each running attempt.
   private final AtomicInteger references = new AtomicInteger(1);
 
   /// @param direct the pipeline whose requests the node must not forward to another node
@@ -67,8 +67,9 @@ final class Link {
     return StreamPlace.take(openStreams);
   }
 
-  /// Whether to keep a connection on which a request stayed unsent. The request may merely have run
-  /// out of time, but a channel can also claim for ever to be ready (grpc-java 12958).
+  /// Whether to keep this connection after it failed to send a request: only while gRPC reports it
+  /// as ready or connecting, and only until `timeout` has passed without a send. The request may
+  /// merely have run out of time, but a channel can also report READY for ever (grpc-java 12958).
   boolean isWorthKeeping(Duration timeout) {
     toSend.compareAndSet(null, Deadline.in(timeout));
     Deadline end = toSend.get();

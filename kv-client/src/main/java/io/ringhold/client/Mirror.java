@@ -70,9 +70,10 @@ public final class Mirror<V> implements AutoCloseable {
     return map;
   }
 
-  /// Returns the error that keeps the mirror from following changes, if any. It keeps retrying,
-  /// except after `CLOSED`. An outage shows only after the store's deadline. A used-up quota does
-  /// not show, nor does the outage of one shard while the others send changes without a pause.
+  /// Returns the error that keeps the mirror from following changes, if any. The mirror keeps
+  /// retrying, except after `CLOSED`. An outage is reported only once it has outlasted the store's
+  /// deadline. An exhausted quota is not reported, nor is one shard's outage while the other shards
+  /// send changes without a pause.
   public Optional<KvException> failure() {
     if (closed) {
       return Optional.of(new UnavailableException("CLOSED", ENDED));

@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String keyspace) {
   private static final int KEYS_PER_CALL = 1_000;
 
-  /// The key bytes per RPC. With one more key and framing, it stays below nginx's 1 MiB default.
+  /// The key bytes at which an RPC is full. The last key and framing still fit nginx's 1 MiB limit.
   private static final int BYTES_PER_CALL = 1_000_000;
 
   List<Read> get(List<byte[]> keys, ReadLevel level) {

@@ -65,7 +65,7 @@ final class NodePipeline {
   private final RequestBatcher<Waiting> writes;
   private final TxnPacer<Waiting> pacer;
 
-  /// The batcher for requests with long timeouts, which would hold up the other requests' calls.
+  /// Batches the requests with a longer timeout than usual, which would hold up the others' RPCs.
   private final RequestBatcher<Waiting> longTimeouts = new RequestBatcher<>(new BatchingBarrier());
 
   /// Whether the node is too old to support batched calls.

@@ -32,7 +32,7 @@ final class OpenLinks {
   private final BatchingBarrier writeBarrier = new BatchingBarrier();
   private final TxnPacer<NodePipeline.Waiting> pacer = TxnPacer.of(NodePipeline::sendAll);
 
-  /// What every attempt fails with once the client is closed, or has left this cluster.
+  /// The failure for all attempts once the client is closed or its cluster replaced; null before.
   private final AtomicReference<@Nullable AttemptFailure> end = new AtomicReference<>();
 
   OpenLinks(
@@ -124,8 +124,8 @@ final class OpenLinks {
     endConnections();
   }
 
-  /// Shuts all connections down. Closing the client cancels running calls, but after a change of
-  /// cluster they may finish, so that none is left in doubt.
+  /// Shuts all connections down. If the client was closed, running calls are cancelled. If the
+  /// cluster was replaced, they may finish, so that their outcome does not stay unknown.
   private void endConnections() {
     if (isReplaced()) {
       retain(Set.of());

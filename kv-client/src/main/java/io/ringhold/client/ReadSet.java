@@ -55,7 +55,7 @@ final class ReadSet {
         .entry();
   }
 
-  /// Scans a range into this read set. Returns the part covered, which the limit may cut short.
+  /// Scans a range into this read set. Returns the whole range, or the part up to the scan's limit.
   Span scan(String keyspace, ScanRange range) {
     QualifiedKey queue = Span.of(keyspace, range).from();
     if (!KeyHash.shareTag(range.from(), range.to())) {
@@ -92,8 +92,8 @@ final class ReadSet {
     return span;
   }
 
-  /// Returns the keys whose wait queues are told that this commit wrote them: the written keys and,
-  /// if there are any, the start key of each scanned range.
+  /// Returns the keys that count as written when the committed transaction leaves their wait
+  /// queues: the `written` keys and, if there are any, the start key of each scanned range.
   Set<QualifiedKey> queuesWrittenBy(Set<QualifiedKey> written) {
     Set<QualifiedKey> queues = new HashSet<>(written);
     if (!written.isEmpty()) {

@@ -13,16 +13,16 @@ import java.util.random.RandomGenerator;
 /// has not too much to do. Then the reads are spread: the quicker a replica, the more it gets. If
 /// all went to the quickest, they would only overload one replica after the other.
 final class ReplicaSelector {
-  /// One read in this many probes a replica that may have become quicker. Probes take no larger
-  /// share of the time either, so that a dead node delays few reads.
+  /// About one read in this many probes a random replica, which may have become quicker. A replica
+  /// is probed only after this many times its last latency, so that a dead node delays few reads.
   private static final int READS_PER_TRY = 64;
 
   /// The exponent that turns latency into a share of reads. A replica that takes a tenth longer
   /// gets a fifth as many reads, and one that takes twice as long gets almost none.
   private static final int SHARPNESS = 16;
 
-  /// A follower counts as taking 1.5 times as long. Sparse reads at a follower share neither a call
-  /// nor a read index request, so they cost the leader more than they spare it.
+  /// The logarithm of the factor 1.5 by which a follower's latency is weighted. Infrequent reads at
+  /// a follower share no RPC or read index request, so they cost the leader more than they save.
   private static final double FOLLOWER_HANDICAP = Math.log(1.5);
 
   /// The age, in nanoseconds, at which a replica's mean latency weighs as much as one new sample.
@@ -62,7 +62,7 @@ final class ReplicaSelector {
       return answers > 0;
     }
 
-    /// Claims a probe of this replica if one is due. Only one runs at a time: the node may be dead.
+    /// Whether a probe is due. If so, no other is due until [#took], because the node may be dead.
     private synchronized boolean isTriedAt(long now) {
       boolean due = now - tryAgainAt >= 0;
       if (due) {
@@ -88,8 +88,6 @@ final class ReplicaSelector {
     }
   }
 
-  /// The replica that the next read goes to.
-  ///
   /// @param addresses the addresses of the reachable replicas, with the leader first
   Replica choose(int shard, List<String> addresses, long now) {
     var known =

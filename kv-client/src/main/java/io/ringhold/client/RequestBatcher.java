@@ -69,9 +69,9 @@ final class RequestBatcher<T> {
     }
   }
 
-  /// Notes that the node has answered a request of this batch. Older batches stop counting too:
-  /// they were overtaken, so they wait for something other than the node's processor, such as a
-  /// lock.
+  /// Notes that a response or an error has come for the batch with this number. Older batches no
+  /// longer count as unanswered either: they were overtaken, so they wait for something other than
+  /// the node's processor, such as a lock.
   void answered(long number) {
     lock.lock();
     try {

@@ -33,7 +33,7 @@ final class RequestIds {
     clientId = ByteString.copyFrom(random);
   }
 
-  /// Issues a new request id. It waits while that would be [#WINDOW] ahead of the oldest open one.
+  /// Issues a request id. It waits while the id would be [#WINDOW] above the oldest unanswered id.
   ///
   /// @return null if the window was still full at the deadline
   @Nullable RequestIdentity open(Deadline deadline) throws InterruptedException {

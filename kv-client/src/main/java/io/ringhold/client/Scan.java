@@ -42,7 +42,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   /// The route to the node that is asked first. It is set only while the first page is fetched.
   private ScanRouter.@Nullable Route firstRoute;
 
-  /// The request that opened the current stream, kept to tell whether any page has come since.
+  /// The request that opened the current stream. It equals `rest` until a page has come.
   private @Nullable ScanRequest opening;
 
   /// The request for the remaining entries; null once the scan has ended.

@@ -20,7 +20,6 @@ public final class SendTracker extends ClientStreamTracer.Factory {
     return sent;
   }
 
-  /// Returns the options, with this tracker and a timeout, for the call that is to be tracked.
   CallOptions options(Duration timeout) {
     return CallOptions.DEFAULT
         .withStreamTracerFactory(this)

@@ -34,7 +34,8 @@ final class ShardCaller {
     this.requestIds = new ConcurrentHashMap<>();
   }
 
-  /// Creates a caller with the limits and request ids of `shared`, as shards track only so many.
+  /// Creates a caller that shares the limits and request ids of `shared`, because a shard keeps
+  /// deduplication state for only a limited number of client ids.
   ShardCaller(ShardCaller shared, ClusterBinding binding, KvClientOptions options) {
     this.options = options;
     this.binding = binding;
@@ -74,8 +75,8 @@ final class ShardCaller {
             retryLoop(connection, routing, false, deadline).run(method, request, paced));
   }
 
-  /// Like [#read], but takes no concurrency permit, because the call waits for other calls of this
-  /// client.
+  /// Like [#read], but does not count against `maxOutstanding`. It is for wait queue requests,
+  /// which may wait for other calls of this client and must not block those.
   <Q, R> R readWithoutPermit(MethodDescriptor<Q, R> method, Routing routing, Q request) {
     var deadline = Deadline.in(options.deadline());
     return binding.run(

@@ -172,8 +172,9 @@ final class ShardRetryLoop {
     } while (addsToTheLoad && !budget.take());
   }
 
-  /// Converts a refusal into the call's error. After an attempt of unknown outcome it is
-  /// indeterminate, unless the shard looked up the request id first, as for a failed condition.
+  /// Converts a refusal into the call's error. The error is indeterminate if an earlier attempt may
+  /// have been applied, unless the reason shows that the shard has checked the request id for a
+  /// duplicate, as a failed condition does.
   private KvException refused(AttemptFailure failure) {
     return doubt != null && !JUDGED.contains(failure.reason())
         ? indeterminate(failure)

@@ -247,8 +247,8 @@ public final class Store<V> {
         "tryLock", kv -> kv.tryAcquire(keyspace, encoding.fullKey(key), new byte[0], ttl, wait));
   }
 
-  /// Returns this store with writes that throw [FencedException] once the lock has ended. It may
-  /// write any key of the lock's keyspace.
+  /// Returns a view of this store whose writes throw [FencedException] once the fence's lock has
+  /// ended. The view may write any key, but the lock must be in the same keyspace.
   public Store<V> fenced(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, encoding, level);
   }
@@ -260,8 +260,9 @@ public final class Store<V> {
   }
 
   /// Returns this store with another deadline for each call, retries included. A call on many keys
-  /// gets that time for each request. Waiting for a lock or a change fails only after an outage of
-  /// that length, and for a lock never sooner than the connection's own deadline.
+  /// gets that time for each request. The deadline does not limit the wait for a lock or for a
+  /// watch's next change: these fail only if the cluster is unavailable for that long. A lock uses
+  /// the connection's own deadline if that is longer.
   public Store<V> withDeadline(Duration deadline) {
     return new Store<>(calls.with(kv -> kv.withDeadline(deadline)), keyspace, encoding, level);
   }

@@ -94,7 +94,7 @@ public final class Transaction {
     return scan(store, store.keys(prefix), limit);
   }
 
-  /// Returns the first `limit` entries in the range of `keys`, which may be bounded or reversed.
+  /// Like [#scan(Store, String, int)], for the range and direction of the listing `keys`.
   ///
   /// @param keys such as `store.keys("{jobs}/").reversed()`
   public <V> Map<String, V> scan(Store<V> store, Listing<String> keys, int limit) {
@@ -185,7 +185,7 @@ public final class Transaction {
             .formatted(qualified.key().toStringUtf8()));
   }
 
-  /// Reads a key, and lets it expire this long after the commit. Returns false if it is missing.
+  /// Reads a key, and makes it expire `ttl` after the commit. Returns false if the key is missing.
   public boolean expire(Store<?> store, String key, Duration ttl) {
     return setTtl(store, key, WriteOption.ttl(ttl).ttl);
   }

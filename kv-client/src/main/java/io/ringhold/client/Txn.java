@@ -37,8 +37,8 @@ public final class Txn {
     return this;
   }
 
-  /// Checks that so many keys exist from `from` up to, but without, `to`. All such ranges of a
-  /// transaction must lie within the same `{tag}`.
+  /// Checks that exactly `count` keys exist from `from` (inclusive) to `to` (exclusive). All such
+  /// ranges of a transaction must lie within the same `{tag}`.
   public Txn ifCount(String keyspace, byte[] from, byte[] to, int count) {
     request.addChecks(check(keyspace, from).setEnd(ByteString.copyFrom(to)).setIfCount(count));
     return this;

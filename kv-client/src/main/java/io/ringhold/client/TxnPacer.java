@@ -16,10 +16,9 @@ import java.util.function.LongSupplier;
 /// A round begins when the last one is answered and its callers have asked again. Reads go first,
 /// so that their transactions can join the next round of commits.
 final class TxnPacer<R extends TxnPacer.Request> {
-  /// The longest time that the pacer holds a request.
   static final Duration DELAY_MAX = Duration.ofMillis(100);
 
-  /// After a round is answered, a pause this long in new requests ends the wait for its callers.
+  /// Once a batch is answered, the next waits for more requests until none has come for this long.
   static final Duration QUIET = Duration.ofMillis(2);
 
   /// The most batches of reads that are sent in a row while commits wait, so commits do not starve.
@@ -27,7 +26,7 @@ final class TxnPacer<R extends TxnPacer.Request> {
 
   private static final Duration BUSY_FOR = Duration.ofSeconds(1);
 
-  /// The threads that start calls. That may read a token file, so timers and event loops must not.
+  /// The threads that start RPCs, which may read a token file and so block a timer or event loop.
   private static final Executor SENDERS =
       Executors.newCachedThreadPool(DaemonThreads.named("ringhold-transactions"));
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes one [Ringhold#transact] wait in the leaders' queues for contended keys. The transaction
 /// keeps its queue positions and its age from one retry to the next (ADR 45).
 final class TxnQueueClient {
-  /// The timeout for leaving a contended key's wait queue. If that fails, the position expires.
+  /// The timeout for leaving a key's wait queue. After a failure, the entry there just expires.
   private static final Duration LEAVE_WITHIN = Duration.ofMillis(500);
 
   /// The timeout of one poll of a contended key's wait queue. A node responds within 500 ms, so
@@ -49,8 +49,8 @@ final class TxnQueueClient {
         + "the function is slow";
   }
 
-  /// Reads a key when no older transaction is ahead, or when the time for waiting is over. The
-  /// commit has to check the result.
+  /// Reads a key, after waiting in its queue, if it has one, until no older transaction is ahead or
+  /// time runs short. The leader does not confirm its term, so the commit must check the result.
   GetResponse read(QualifiedKey key) {
     TurnRequest.Step step = joined.get(key);
     while (step != null && !hasFailed && timer.hasTime() && isWaiting(key, step)) {
@@ -80,7 +80,7 @@ final class TxnQueueClient {
     }
   }
 
-  /// After a failed commit, joins the changed key's wait queue, or backs off if the node has none.
+  /// After a conflict, joins the changed key's wait queue, or backs off if no queue can be used.
   ///
   /// @param checked for each check of the commit, the key at which the transaction queues if that
   ///   check fails

@@ -135,7 +135,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     return change;
   }
 
-  /// Returns the failure that has delayed some changes for longer than `tolerated`, or null.
+  /// Returns the last failure if the watch's streams have kept failing for `tolerated`, or null.
   @Nullable KvException lastingFailure(Duration tolerated) {
     return outage.lasting(tolerated);
   }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// Tracks how long the streams of a watch have kept failing. Changes between the failures prove
 /// nothing: a node sends those of healthy shards before it reports one that it cannot read.
 final class WatchOutageTracker {
-  /// An outage ends after this long without a failure, because a busy watch gets no empty page.
+  /// A page with changes ends an outage only this long after the last failure. An empty page ends
+  /// it at once, but a busy watch gets none.
   private static final Duration CALM = Duration.ofSeconds(10);
 
   private final LongSupplier nanos;

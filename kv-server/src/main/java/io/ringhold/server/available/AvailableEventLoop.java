@@ -56,10 +56,11 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
   private static final int TASKS_PER_BATCH = 4_096;
   private static final long BYTES_PER_BATCH = 2 << 20;
 
-  /// With more prefetches for one call, the last rows would evict the first before they are used.
+  /// The most requests of one RPC whose rows are prefetched. With more, the last rows would evict
+  /// the first from the block cache before they are used.
   static final int COLD_REQUESTS_MAX = 64;
 
-  /// What the throttle charges for a page of anti-entropy besides its bytes.
+  /// The bytes that each anti-entropy page counts against the bandwidth limit, on top of its size.
   private static final long PAGE_COST_BYTES = 16 << 10;
 
   /// The callbacks of a reply that waits for the next disk sync.
@@ -215,7 +216,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /// Runs one of the callbacks in a later task, when the writes so far are synced or have failed.
+  /// Runs `ifSynced` once all writes so far are synced, or `ifFailed` on an error; never inline.
   private void afterSync(Runnable ifSynced, Runnable ifFailed) {
     if (storage.unsyncedBytes() == 0) {
       execute(ifSynced);
@@ -357,7 +358,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         .execute(() -> peer.ask(call, 0, counted));
   }
 
-  /// Charges bytes to the throttle, and returns the nanoseconds until earlier charges are paid.
+  /// Counts bytes against the bandwidth limit. Returns the nanoseconds to wait for earlier bytes.
   private long charge(long bytes) {
     long bytesPerSecond = view.state().moves().bytesPerSecond();
     long now = System.nanoTime();

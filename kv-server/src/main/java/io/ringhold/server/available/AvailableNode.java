@@ -46,7 +46,7 @@ public final class AvailableNode implements AutoCloseable {
   private final CoordinatorMemoryBudget budget = new CoordinatorMemoryBudget();
   private final AvailableEventLoop loop;
 
-  /// Completes the operations' futures on another thread, so that their callbacks spare the loop.
+  /// Completes the operations' futures off the event loop, so that their callbacks do not delay it.
   private final Executor answering = BatchingScope.executor(AvailableNode.class);
 
   /// @param root the node's data directory
@@ -166,7 +166,7 @@ public final class AvailableNode implements AutoCloseable {
     return set.isQuorum(up, needed);
   }
 
-  /// Replies to the first of a peer's requests, up to 2 MiB. Empty while starting or on a timeout.
+  /// Answers a peer's requests in order, maybe not the last ones. Empty at startup or on a timeout.
   public CompletableFuture<Optional<List<Reply>>> serve(
       List<AvailableShardRequest> requests, List<Gossip.Message> gossip, Deadline deadline) {
     if (!loop.hasStarted()) {

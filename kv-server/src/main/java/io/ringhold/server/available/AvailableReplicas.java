@@ -154,7 +154,7 @@ final class AvailableReplicas {
     }
   }
 
-  /// Starts the prefetch that `of` makes for a shard's rows. See [AvailableStorage#start].
+  /// Like [AvailableStorage#start], with the prefetch from `of`. False if the replica is not open.
   boolean prefetch(
       ShardId shard, Function<ReplicaRowStore, @Nullable RowPrefetch> of, Consumer<Boolean> then) {
     return open.get(shard) instanceof Open here
@@ -179,7 +179,7 @@ final class AvailableReplicas {
             || admission.admits(here.replica, key, fetched));
   }
 
-  /// Runs a step of anti-entropy on each replica. `isDown` tells if gossip says a store is down.
+  /// Runs a step of anti-entropy on each replica. `isDown` tests a store id against gossip.
   void runAntiEntropy(Predicate<String> isDown) {
     for (Open one : open.values()) {
       one.replica.runAntiEntropy();

@@ -86,7 +86,8 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// Returns the file that records that a store exists. It lies outside it, to reveal its loss.
+  /// Returns the file that records that a store was created. It lies outside the store's directory,
+  /// so that the loss of that directory is noticed.
   private Path marker() {
     return root.resolve("has-available");
   }
@@ -178,8 +179,8 @@ final class AvailableStorage implements AutoCloseable {
     return store().get(key) instanceof Versioned found ? found.value() : null;
   }
 
-  /// Starts the prefetch if its rows are not cached, and returns whether it has. `then` follows it
-  /// on the loop, and is told false if the disk was too busy.
+  /// Starts a prefetch and returns true, unless all its rows are cached. Only if it was started,
+  /// `then` runs on the event loop afterwards, with false if the disk was too busy for the reads.
   boolean start(RowPrefetch prefetch, Consumer<Boolean> then) {
     boolean isNeeded = prefetch.isNeededIn(store());
     if (isNeeded) {
@@ -213,7 +214,7 @@ final class AvailableStorage implements AutoCloseable {
     }
   }
 
-  /// Makes the store free disk space by flushes if the disk is full, and otherwise stops that.
+  /// While the disk is full, makes the store flush and compact to free space; otherwise stops that.
   void reclaimIf(boolean isFull) {
     if (isFull) {
       store().reclaim();

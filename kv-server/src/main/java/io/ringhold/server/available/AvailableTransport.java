@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends the replica requests, gossip and progress reports of AVAILABLE keyspaces to other nodes.
 public interface AvailableTransport {
-  /// Sends requests and gossip to a node without blocking. The future completes within a few
-  /// seconds, with the replies to the first requests or with an error.
+  /// Sends requests and gossip to a node without blocking. Within a few seconds the future fails,
+  /// or completes with the replies in request order. The last requests may be left unanswered.
   CompletableFuture<List<Reply>> send(
       String storeId, List<AvailableShardRequest> requests, List<Gossip.Message> gossip);
 

@@ -38,7 +38,7 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
     return !replica.lacksValueOf(key, siblings) && admitsDelete(replica, key);
   }
 
-  /// Whether the disk has room for a delete. An absent key frees nothing, so it gets less reserve.
+  /// Whether a delete fits. Deleting an absent key frees nothing, so it may use less disk reserve.
   private boolean admitsDelete(Replica replica, Bytes key) {
     return hasRoom.test(replica.hasValue(key) ? DiskUse.FREES : DiskUse.TEMPORARY);
   }

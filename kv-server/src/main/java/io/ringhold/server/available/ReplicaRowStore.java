@@ -38,7 +38,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
   private static final byte INDEX = 3;
   private static final Bytes PRESENT = Bytes.wrap(new byte[1]);
 
-  /// Returns a replica's key prefix. Each placement has its own, so a shard that returns is empty.
+  /// Returns a replica's key prefix. With the incarnation in it, a shard that moves back is empty.
   static Bytes prefix(ShardId id, Actor actor) {
     return Bytes.wrap(
         ByteBuffer.allocate(PREFIX_BYTES)
@@ -128,7 +128,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
         _ -> then.run());
   }
 
-  /// Returns a prefetch of these keys that is never refused.
+  /// Returns a prefetch of these keys' rows that waits for the disk, however busy that is.
   RowPrefetch prefetchOf(Collection<Bytes> keys) {
     return new RowPrefetch(
         _ -> keys.stream().map(key -> key(SIBLINGS, key)).toList(), ReadMode.WAITING);
@@ -167,7 +167,7 @@ record ReplicaRowStore(AvailableStorage storage, Bytes prefix, RowSizeEstimator 
     return rows;
   }
 
-  /// Reads the rows of a page of a scan and the one after it, which leaves no row to be read.
+  /// Reads a scan page's rows and the next row into the cache. Returns no keys: nothing is left.
   private List<Bytes> passPage(LocalStore store, Request.GetRange page) {
     try (Snapshot snapshot = store.snapshot();
         Cursor cursor = snapshot.scan(rowsOf(page.range()), directionOf(page.range()))) {

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// @param rows returns the keys of the rows. It may scan the store, and runs on any thread
 /// @param mode says whether the prefetch gives up if too many reads wait for the disk
 record RowPrefetch(Function<LocalStore, List<Bytes>> rows, ReadMode mode) {
-  /// Anti-entropy reads many leaves at once, which must leave the disk to the clients.
+  /// The most parallel reads of one prefetch, so that anti-entropy leaves the disk to the clients.
   private static final int ROWS_AT_ONCE_MAX = 8;
 
   boolean isNeededIn(LocalStore store) {

@@ -62,7 +62,7 @@ final class AntiEntropy {
         () -> isStopped);
   }
 
-  /// Returns the status of all replicas, or empty until this one has pulled from each other once.
+  /// Returns each replica's status, or empty until a pull from every peer has ended in this epoch.
   private Optional<Map<Actor, Reply.Status>> statusOfAll() {
     var all = new TreeMap<Actor, Reply.Status>();
     all.put(self, contents.status());

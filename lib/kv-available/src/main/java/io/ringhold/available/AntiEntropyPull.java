@@ -34,7 +34,7 @@ final class AntiEntropyPull {
   /// The estimated size of the next request for keys plus its reply, from the largest recent ones.
   private long pageBytes = BYTES_AT_ONCE;
 
-  /// The last key that this round skipped for lack of room. While set, the round is incomplete.
+  /// The last key that this round skipped for lack of disk space. If set, the round does not count.
   private @Nullable Skipped skipped;
 
   private int stepsToWait;
@@ -63,7 +63,7 @@ final class AntiEntropyPull {
     hasNewRound = false;
   }
 
-  /// Begins a round of repair from the peer, or repeats failed requests. Replies trigger the rest.
+  /// Begins a repair round if none runs, or else retries failed requests. Replies drive the rest.
   void step() {
     hasFailed = false;
     if (awaited == 0 && differences.isEmpty()) {

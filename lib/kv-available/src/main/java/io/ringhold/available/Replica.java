@@ -20,7 +20,7 @@ public final class Replica {
               .formatted(SIBLINGS_MAX, KEY_BYTES_MAX),
           "read the key and write with its context, or use more keys");
 
-  /// The size limit of all values of a key from a backup, which must fit a message between nodes.
+  /// The most bytes that a key restored from a backup may hold, so that it fits one RPC message.
   private static final long RESTORED_KEY_BYTES_MAX = 15 << 20;
 
   private static final Refusal TOO_LARGE_TO_RESTORE =
@@ -99,8 +99,8 @@ public final class Replica {
     return antiEntropy.takeRound();
   }
 
-  /// Whether the replica has yet to pull from every other replica once. Until then it cannot know
-  /// whether its disk was restored from an older copy, and lacks some of its own writes.
+  /// Whether the replica has yet to pull from every peer since it was opened. Until then it may
+  /// lack some of its own writes, because its disk may have been restored from an older copy.
   public boolean isCatchingUp() {
     return contents.isCatchingUp();
   }
@@ -168,7 +168,7 @@ public final class Replica {
     return new Reply.State(after);
   }
 
-  /// Whether a write grows a key above its limit of values or bytes. One above it may still shrink.
+  /// Whether a write adds values or bytes to a key, and leaves the key above the limit for those.
   private static boolean growsBeyondLimits(Siblings before, Siblings after) {
     return after.live().count() > Math.max(SIBLINGS_MAX, before.live().count())
         || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes());

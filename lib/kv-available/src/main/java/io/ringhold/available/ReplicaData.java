@@ -31,8 +31,8 @@ final class ReplicaData {
   /// tombstone collection. It keeps the passes short while a replica is down.
   private static final long FRUITLESS_LEAF_COST_BYTES = SWEEP_BYTES / 16;
 
-  /// After a start, the counter that numbers this replica's writes jumps to the time in ms times
-  /// this. One thread issues fewer writes per ms, so the counter trails the clock.
+  /// At the first write after a start, the write counter jumps to at least the time in ms times
+  /// this. A replica issues fewer writes per ms, so that is above all counters used before.
   private static final long DOTS_PER_MS = 1_000;
 
   private final Actor self;
@@ -74,8 +74,8 @@ final class ReplicaData {
     return isCatchingUp;
   }
 
-  /// Marks the replica as caught up after a pull from all others, and raises its write counter past
-  /// all of its own writes that they have seen.
+  /// Marks the replica as caught up after a pull from all peers, and raises its write counter to
+  /// the highest number among its own writes that a peer has seen.
   void caughtUp(Collection<Reply.Status> others) {
     others.forEach(status -> skipTo(status.seen().listed(self)));
     isCatchingUp = false;
@@ -127,7 +127,6 @@ final class ReplicaData {
     }
   }
 
-  /// See [ReplicaStore#prefetch].
   boolean prefetch(int leaf, Runnable then) {
     return store.prefetch(leaf, then);
   }

@@ -35,7 +35,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return next(nextEpoch, from, wanted);
   }
 
-  /// Returns the membership with only the new replicas, for when they have all earlier writes.
+  /// Ends a change by keeping only the replicas in `to`. They must have all earlier writes by then.
   public ReplicaSet finish(long nextEpoch) {
     return next(nextEpoch, to, to);
   }
@@ -74,7 +74,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return count;
   }
 
-  /// Returns the next membership. Steps can share an epoch if nobody sees those in between.
+  /// Returns the next membership. It may keep the epoch only if this one was never published.
   private ReplicaSet next(long nextEpoch, List<Actor> nextFrom, List<Actor> nextTo) {
     if (nextEpoch < epoch) {
       throw new IllegalArgumentException("epoch " + nextEpoch + " does not follow " + epoch);

@@ -43,7 +43,7 @@ public final class SiblingsCodec {
     return out.putInt(checksum(key, out.array(), out.position())).array();
   }
 
-  /// Encodes a vector on its own, in the format of an empty key without siblings.
+  /// Encodes a version vector alone, as an empty list of siblings under the empty key.
   public static byte[] encode(VersionVector vector) {
     return encode(Bytes.EMPTY, new Siblings(vector, List.of()));
   }

@@ -59,8 +59,9 @@ public record VersionVector(long epoch, List<Dot> newest) {
     return counter == Long.MAX_VALUE ? 0 : Math.max(0, counter);
   }
 
-  /// Returns a replica's highest covered write number: [Long#MAX_VALUE] if it has left, and -1 if
-  /// it is unknown. Not 0: a replica listed with 0 must stay listed, or it would count as gone.
+  /// Returns an actor's highest covered write number. For an unlisted actor that is
+  /// [Long#MAX_VALUE] if it has retired, and otherwise -1. With 0, a join would drop an actor that
+  /// is listed with 0, which could then count as retired.
   private long counter(Actor actor) {
     for (var dot : newest) {
       if (dot.actor().compareTo(actor) == 0) {
