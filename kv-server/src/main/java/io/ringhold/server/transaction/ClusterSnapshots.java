@@ -63,8 +63,8 @@ public record ClusterSnapshots(PinDispatcher calls) {
                 + Errors.asCause(why)));
   }
 
-  /// Pins only the shard of one hash. If a transaction across shards is writing those keys, it pins
-  /// all shards instead, because waiting for a moment without one might never end.
+  /// Pins only the shard that owns `hash`. If a cross-shard transaction is writing keys with that
+  /// hash, it pins all shards instead, because waiting until none does might never end.
   private SnapshotToken takeOneShard(long nextKeyspace, long hash, Deadline deadline)
       throws InterruptedException {
     int shard = calls.shards().sharding().shardAt(hash);
@@ -147,7 +147,7 @@ public record ClusterSnapshots(PinDispatcher calls) {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the node that has a part of a snapshot, unless it is this one.
+  /// Returns the node that has pinned the snapshot's n-th shard, or empty if that is this node.
   public Optional<String> otherNode(SnapshotToken token, int part) {
     return Optional.of(token.nodes().get(part)).filter(node -> !node.equals(calls.shards().self()));
   }

@@ -32,14 +32,15 @@ final class CoordinatorDriver {
           Refusal.Reason.OVERLOADED,
           "this node has no memory left for what the transaction reads; not applied, try again later");
 
-  /// A call gives up after this time, so that a shard that is down does not keep keys locked in the
-  /// others. A retry keeps its place in the queues.
+  /// A call gives up after at most this time, so that a shard that is down does not keep keys
+  /// locked in other shards. The client's retry keeps its priority for the locks.
   private static final Duration TRYING_MAX = Duration.ofSeconds(5);
 
-  /// How long the other prepares may take to answer after one was refused, before locks are freed.
+  /// After a prepare is refused, the longest wait for the other prepares before locks are freed.
   private static final Duration WITHDRAWAL_WITHIN = Duration.ofMillis(100);
 
-  /// A failed commit is not resent this close to the call's deadline, so none is left in flight.
+  /// With less time left than this, a refused `PrepareAndDecide` is not sent again, so that no
+  /// commit is in flight when the call gives up.
   private static final Duration LAST_TRY_WITHIN = Duration.ofMillis(200);
 
   private final Coordinator coordinator;
@@ -62,8 +63,8 @@ final class CoordinatorDriver {
   private @Nullable Failure trouble;
   private List<Bytes> awaited = List.of();
 
-  /// The number of sent commands that may have committed. [TxnCommandSender.Transport] never sends
-  /// one twice, so at 0 the transaction is certainly not applied.
+  /// The number of sent commands that may have committed the transaction. The transport never
+  /// repeats a command by itself, so at 0 this call has certainly applied nothing.
   private int inDoubt;
 
   private int unansweredCommits;
@@ -121,7 +122,6 @@ final class CoordinatorDriver {
     var _ = result.whenComplete((_, _) -> timer.cancel(false));
   }
 
-  /// Handles one event, and then the timeouts that are due.
   private void handle(Runnable event) {
     if (result.isDone()) {
       return;
@@ -222,8 +222,8 @@ final class CoordinatorDriver {
     }
   }
 
-  /// Aborts after a refused prepare, once the others have answered or 100 ms have passed. Shards
-  /// that have refused too then need no clean-up entry.
+  /// Gives up the transaction after a shard has refused a prepare, but first waits up to 100 ms for
+  /// the other prepares. A shard that refuses too then needs no log entry to release locks.
   private void withdrawAfter(TxnLogCommand refused) {
     withdrawal = new Withdrawal(refused, time.after(WITHDRAWAL_WITHIN), new ArrayList<>());
     wakeAt(withdrawal.end());

@@ -2,7 +2,7 @@ package io.ringhold.server.transaction;
 
 /// One call's share of the node's memory for answers.
 public interface ReadMemory {
-  /// Makes the share large enough to read this many bytes. Returns false if there is no room.
+  /// Reserves memory for reading this many bytes in total. Returns false if the node lacks it.
   boolean tryReserve(long bytes);
 
   /// Like [#tryReserve], but may use the node's whole budget. It is for the answer to an applied

@@ -21,7 +21,7 @@ import java.util.function.ToIntFunction;
 /// it is sent. Reserving the most that it can return would let only a few small transactions run at
 /// once. So the node's own replica tells how large the values are.
 final class ReadReservation {
-  /// A node without a replica of the shard expects values of this size.
+  /// The assumed size of each value to be read when this node has no replica to look it up in.
   private static final int GUESSED_VALUE_BYTES = 1 << 10;
 
   /// By how many bytes an answer may exceed its reserved memory, as values can grow meanwhile.
@@ -37,8 +37,8 @@ final class ReadReservation {
     this.memory = memory;
   }
 
-  /// Reserves room for what the transaction reads in one shard. It may read that shard's store, but
-  /// waits for room on another thread. Without room, the result fails with `OVERLOADED`.
+  /// Reserves memory for what the transaction will read in one shard, or fails with `OVERLOADED`.
+  /// The calling thread may read the local replica, but another thread does any waiting for memory.
   CompletableFuture<Boolean> reserve(Txn txn, int shard, Deadline deadline) {
     List<Bytes> reads =
         txn.reads().stream().filter(key -> shards.shardOfStored(key) == shard).toList();
@@ -86,14 +86,14 @@ final class ReadReservation {
     return Math.min(bytes, limit);
   }
 
-  /// Reserves more room for the values that other shards have read, and returns whether it could.
+  /// Reserves memory for the `bytes` that all prepares so far have read. Returns whether it could.
   boolean holdsVotes(long bytes) {
     boolean fits = memory.tryReserve(expectedBytes + bytes);
     votedBytes = fits ? bytes : votedBytes;
     return fits;
   }
 
-  /// Whether the node has memory for the answer. It reserves more if that is larger than estimated.
+  /// Whether an answer of this size fits the reserved memory, or enough more could be reserved.
   boolean holdsAnswer(Txn txn, long bytes) {
     if (bytes <= expectedBytes + votedBytes + GROWTH_BYTES) {
       return true;

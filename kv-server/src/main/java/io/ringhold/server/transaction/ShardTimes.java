@@ -21,8 +21,9 @@ record ShardTimes(Map<Integer, Long> msByShard, long latestMs) {
         replicas.stream().mapToLong(Replica::appliedAtMs).max().orElse(0));
   }
 
-  /// Returns a new transaction's timestamp: the latest of `nowMs` and its shards' times. Others do
-  /// not count, as a later one yields to all. An unknown shard counts with the latest time here.
+  /// Returns a new transaction's timestamp: the latest of `nowMs` and the times of its own shards.
+  /// Other shards do not count, because a later timestamp loses more lock conflicts. For a shard
+  /// whose time is unknown here, it uses the latest time of any local replica.
   long dateOf(Supplier<IntStream> shards, long nowMs) {
     if (latestMs <= nowMs) {
       return nowMs; // as usual, and no key is hashed

@@ -36,7 +36,7 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   static final Duration AFTER_ITS_END = Duration.ofSeconds(5);
 
   /// How long a new pin is kept without being confirmed or read. After that its snapshot must have
-  /// failed, and the order to drop it was lost or came too early.
+  /// failed, and the request to release the pin was lost or arrived before the pin existed.
   static final Duration UNUSED_MAX = Duration.ofSeconds(30);
 
   static final int COUNT_MAX = 1_000;
@@ -53,8 +53,8 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   /// The pins, ordered so that the one that has gone unread the longest comes first.
   private final SequencedMap<Name, Kept> kept = new LinkedHashMap<>();
 
-  /// The replicas that have passed the first step of a snapshot, and so may be pinned. One that was
-  /// opened later may still replay its log, which a snapshot of one shard would not notice.
+  /// The replicas that have passed a snapshot's `Ready` step, and so may be pinned. A replica that
+  /// was reopened since may still be replaying its log, which a one-shard snapshot would miss.
   private final Set<Replica> readied =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
@@ -165,7 +165,8 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
     return kept.size();
   }
 
-  /// Releases the expired pins, and then more until their count and memory are within the limits.
+  /// Releases the expired pins. While the rest exceed the count or memory limit, it releases those
+  /// of ended snapshots, and then those that have gone unread the longest.
   public synchronized void sweep() {
     names(one -> time.until(one.end()) == 0).toList().forEach(this::drop);
     while (!kept.isEmpty() && (kept.size() > COUNT_MAX || bytes() > bytesMax)) {

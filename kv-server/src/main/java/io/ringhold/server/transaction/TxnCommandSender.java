@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends the commands of one coordinator or resolver to the shards' leaders, and gives it their
 /// replies one at a time. No thread waits meanwhile.
 final class TxnCommandSender {
-  /// The longest wait for the reply to one command. A silent leader is replaced in less than this.
+  /// The longest wait for a command's reply. A leader that is silent this long has been replaced.
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private static final long PAUSE_MS_MAX = 64;
@@ -50,7 +50,7 @@ final class TxnCommandSender {
     this.deadline = deadline;
   }
 
-  /// Runs a task between two replies. Only such tasks and the listener may call the other methods.
+  /// Queues a task to run serially with the listener. Only these two may call the other methods.
   void execute(Runnable task) {
     events.execute(task);
   }

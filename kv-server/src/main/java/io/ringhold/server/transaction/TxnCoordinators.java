@@ -51,7 +51,7 @@ public final class TxnCoordinators {
   private static final Duration ENTRY_WITHIN = Duration.ofMillis(250);
   private static final Duration IDLE_AFTER = Duration.ofMillis(100);
 
-  /// The most conditions checked on the local replica before a commit. Each copies a value.
+  /// The most conditions that [#seemsOutdated] tests on the local replica, as each copies a value.
   private static final int CONDITIONS_PEEKED_MAX = 8;
 
   /// @param written the result of each write; empty unless the transaction has committed
@@ -197,7 +197,7 @@ public final class TxnCoordinators {
     };
   }
 
-  /// Fails with the reason why nothing was applied. It takes a thread, as it may ask the shards.
+  /// Fails with the reason why nothing was applied. It forks a thread, as it may wait for shards.
   private CompletableFuture<Answered> refuse(
       TxnFailureReason reason, Txn txn, DispatchContext context, CoordinatorDriver.Ended ended) {
     return BlockingTask.fork(() -> {
@@ -205,8 +205,8 @@ public final class TxnCoordinators {
     });
   }
 
-  /// Whether the transaction spans shards, and this node leads the shard that decides it and can
-  /// see, without the disk, that one of its conditions fails there.
+  /// Whether a cross-shard transaction will probably fail: this node leads the shard that records
+  /// its decision, and the values cached here already contradict one of its conditions.
   private boolean seemsOutdated(Txn txn) {
     int shard = shards.shardOfStored(txn.anchor());
     return txn.keys().stream().anyMatch(key -> shards.shardOfStored(key) != shard)
@@ -263,8 +263,8 @@ public final class TxnCoordinators {
     };
   }
 
-  /// Returns the key that a transaction waited for, or null. Shards do not name it, so it is known
-  /// only if just one key was awaited, or if a local replica shows the lock.
+  /// Returns the locked key that a transaction waited for, or null if unknown. Replies do not name
+  /// the key, so it is known only if just one was awaited, or if a local replica shows the lock.
   private @Nullable Bytes lockedKey(Txn txn, List<Bytes> awaited) {
     if (awaited.size() == 1
         && txn.ranges().stream().noneMatch(range -> awaited.contains(range.key()))) {

@@ -101,7 +101,7 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(bytes);
   }
 
-  /// Returns the first 64 bytes as text: printable ASCII as it is, everything else as `\xNN`.
+  /// Returns the first 64 bytes as text, with `\xNN` for a backslash and all but printable ASCII.
   @Override
   public String toString() {
     var text = new StringBuilder();

@@ -11,7 +11,7 @@ interface BackgroundScheduler {
 
   void scrub(Runnable work, Duration delay);
 
-  /// Waits until background work signals `changed`. The caller holds its lock, and checks again.
+  /// Waits for a signal on `changed`. The caller must hold its lock, and recheck in a loop.
   void await(Condition changed);
 
   /// Discards the tasks that have not begun. None is running, because the shards are closed first.

@@ -6,8 +6,8 @@ import io.ringhold.storage.io.ReadMode;
 public final class CacheProbe {
   private CacheProbe() {}
 
-  /// Makes the reads from the memtables and the block cache, and returns whether they lacked
-  /// something. Any other failure counts as no miss, and is left for the real read to report.
+  /// Runs `reads` without disk access, and returns whether they needed data that is not in memory.
+  /// Any other [StorageException] counts as no miss, and is left for the real read to report.
   public static boolean misses(Runnable reads) {
     return ReadMode.CACHE_ONLY.call(() -> {
       try {

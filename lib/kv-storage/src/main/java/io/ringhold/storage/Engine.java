@@ -23,14 +23,15 @@ public final class Engine implements AutoCloseable {
   /// The delay of the first scrub after the engine opens, because disks are busy during startup.
   private static final Duration SCRUB_BEGINS = Duration.ofMinutes(1);
 
-  /// The memory for all shards' caches of key metadata: room for a transaction's 1,000 4-KiB keys.
+  /// The memory that all [LiveKeyCache]s share: enough for a transaction's 1,000 keys of 4 KiB.
   private static final long LIVE_KEY_CACHE_BYTES = 16 << 20;
 
-  /// The least heap for open tables: room for those of 100 GiB. It grows with the block cache.
+  /// The minimum heap budget for the metadata of open SSTables, enough for 100 GiB of them. The
+  /// budget is half of the block cache's size if that is more.
   private static final long TABLE_CACHE_BYTES_MIN = 32 << 20;
 
-  /// Tables get one in this many of the process's files. The rest is for a node's other engine, its
-  /// connections and its logs.
+  /// The process's limit of open files is divided by this to get the limit for open SSTables. The
+  /// rest is for the node's other engine, its connections and its logs.
   private static final int OPEN_FILES_SHARE = 4;
 
   private static final Pattern SHARD_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -262,9 +263,9 @@ public final class Engine implements AutoCloseable {
     return shards.values().stream().mapToLong(Shard::memtableBytes).sum();
   }
 
-  /// Whether a shard with a memtable of this size should flush it because all memtables are near
-  /// their budget. The largest should, and so should any above its fair share, because the largest
-  /// may be idle and never ask.
+  /// Whether a shard should flush its active memtable of this size, because the active memtables of
+  /// all shards exceed 3/4 of their budget. Then the largest is flushed, and so is any that has
+  /// reached an equal share of that, because the shard with the largest may be idle and never call.
   boolean wantsRotation(long activeBytes) {
     long near = options.memtableBudgetBytes() / 4 * 3;
     long fairShare = near / Math.max(1, shards.size());

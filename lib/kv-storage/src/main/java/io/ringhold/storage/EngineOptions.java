@@ -34,8 +34,8 @@ public record EngineOptions(
   /// The heap size above which the block cache grows, by a quarter of the additional heap.
   private static final long SMALL_HEAP_BYTES = 512 * MIB;
 
-  /// The largest memtable and the largest budget. Larger ones would make a restart slow, and a
-  /// flush would need too much of the reserve of a full disk.
+  /// The caps on one memtable's size and on the budget for all memtables. More would make a restart
+  /// slow, and a flush would need too much of the space that is reserved for a full disk.
   private static final long MEMTABLE_BYTES_LIMIT = 64 * MIB;
 
   private static final long MEMTABLE_BUDGET_LIMIT = 256 * MIB;
@@ -100,12 +100,12 @@ public record EngineOptions(
   }
 
   /// Returns the size at which a flush begins another table. It is far above [#tableBytesMax], so
-  /// that a memtable becomes one table, and the tables of level 0 count the flushes.
+  /// that each flush normally adds exactly one table to level 0.
   long flushedTableBytesMax() {
     return Math.min(8 * tableBytesMax, TABLE_BYTES_LIMIT);
   }
 
-  /// Returns the disk space that a merge leaves free for the flushes during it.
+  /// Returns the disk space that a compaction must leave free for flushes that run meanwhile.
   long spareDiskBytes() {
     return Math.min(memtableBudgetBytes, MEMTABLE_BYTES_LIMIT);
   }

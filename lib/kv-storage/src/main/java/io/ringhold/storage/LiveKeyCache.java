@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// depend on what is cached, only the time that they take does. No question may be about a time
 /// before the shard's last log entry, because compactions drop what had expired by then.
 public final class LiveKeyCache {
-  /// The bytes of an entry that add one unit to a read's cost. A small entry costs one unit.
+  /// Reading an entry costs one unit, plus one for each this many bytes. Costs guide eviction.
   private static final int BYTES_PER_COST = 256;
 
   /// A long scan is done in parts that read about this many small entries, in a few milliseconds.
@@ -34,7 +34,7 @@ public final class LiveKeyCache {
   /// One part of a scan ends at this many bytes of keys, which the budget counts only afterwards.
   private static final int KEY_BYTES_PER_SCAN = 32 << 10;
 
-  /// [#get] caches a lookup only if it cost as much as this many small entries (a 16 KiB value).
+  /// [#get] caches a lookup only if its read cost is at least this, which takes a 16 KiB entry.
   private static final long CACHED_GET_COST_MIN = 64;
 
   /// A read of the store that is under way, and the keys of its range that were written since.
@@ -47,7 +47,7 @@ public final class LiveKeyCache {
   private final ScannedSpans spans;
   private final Set<Read> reads = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /// False while nothing is cached or being read, so that the writer need not take the monitor.
+  /// If false, nothing is cached or being read, so the shard's writer need not take the monitor.
   private volatile boolean isUsed;
 
   LiveKeyCache(Shard store, LiveKeyBudget budget, ScannedSpans spans) {
@@ -156,8 +156,8 @@ public final class LiveKeyCache {
         : new Span(key, key.next(), null, Long.MIN_VALUE, 1);
   }
 
-  /// Scans a first part of the range, and returns it as adjacent key ranges that begin at `from`.
-  /// Each has at most one live key, at its end.
+  /// Scans from `from` until `to`, `limit` live keys or a work limit is reached. Returns the part
+  /// scanned as adjacent key ranges, in each of which only the last key can have a value.
   private List<Span> scan(Bytes from, Bytes to, int limit, long nowMs) {
     List<Span> found = new ArrayList<>();
     Bytes at = from;
@@ -214,7 +214,6 @@ public final class LiveKeyCache {
     spans.evictLowest();
   }
 
-  /// Returns this cache's memory to the shared budget. It is called when the shard closes.
   void leaveBudget() {
     budget.remove(this);
   }

@@ -58,7 +58,7 @@ public final class LocalStore implements AutoCloseable {
   /// Guards the queue of writes and their results. It is never held during I/O.
   private final ReentrantLock queue = new ReentrantLock();
 
-  /// The pending writes in order of arrival. The first one's thread commits those behind it, too.
+  /// The pending writes in arrival order. The first one's thread commits a group from the front.
   private final Deque<Write> waiting = new ArrayDeque<>();
 
   private final ScheduledExecutorService syncs =
@@ -168,7 +168,7 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
-  /// Makes all later writes fail, because the state of the disk and the shard is unknown.
+  /// Records an error that makes all later writes fail, as the disk's state is unknown after it.
   private void stop(Throwable cause, String doing) {
     failure = outOfMemory;
     failure =

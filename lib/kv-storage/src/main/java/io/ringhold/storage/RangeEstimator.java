@@ -55,9 +55,9 @@ public final class RangeEstimator {
     return Math.round(slices.stream().mapToDouble(TableSlice::bytes).sum());
   }
 
-  /// Estimates the keys that have a value at this time.
+  /// Estimates the number and size of the keys in the range that have a value at `nowMs`.
   ///
-  /// @param counted says which keys count
+  /// @param counted accepts the entries to include
   /// @param blocks how many blocks are sampled. Four times as many halve the error
   public Estimate estimate(Predicate<Entry> counted, long nowMs, int blocks) {
     Predicate<Entry> hasValue =
@@ -76,7 +76,7 @@ public final class RangeEstimator {
     }
   }
 
-  /// Cuts the entries of all tables into equal parts, and samples one block of each part.
+  /// Estimates the live data in the tables from one random block in each of `blocks` equal parts.
   private Sum sampleTables(Predicate<Entry> hasValue, int blocks) throws IOException {
     // The seed is fixed, so that the estimate changes only when the data does.
     var random = new SplittableRandom(0);

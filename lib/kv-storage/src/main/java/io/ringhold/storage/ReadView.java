@@ -47,7 +47,6 @@ record ReadView(Memtable active, List<Memtable> sealed, Version version) {
     return MergingCursor.of(sources, span.way());
   }
 
-  /// Returns a cursor over the entries that are in no table yet.
   EntryCursor memtableCursor(Span span, long sequenceMax) {
     return MergingCursor.of(memtableCursors(span, sequenceMax), span.way());
   }

@@ -79,8 +79,8 @@ final class ScannedSpans {
 
   /// Returns the cached key range that contains this key and is valid at `nowMs`, or null.
   ///
-  /// @param pastMs no later lookup is for an earlier time, so a range whose keys have expired by
-  ///   then is joined with the next range
+  /// @param pastMs a time before which no future lookup lies. A range whose keys have all expired
+  ///   by then is merged with the cached range that follows it
   @Nullable Span at(Bytes key, long nowMs, long pastMs) {
     if (!(containing(key) instanceof Ranked found) || found.span().validFromMs() > nowMs) {
       return null;

@@ -20,7 +20,7 @@ final class Scrub {
 
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
 
-  /// The pause between two rounds, without which a small store would be read every few seconds.
+  /// The pause after all tables are verified, or a small store would be reread every few seconds.
   private static final Duration REST = Duration.ofMinutes(1);
 
   private record Unread(Shard shard, Table table) {}

@@ -213,8 +213,8 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// Whether the memtable should be flushed, because it has reached its limit or the engine its
-  /// budget. Only the writer may call this.
+  /// Whether the active memtable should be flushed, because it is full or the engine's memtables
+  /// together are near their budget. Only the writer thread may call this.
   public boolean wantsRotation() {
     long bytes = activeBytes();
     if (bytes >= memtableBytesMax()) {
@@ -266,10 +266,9 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// Rewrites, in the background, each table that has a deleted, replaced or expired entry, as far
-  /// as the last flush knows. That needs little room but much work, so it is for a full disk.
-  ///
-  /// On a nearly full disk it skips tables that a [#checkpoint] links, because their files stay.
+  /// Starts background rewrites of the tables whose entries flushed writes have deleted or
+  /// replaced, or that have expired. That needs little room but much work, so it is meant for a
+  /// full disk. It skips tables that a [#checkpoint] links, because their files would stay.
   public void reclaim() {
     upkeep.reclaim();
   }
@@ -313,8 +312,9 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// Returns the write pressure, from 0 (none) to 1 (stop writing). It is the highest of the
-  /// pressures from this shard's memtables, its level 0, and the engine's memtable budget.
+  /// Returns the write pressure, from 0 (none) to 1 (stop writing): the highest of those from this
+  /// shard's memtables, its level 0, and the engine's memtable budget. It is 1 if a flush has found
+  /// the disk full, or the shard has failed or closed.
   public double pressure() {
     if (diskFull != null || state != State.OPEN) {
       return 1;
@@ -347,7 +347,8 @@ public final class Shard implements AutoCloseable {
     return upkeep.stats(now.memtableBytes(), now.sealed().size(), levels);
   }
 
-  /// Returns the size of all SSTables, or empty if `keys` rejects the first or last key of any.
+  /// Returns the total bytes of the shard's SSTables, or empty if `keys` rejects the first or last
+  /// key of any of them.
   public OptionalLong bytesOf(Predicate<Entry> keys) {
     var tables = view.version().tables().map(Table::info).toList();
     return tables.stream().allMatch(table -> table.endsIn(keys))
@@ -438,7 +439,7 @@ public final class Shard implements AutoCloseable {
     return diskFull != null;
   }
 
-  /// Records that the disk is full. The listener is told once, until a flush or compaction commits.
+  /// Records that a flush found the disk full. Tells the listener unless that is already recorded.
   void diskIsFull(StorageException.DiskFull cause) {
     boolean already = diskIsFull();
     change(() -> diskFull = cause);
@@ -447,7 +448,7 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// Makes all later writes fail, because the contents of a file are unknown after an I/O error.
+  /// Fails the shard after an error or a damaged table: later writes throw. Tells the listener.
   void fail(StorageException cause) {
     change(() -> {
       failure = cause;
@@ -456,7 +457,6 @@ public final class Shard implements AutoCloseable {
     engine.listener().failed(name, cause);
   }
 
-  /// Runs a change of state under the lock, and wakes the threads that wait for one.
   private void change(Runnable how) {
     lock.lock();
     try {

@@ -38,7 +38,7 @@ final class ShardFiles {
   private final AtomicLong nextNumber;
   private final Map<Long, Table> tables = new HashMap<>();
 
-  /// The directories of checkpoints. Their owners delete or rename them without telling the shard.
+  /// The directories of the checkpoints made since opening. Some may be deleted or renamed by now.
   private final Set<Path> checkpoints = ConcurrentHashMap.newKeySet();
 
   private ShardFiles(
@@ -202,7 +202,6 @@ final class ShardFiles {
     }
   }
 
-  /// @param unlisted the names in the directory, without those of the live tables
   private static void deleteUnknown(
       FileSystem files, Path directory, List<String> unlisted, Manifest manifest)
       throws IOException {

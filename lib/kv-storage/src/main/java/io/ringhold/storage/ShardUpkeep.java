@@ -50,7 +50,7 @@ final class ShardUpkeep {
   /// Whether the last compaction found too little disk space. Only the compaction task uses it.
   private boolean waitsForRoom;
 
-  /// Whether the compaction task, its only user, last gave way to a shard with a larger level 0.
+  /// Whether the last run of the compaction task deferred to a shard with more tables in level 0.
   private boolean hasYielded;
 
   private final AtomicBoolean isPassAsked = new AtomicBoolean();
@@ -103,7 +103,6 @@ final class ShardUpkeep {
     compacting.ask(Duration.ZERO);
   }
 
-  /// Requests background rewrites of the tables that have deleted, replaced or expired entries.
   void reclaim() {
     isReclaiming = true;
     isPassAsked.set(true);

@@ -58,7 +58,7 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
-  /// Returns an estimator of the keys in a range. It opens only the tables at the range's ends.
+  /// Returns an estimator for a range. Creating it opens only tables that cross the range's ends.
   public RangeEstimator estimator(KeyRange range) {
     checkOpen();
     try {
@@ -74,8 +74,8 @@ public final class Snapshot implements AutoCloseable {
     return view.cursor(Direction.FORWARD.span(range), sequence);
   }
 
-  /// Returns a new snapshot, which must be closed, without the SSTables that have no write after
-  /// the sequence `version`. Its newer entries equal this snapshot's. Older ones may be outdated.
+  /// Returns a new snapshot, which must be closed, without the SSTables whose writes all have a
+  /// sequence up to `version`. Only keys written after `version` are sure to read the same in it.
   public Snapshot withoutTablesUpTo(long version) {
     checkOpen();
     var levels =

@@ -104,9 +104,6 @@ public final class WriteBatch {
     }
   }
 
-  /// Decodes `count` operations, as the write-ahead log stores them, into a batch.
-  ///
-  /// @throws IndexOutOfBoundsException when these are not `count` entries
   static WriteBatch readFrom(byte[] entries, int count) {
     var batch = new WriteBatch();
     var in = new ByteReader(entries);

@@ -42,7 +42,7 @@ final class WriteRateLimiter {
     owedBytes = Math.min(owedBytes + bytes, bytesPerSecond);
   }
 
-  /// Waits until these bytes are within the limit, or the work is cancelled.
+  /// Charges bytes that a compaction wrote, and sleeps until the rate allows them or `cancelled`.
   void compacted(long bytes, BooleanSupplier cancelled) {
     long until = charge(bytes);
     for (long left = until - clock.getAsLong();

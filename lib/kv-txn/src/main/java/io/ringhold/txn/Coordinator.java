@@ -54,7 +54,7 @@ public final class Coordinator implements TxnStateMachine {
   private Phase phase = Phase.PREPARING;
   private TxnAnswer.Committed votes = NO_VOTES;
 
-  /// The keys that skip the prepare, as the log entry that records the decision handles them too.
+  /// The keys that need no prepare, because the log entry that records the decision handles them.
   private List<Bytes> lastKeys = List.of();
 
   /// The keys at which this attempt may hold locks that must be resolved after the decision.
@@ -225,15 +225,15 @@ public final class Coordinator implements TxnStateMachine {
             attempt, txn.part(lastKeys), votes.recorded(limits), votes.bytes(), heldKeys));
   }
 
-  /// Asks the deciding shard to record the result, even a failure, as a retry could commit.
+  /// Asks the anchor's shard to record the result. A failure is recorded too, so no retry commits.
   private List<TxnAction> decide(TxnAnswer answer) {
     phase = Phase.DECIDING;
     mayCommit = answer instanceof TxnAnswer.Committed;
     return send(new TxnLogCommand.Decide(attempt, answer, keys));
   }
 
-  /// Acts on the transaction's recorded decision, which another attempt may have reached: has the
-  /// staged writes applied or dropped, and reports the outcome.
+  /// Acts on the transaction's recorded decision, which another attempt may have reached. It starts
+  /// to apply or drop the staged writes, and reports the outcome unless it awaits their results.
   private List<TxnAction> finish(TxnRow.Decision decision) {
     var verdict = new TxnReply.Decided(decision);
     boolean isOwn = decision.attempt().equals(attempt);

@@ -55,7 +55,7 @@ final class LockTable {
   }
 
   /// Returns null if the attempt may take the requested locks at once. Otherwise it queues the
-  /// requests, if there is room, and returns "blocked". Drop its earlier requests first.
+  /// requests, if there is room, and returns "blocked". The caller must first call [#dropClaims].
   TxnReply.@Nullable Blocked queue(
       Attempt attempt, List<TxnRow.Claim> claims, boolean heedsClaims, long nowMs) {
     if (!mustWait(claims, heedsClaims, nowMs)) {
@@ -81,7 +81,7 @@ final class LockTable {
     return bytes < bytesMax;
   }
 
-  /// Whether a lock request must wait for its key's expired lease to end, which new locks delay.
+  /// Whether a new lock must wait because its key's lease has expired, and locks delay its removal.
   private boolean awaitsALease(TxnRow.Claim claim) {
     return rows.isDue(claim.key()) && !hasIntent(claim);
   }
@@ -116,7 +116,8 @@ final class LockTable {
     return lock instanceof TxnRow.Intent intent && intent.expiresAtMs() <= nowMs;
   }
 
-  /// Stores the locks that their attempts do not hold yet. Returns false if the table is full.
+  /// Stores the locks that their attempts do not hold yet. Returns false, and stores nothing, if
+  /// there are such locks and the table is full.
   boolean take(List<? extends TxnRow.Lock> locks) {
     var missing = locks.stream().filter(lock -> !hasIntent(lock)).toList();
     if (!hasRoom() && !missing.isEmpty()) {
@@ -181,7 +182,7 @@ final class LockTable {
     return staged.isEmpty() ? Long.MAX_VALUE : staged.firstKey();
   }
 
-  /// Returns the attempts with a lock from `sinceMs` or earlier, or that block an older attempt.
+  /// Returns the attempts with a lock taken by `sinceMs`, and those that block an older attempt.
   Stream<LockHolder> inTheWay(long sinceMs, long nowMs) {
     var abandoned =
         attempts().stream()

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Its in-memory state is derived from its stored rows and watermarks. After a restart, a transfer
 /// or a split, the shard builds a new participant from those.
 public final class Participant {
-  /// The youngest possible attempt, as which a write outside a transaction is checked for locks.
+  /// The attempt that stands for a plain read or write in lock checks. No attempt is younger.
   private static final Attempt NEWCOMER =
       new Attempt(new TxnId(Long.MAX_VALUE, Bytes.EMPTY, 0), Bytes.EMPTY, 0, 0);
 
@@ -63,8 +63,8 @@ public final class Participant {
     elapsedMs += sinceLastEntryMs;
   }
 
-  /// Sets whether queued lock requests block all writes in this log entry, as below feature level
-  /// 12. Normally they block only prepares, as any other write takes one step and delays nobody.
+  /// Sets whether queued lock requests also block plain writes and one-step commits, as below
+  /// feature level 12. Otherwise they block only prepares, since only those go on to hold locks.
   public void letClaimsStopAll(boolean stopAll) {
     claimsStopAll = stopAll;
   }
@@ -106,8 +106,8 @@ public final class Participant {
     };
   }
 
-  /// Runs `step` unless the transaction is decided or too old, or the attempt was aborted. The
-  /// decision comes first: a commit also marks keys as ended, and is kept until it is applied.
+  /// Runs `step` unless the transaction is decided or too old, or the attempt has ended at a key. A
+  /// decision is checked first: a commit leaves end markers too, and can outlive the age limit.
   private TxnReply unlessOver(Attempt attempt, List<Bytes> keys, Supplier<TxnReply> step) {
     // An attempt that still has to wait claims its keys again.
     locks.dropClaims(attempt);
@@ -344,7 +344,7 @@ public final class Participant {
 
   /// Whether the locks allow a write outside a transaction to be applied at once, at [#timeMs].
   ///
-  /// @param place null on the first try. Otherwise a blocked write is queued as this attempt
+  /// @param place the attempt under which a blocked write queues for the locks; null not to queue
   /// @param keys all keys that the write reads or changes
   public boolean admits(@Nullable Attempt place, Set<Bytes> keys, Set<Bytes> written) {
     if (place == null) {
@@ -360,8 +360,8 @@ public final class Participant {
         List.of(new TxnRow.Claim(NEWCOMER, key, writes, elapsedMs)), false, nowMs);
   }
 
-  /// Whether a blocked transaction attempt should retry: its queued lock requests can be granted,
-  /// or it has none although there is room for them. Then it was aborted, and should learn that.
+  /// Whether a blocked attempt should retry now: its queued lock requests can be granted, or it has
+  /// none although the lock table has room, which means that it was aborted and should learn that.
   public boolean isTurnOf(Attempt attempt, boolean prepares) {
     List<TxnRow.Claim> claims = locks.claimsOf(attempt);
     return claims.isEmpty()
@@ -370,11 +370,11 @@ public final class Participant {
   }
 
   /// Returns the attempts that a linearizable read of the range must wait for, because they may
-  /// have committed. Call it in the state that is read. If it is empty, the values may be returned.
+  /// have committed. If there are none, the values read in the same shard state may be returned.
   ///
-  /// @param awaited the result of an earlier call for the same read. Any other writer was prepared
-  ///   after the read began, so a read waits for one writer of a key at most. Each key is then
-  ///   linearizable by itself; the keys of a range together are so only with null
+  /// @param awaited the result of an earlier call for the same read, or null. Writers not in it
+  ///   were prepared after the read began and are ignored, so a read waits for at most one per key.
+  ///   Each key is then linearizable by itself; the range as a whole is so only with null
   public Set<Attempt> beforeRead(KeyRange range, @Nullable Set<Attempt> awaited) {
     return locks
         .intents(range)

@@ -34,11 +34,11 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
     return List.copyOf(keys);
   }
 
-  /// Returns the key whose shard records the decision. It depends only on the transaction, so each
-  /// retry finds the same decision. The shortest candidate is chosen, because each row repeats it.
-  ///
-  /// The anchor's shard takes no locks. So the start of a range is preferred, which cannot be
-  /// locked, and then a counter among other writes, which is likely to be busy.
+  /// Returns the anchor: the key whose shard records the decision. It depends only on the
+  /// transaction, so each retry finds the same decision. That shard usually commits without locks,
+  /// so the start of a range is preferred, as ranges cannot be locked, and next an incremented key
+  /// among several writes, which is likely contended. The shortest candidate wins, because each
+  /// stored lock repeats it.
   public Bytes anchor() {
     List<Bytes> preferred = ranges().stream().map(TxnCondition::key).sorted().toList();
     if (preferred.isEmpty() && writes.size() > 1) {

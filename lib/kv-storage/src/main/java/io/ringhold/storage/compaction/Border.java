@@ -5,7 +5,6 @@ package io.ringhold.storage.compaction;
 /// @param tableBytesMin a table that is still smaller than this goes on across the border
 @SuppressWarnings("ArrayRecordComponent") // Borders are never compared with each other.
 public record Border(byte[] key, long tableBytesMin) {
-  /// Returns a border that no table may cross.
   static Border strict(byte[] key) {
     return new Border(key, 0);
   }

@@ -27,12 +27,11 @@ public record Compaction(
     return new Compaction(level, List.of(), level, tables, List.of(), true);
   }
 
-  /// Returns a merge of tables that are all in one level.
   static Compaction rewrite(int level, List<Table> tables, List<Border> borders) {
     return new Compaction(level, List.of(), level, tables, borders, false);
   }
 
-  /// Returns a merge of runs. Between their levels, no other table may lie in their key range.
+  /// Plans a merge of sorted runs. No other table in the levels between them may overlap them.
   static Compaction merge(List<Partition.Run> runs) {
     var levels = runs.stream().mapToInt(Partition.Run::level).summaryStatistics();
     var newer = new ArrayList<Table>();
@@ -56,8 +55,8 @@ public record Compaction(
     return slices;
   }
 
-  /// Returns the keys at which a slice may begin. Each slice leaves a last table that is not full,
-  /// so it ends at a border, or is given at least two tables of the base level.
+  /// Returns the keys at which the compaction may be divided among threads. Each part ends with a
+  /// table that is not full, so parts end at strict borders or span two or more base tables.
   private List<byte[]> sliceStarts() {
     if (baseLevel == 0) {
       return borders.stream().filter(Border::isStrict).map(Border::key).toList();
@@ -77,8 +76,8 @@ public record Compaction(
     return Stream.concat(newer.stream(), base.stream());
   }
 
-  /// Returns the inputs that touch the span, as lists of ascending tables that do not overlap. A
-  /// merge holds a block of only one table of each list.
+  /// Returns the input tables that overlap the key range, grouped into sorted runs, so that the
+  /// merge needs only one block of each run in memory.
   List<List<Table>> runsIn(Span span) {
     var runs = new ArrayList<List<Table>>();
     for (var table : inputs().toList()) {

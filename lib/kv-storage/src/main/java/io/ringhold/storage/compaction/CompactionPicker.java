@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// merged when a partition has no free level left, or when old versions take too much space. The
 /// picker reads no table, and its time is linear in their number. One thread at a time may use it.
 public final class CompactionPicker {
-  /// Partitions are merged while all of them are larger than their live data by this factor.
+  /// Compactions to free space run while the tables below level 0 exceed live data by this factor.
   private static final double SPACE_AMPLIFICATION_MAX = 1.4;
 
-  /// For each byte that leaves level 0, compactions may read this many to free space before level 0
-  /// has its next turn. That is enough for steady writes, and a large delete does not stop them.
+  /// For each byte compacted out of level 0, compactions that free space may read this many before
+  /// level 0 gets priority again. That keeps up with steady writes; a large delete cannot stall it.
   private static final int SPACE_CREDIT_PER_BYTE = 3;
 
   /// A large shard has about this many partitions, so that new runs are not cut into tiny tables.
@@ -32,7 +32,8 @@ public final class CompactionPicker {
   /// A partition is split before it is merged if it has grown to this multiple of the usual size.
   private static final int OVERSIZE = 4;
 
-  /// A small shard is not merged as a whole for a level 0 that is smaller by more than this factor.
+  /// Level 0 is merged with all older tables of a small shard only if those are at most this many
+  /// times its size. Shards of up to two full tables, and level 0 with dead entries, are exempt.
   private static final int WHOLE_MERGE_RATIO = 16;
 
   private final int levelZeroTablesMax;
@@ -42,7 +43,7 @@ public final class CompactionPicker {
   private final DeadEntryPicker deadEntries = new DeadEntryPicker();
   private long spaceCreditBytes;
 
-  /// The highest sequence in the last merge of small partitions.
+  /// The highest sequence in the last merge of small partitions. The next one needs a higher one.
   private long smallMergedSequence;
 
   /// @param levelZeroTablesMax level 0 is merged when it has so many tables
@@ -55,8 +56,7 @@ public final class CompactionPicker {
     smallTableBytes = Math.max(1, tableBytesMax / 4);
   }
 
-  /// Returns the most tables of level 0 that are merged at once, so that a restart loses little
-  /// work.
+  /// Returns the usual limit of level 0 tables per compaction, so that a restart loses little work.
   public int levelZeroStepTables() {
     return 2 * levelZeroTablesMax;
   }
@@ -90,7 +90,7 @@ public final class CompactionPicker {
         .orElse(null);
   }
 
-  /// Moves runs of one level into the free levels below them, so that the free ones are on top.
+  /// Plans to move runs of one level down into empty levels, leaving the upper levels for new runs.
   private static Optional<Compaction> moveDown(List<Partition> partitions) {
     var runs = partitions.stream().flatMap(Partition::runAboveFreeLevel).toList();
     return runs.stream()
@@ -105,8 +105,8 @@ public final class CompactionPicker {
                     .toList()));
   }
 
-  /// Splits an oversized partition, or merges the one with the largest share of old versions if the
-  /// shard has too many. The others then collect more of them, and their merges free more.
+  /// Plans to split an oversized partition or, if the shard has too much obsolete data, to merge
+  /// the partition with the largest share of it. The rest wait, so their merges will free more.
   private Optional<Compaction> freeSpace(List<Partition> partitions, long partitionBytes) {
     long liveBytes = partitions.stream().mapToLong(Partition::liveBytesEstimate).sum();
     var picked =
@@ -124,8 +124,8 @@ public final class CompactionPicker {
     return picked;
   }
 
-  /// Returns the next step that divides an oversized partition: the rewrite of a table that crosses
-  /// its first border. Leveled compactions of older releases leave one partition for a whole shard.
+  /// Plans the rewrite of one table that crosses the first key at which an oversized partition is
+  /// to be split. It is needed because older releases leave a whole shard as one partition.
   private static Optional<Compaction> split(Partition partition, long partitionBytes) {
     if (partition.bytes() <= OVERSIZE * partitionBytes) {
       return Optional.empty();
@@ -145,7 +145,7 @@ public final class CompactionPicker {
     return table.covers(border.key()) && !Arrays.equals(table.firstKey(), border.key());
   }
 
-  /// Returns a compaction of the oldest tables of level 0, or first one that makes room for them.
+  /// Plans to compact the oldest tables of level 0, or first to free a level in a full partition.
   private Compaction ofLevelZero(
       Version version, List<Partition> partitions, long partitionBytes, boolean hasDead) {
     var movable = oldest(version.level(0), Long.MAX_VALUE);
@@ -173,8 +173,8 @@ public final class CompactionPicker {
     return Compaction.rewrite(0, oldest, bordersBetween(partitions, partitionBytes));
   }
 
-  /// Returns the oldest tables of level 0 that fit into one step, but at least one. It adds all
-  /// with the same highest sequence, or a table that stays could be older than one that moves down.
+  /// Returns the oldest tables of level 0 that fit into one compaction, at least one. Tables with
+  /// the same highest sequence go together, or one that stays could be older than one that moves.
   private List<Table> oldest(List<Table> newestFirst, long stepBytes) {
     int first = Math.max(0, newestFirst.size() - levelZeroStepTables());
     while (first < newestFirst.size() - 1
@@ -197,8 +197,8 @@ public final class CompactionPicker {
     return true;
   }
 
-  /// Returns where a new run is cut into tables. A table that crossed from one partition into the
-  /// next would join them, so only small tables may, and only up to the usual size of a partition.
+  /// Returns the keys at which the output of a level 0 compaction begins a new table. A table that
+  /// spans two partitions joins them, so only a small table may, and only up to `partitionBytes`.
   private List<Border> bordersBetween(List<Partition> partitions, long partitionBytes) {
     var borders = new ArrayList<Border>();
     long joinedBytes = 0;
@@ -210,9 +210,9 @@ public final class CompactionPicker {
     return borders;
   }
 
-  /// Merges adjacent partitions that are all small, or appended keys would pile up in tiny tables.
-  /// It takes only those with newer writes than its last merge, because data that compresses very
-  /// well gives several small tables again.
+  /// Plans a merge of adjacent small partitions, or ascending keys would pile up in tiny tables.
+  /// They must hold a write newer than any in the previous such merge, because data that compresses
+  /// very well comes out as small tables again, and would be merged for ever.
   private Optional<Compaction> mergeSmallNeighbours(
       List<Partition> partitions, long partitionBytes) {
     var merges = new ArrayList<Compaction>();

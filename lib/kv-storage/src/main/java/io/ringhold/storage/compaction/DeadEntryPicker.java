@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class DeadEntryPicker {
   private static final long COSTLY_EVERY_MS = Duration.ofMinutes(10).toMillis();
 
-  /// A merge is costly if the partition has this many times the bytes and entries of the due table.
+  /// Merging a partition to drop one table's dead entries is costly, and so is done rarely, if the
+  /// partition has over this many times the table's bytes and entries.
   private static final int COSTLY_RATIO = 8;
 
   private long nextCostlyAtMs;
@@ -58,7 +59,8 @@ final class DeadEntryPicker {
     return Optional.of(Compaction.merge(costly.runs()));
   }
 
-  /// A table that may hold a deleted range is always worth the merge, because that slows scans.
+  /// Whether the partition is too large to merge at once just for the dead entries of `due`. It
+  /// never is if `due` has enough tombstones for a deleted range, because that slows scans.
   private static boolean isCostly(Table due, long partitionBytes, long partitionEntries) {
     var properties = due.info().properties();
     return properties.tombstones() < TableWriter.TOMBSTONE_RUN_MAX

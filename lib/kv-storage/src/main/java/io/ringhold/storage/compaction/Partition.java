@@ -23,7 +23,6 @@ record Partition(List<Run> runs) {
 
   private record Placed(int level, Table table) {}
 
-  /// Returns the partitions of a version, in the order of their keys.
   static List<Partition> allOf(Version version) {
     var placed = new ArrayList<Placed>();
     for (int level = 1; level < Version.LEVELS; level++) {
@@ -41,7 +40,7 @@ record Partition(List<Run> runs) {
     return partitions;
   }
 
-  /// Returns the index of the first table after `from` that begins after all tables in between end.
+  /// Returns the exclusive end index of the chain of overlapping tables that begins at `from`.
   private static int endOfOverlap(List<Placed> placed, int from) {
     byte[] lastKey = placed.get(from).table().info().lastKey();
     int end = from + 1;
@@ -90,7 +89,7 @@ record Partition(List<Run> runs) {
     return runs.stream().mapToLong(Run::entries).sum();
   }
 
-  /// Whether no level is free above the partition's runs, for keys that come from level 0.
+  /// Whether level 1 is occupied, so that the partition has no level free for a run from level 0.
   boolean isFull() {
     return runs.getFirst().level() == 1;
   }
@@ -120,9 +119,9 @@ record Partition(List<Run> runs) {
 
   /// Returns how many of the newest runs to merge, to free levels for the fewest written bytes.
   ///
-  /// Each further level that is freed postpones the next large merge by more than the one before,
-  /// so the freed levels count with a power. The power differs between partitions. With the same
-  /// one, evenly spread writes would make the large merges of all partitions due at once.
+  /// Each further freed level postpones the next large merge by more than the one before, so the
+  /// bytes are divided by a power of the number of freed levels. The exponent varies by partition,
+  /// or evenly spread writes would make the large merges of all partitions due at once.
   int runsWorthMerging() {
     long random = runs.getLast().tables().getFirst().info().number() * 0x9e3779b97f4a7c15L;
     double power = 1.5 + (random >>> 56) / 256.0;

@@ -89,8 +89,8 @@ public final class Reclaimer {
     pass.clear();
   }
 
-  /// Reads the next table that may have deleted, replaced or expired entries, and plans its
-  /// rewrite. Returns null if the table is not worth rewriting, or no table is left.
+  /// Reads the next table (or all of level 0) that may have deleted, replaced or expired entries,
+  /// and plans its rewrite. Returns null if that is not worthwhile, or no table is left to check.
   public @Nullable Rewrite next(Version version, Predicate<Entry> kept, long nowMs)
       throws IOException {
     while (pass.poll() instanceof Step(var level, var wanted)) {
@@ -183,7 +183,7 @@ public final class Reclaimer {
         null, compaction.inputs().map(table -> table.info().number()).toList(), added);
   }
 
-  /// Whether a snapshot still keeps the old file of a rewritten table, and so its disk space.
+  /// Whether a reader still retains a table that was rewritten, so that its space is not free yet.
   public boolean isHeldUp() {
     replaced.removeIf(Table::isGone);
     return !replaced.isEmpty();

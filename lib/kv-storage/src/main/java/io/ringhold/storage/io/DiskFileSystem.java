@@ -19,7 +19,7 @@ public final class DiskFileSystem implements FileSystem {
 
   private static final Pattern OPEN_FILES_LIMIT = Pattern.compile("Max open files +(\\d{1,18}) ");
 
-  /// The limit that is assumed where there is no `/proc`, as on macOS.
+  /// The limit of open files that is assumed if `/proc` does not give it, as on macOS.
   private static final long OPEN_FILES_ASSUMED = 4_096;
 
   private final boolean isScratch;

@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 /// interrupt flag is taken down for the time of the read, a channel closed under us is opened
 /// again, and the flag is put back.
 final class DiskReadFile implements ReadFile {
-  /// The JDK reads through a native buffer of the read's size, and each thread keeps its largest.
+  /// The most bytes per read call, as the JDK keeps a native buffer of each thread's largest read.
   private static final int BYTES_AT_ONCE = 256 << 10;
 
   private final Path file;

@@ -13,7 +13,7 @@ public enum ReadMode {
 
   private static final ScopedValue<ReadMode> CURRENT = ScopedValue.newInstance();
 
-  /// Makes the reads on this thread in this mode, and returns their result.
+  /// Calls `reads` on this thread with this mode in effect, and returns its result.
   public <T, X extends Throwable> T call(ScopedValue.CallableOp<T, X> reads) throws X {
     return ScopedValue.where(CURRENT, this).call(reads);
   }

@@ -19,22 +19,22 @@ import java.util.function.LongSupplier;
 /// requests. Here it parks instead. The hand-off costs more than a read from the page cache, so a
 /// thread reads by itself as long as reads are quick. Platform threads always do.
 public final class ReadPool {
-  /// The most reads in progress in [ReadMode#REFUSABLE]. All others have as many slots of their
-  /// own, so that a flood of requests does not delay the prefetches for the Raft log.
+  /// The most pooled reads in progress in [ReadMode#REFUSABLE]. Other reads have a separate limit
+  /// of this size, so that a flood of requests does not delay the prefetches for the Raft log.
   public static final int SLOTS = 64;
 
   /// The most reads in [ReadMode#REFUSABLE] that are queued or in progress. A volume with 3,000
   /// operations a second needs 0.7 s for them.
   public static final int IN_FLIGHT_MAX = 2_048;
 
-  /// A read takes one more slot for each so many bytes, which bounds the memory of all reads.
+  /// A pooled read takes one slot, plus one for each this many bytes. That bounds their memory.
   private static final int BYTES_PER_SLOT = 256 << 10;
 
   /// A read that takes this long has waited for the disk. One from the page cache takes a few µs.
   private static final long SLOW_NANOS = Duration.ofMillis(1).toNanos() / 4;
 
-  /// After a slow read, reads go to the pool for this many times its duration. So carriers are
-  /// blocked for about this fraction of the time at most, however many quick reads lie in between.
+  /// After a slow read, virtual threads use the pool for this many times its duration, up to 1 s.
+  /// So slow reads block carrier threads for about 1/50 of the time, however many reads are quick.
   private static final int POOLED_TIME_FACTOR = 50;
 
   private static final long POOLED_NANOS_MAX = Duration.ofSeconds(1).toNanos();
@@ -87,7 +87,8 @@ public final class ReadPool {
     return new ReadStats(waits.sum(), waitNanos.sum(), inFlight.get(), refused.sum());
   }
 
-  /// Makes a read of so many bytes. An interrupt does not end it, and stays set.
+  /// Runs a file read of `bytes` bytes, on this thread or in the pool. An interrupt does not end
+  /// the read, and stays set.
   <T> T read(int bytes, Read<T> read) throws IOException {
     if (!Thread.currentThread().isVirtual()) {
       return read.make();

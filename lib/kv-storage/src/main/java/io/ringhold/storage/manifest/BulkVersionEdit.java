@@ -10,7 +10,7 @@ final class BulkVersionEdit {
   private final Map<Long, VersionEdit.Added> tables = new HashMap<>();
   private DurableState state = DurableState.NONE;
 
-  /// Throws an [IllegalStateException] if the edit removes an unknown table or adds a live one.
+  /// Adds an edit. Throws [IllegalStateException] if it removes an absent or adds a present table.
   void accumulate(VersionEdit edit) {
     for (long number : edit.removed()) {
       if (tables.remove(number) == null) {
@@ -27,7 +27,7 @@ final class BulkVersionEdit {
     }
   }
 
-  /// Throws an [IllegalStateException] if tables overlap below level 0.
+  /// Returns the state after all edits. Throws [IllegalStateException] for overlaps below level 0.
   LiveTables result() {
     return LiveTables.none().with(new VersionEdit(state, List.of(), List.copyOf(tables.values())));
   }

@@ -138,7 +138,7 @@ public final class Version {
     return tables;
   }
 
-  /// Adds a cursor for each table of level 0, and each deeper level, that overlaps the key range.
+  /// Adds cursors over the key range to `cursors`: one per table of level 0, one per deeper level.
   public void addCursors(Span span, List<EntryCursor> cursors) throws IOException {
     for (var table : levels[0]) {
       if (touches(table, span)) {
@@ -165,8 +165,8 @@ public final class Version {
     return false;
   }
 
-  /// Returns the deepest level to which a table can move from `level` without reaching one that it
-  /// overlaps. That is `level` itself if the next one has such a table.
+  /// Returns the deepest level to which a table can move down from `level` without entering or
+  /// passing a level with a table that it overlaps. That may be `level` itself.
   public int deepestFreeLevel(int level, TableInfo table) {
     for (int deeper = level + 1; deeper < LEVELS; deeper++) {
       var tables = levels[deeper];

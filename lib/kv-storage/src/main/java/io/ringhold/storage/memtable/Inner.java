@@ -23,7 +23,6 @@ final class Inner extends Node {
     Arrays.setAll(heads, i -> head(separators[i]));
   }
 
-  /// Returns a new root whose children are the two halves of the old root.
   static Inner over(Node left, byte[] separator, Node right) {
     return new Inner(0, new byte[][] {separator}, new Node[] {left, right});
   }

@@ -118,7 +118,7 @@ final class Block {
     return low;
   }
 
-  /// Returns 0 if the key begins with the block's prefix, else how the block's keys compare to it.
+  /// Returns 0 if `key` has the block's prefix; else below 0 if the block's keys are less than it.
   private int comparePrefix(byte[] key) {
     int end = HEADER_BYTES + prefixLength;
     int differ =

@@ -77,8 +77,8 @@ public final class BlockCache {
     shrink();
   }
 
-  /// Records that this many cached bytes belonged to a table that has closed. Such entries leave
-  /// the eviction queues only once they add up to 1/16 of the cache, as a sweep visits every block.
+  /// Records that this many cached bytes belonged to a table that has closed. Such entries are
+  /// purged from the queues once they add up to 1/16 of the cache, as a purge visits every entry.
   synchronized void dropped(long bytes) {
     droppedBytes += bytes;
     if (droppedBytes > bytesMax / 16) {

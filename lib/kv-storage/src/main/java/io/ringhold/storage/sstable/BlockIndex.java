@@ -125,7 +125,7 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     return new IndexPage(number, prefix, used, starts, offsets, cache, table);
   }
 
-  /// Removes the index pages and their blocks from the cache, and returns their size.
+  /// Removes the index pages and their data blocks from the cache, and returns their total bytes.
   @Override
   long clear() {
     long bytes = 0;

@@ -71,7 +71,6 @@ abstract class CacheSlots<T> {
 
   abstract int bytesOf(T value);
 
-  /// Returns the memory that the empty slots take.
   final long slotBytes() {
     return slots.length * (Integer.BYTES + 1L);
   }

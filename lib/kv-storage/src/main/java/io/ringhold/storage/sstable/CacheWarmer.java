@@ -24,7 +24,8 @@ public final class CacheWarmer implements Closeable {
     return table;
   }
 
-  /// Caches the new table's blocks whose keys are cached in the old tables `before`, if they fit.
+  /// Finds the new table's blocks whose first key lies in a cached block of the old tables
+  /// `before`. It caches them while there is room, and leaves the rest to [#finish].
   public void prepare(List<Table> before) throws IOException {
     var opened = table.opened();
     for (int number = 0; number < opened.index().pages(); number++) {

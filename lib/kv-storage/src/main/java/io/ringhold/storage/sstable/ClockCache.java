@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class ClockCache {
   /// A resource that can be closed at any time, and that opens itself again when it is needed.
   abstract static class Member {
-    /// It only guides eviction, so threads may overwrite each other's updates.
+    /// Whether this was used since eviction last checked it. It is a hint, so races are harmless.
     private boolean used;
 
     final void markUsed() {
@@ -43,8 +43,8 @@ final class ClockCache {
     }
   }
 
-  /// Evicts members until the rest fits, or only one is left. The caller must not hold the lock of
-  /// a member, because two threads could then wait to evict each other's member.
+  /// Evicts members until the total weight is within the limit, or one is left. The caller must not
+  /// hold a member's lock, because two threads could then deadlock evicting each other's member.
   void shrink() {
     while (removeVictim() instanceof Member victim) {
       victim.evict();

@@ -56,7 +56,6 @@ record Footer(TableId id, long dataBytes, long filterBytes, int indexBytes, int 
     return out.seal(id.high(), id.low(), footerAt()).toArray();
   }
 
-  /// Decodes and verifies a footer. `at` is the offset at which it starts in its file.
   static Footer read(Path file, byte[] bytes, long at) throws IOException {
     if (LittleEndian.getLong(bytes, 0) != MAGIC) {
       throw new CorruptFileException(file, at, "no table footer");

@@ -27,8 +27,8 @@ final class OpenTable implements Closeable {
   private final BlockIndex index;
   private final BlockCache cache;
 
-  /// Counts the latest gets that the cache could not answer and that found their key. It only
-  /// chooses the order of reads, so threads may overwrite each other's updates.
+  /// How many gets in a row, of those that missed the cache, have found their key. It only decides
+  /// whether the filter is read first, so threads may overwrite each other's updates.
   private int foundInARow;
 
   private OpenTable(
@@ -89,7 +89,7 @@ final class OpenTable implements Closeable {
         });
   }
 
-  /// Does what [#open] does, with a file that the caller owns.
+  /// Opens and checks a table like [#open], from an open file that it does not close on failure.
   static OpenTable read(Path path, ReadFile file, TableInfo info, BlockCache cache)
       throws IOException {
     long size = file.size();

@@ -47,7 +47,6 @@ sealed class SortedKeys permits IndexPage {
     }
   }
 
-  /// Creates the set from ascending keys that all begin with `prefix`.
   static SortedKeys of(byte[] prefix, List<byte[]> keys) {
     var suffixes = new ByteWriter();
     var starts = new int[keys.size() + 1];

@@ -123,7 +123,7 @@ public final class Table extends ClockCache.Member {
     obsolete = true;
   }
 
-  /// Returns the open table. It stays readable after an eviction, because it reads through `file`.
+  /// Returns the table's reader, opening it if needed. The reader stays usable after an eviction.
   OpenTable opened() throws IOException {
     markUsed();
     var table = open;
@@ -134,8 +134,8 @@ public final class Table extends ClockCache.Member {
     return table;
   }
 
-  /// Reads without the monitor, or the applying thread could wait for a request that is queued for
-  /// the disk.
+  /// Opens the table by reading its metadata, index and filter. It holds no monitor, or the thread
+  /// that applies the log could wait for a request that is queued for the disk.
   private OpenTable read() throws IOException {
     ReadMode.requireDiskAccess();
     try {
@@ -145,7 +145,8 @@ public final class Table extends ClockCache.Member {
     }
   }
 
-  /// Returns the copy that was published first, if several threads have read the table at once.
+  /// Installs `read` as the table's reader and returns it, unless another thread was first. Then it
+  /// returns that thread's reader.
   private synchronized OpenTable publish(OpenTable read) throws TableGoneException {
     var table = open;
     if (table == null && !gone) {

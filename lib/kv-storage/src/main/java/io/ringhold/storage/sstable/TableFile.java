@@ -52,8 +52,8 @@ final class TableFile extends ClockCache.Member implements ReadFile {
     }
   }
 
-  /// Opens the file without the monitor, so that no reader waits for another one's turn at the
-  /// disk.
+  /// Returns the open file, which the caller must [#release]. If the file must be opened, that is
+  /// done without the monitor, so that no reader waits for another reader's disk access.
   @SuppressWarnings("ReferenceEquality") // Two handles of one file must each be closed.
   private ReadFile acquire() throws IOException {
     if (retain(null) instanceof ReadFile file) {
@@ -72,7 +72,8 @@ final class TableFile extends ClockCache.Member implements ReadFile {
     return file;
   }
 
-  /// Counts a reader of the open file, or else of `opened`. Returns null if there is neither.
+  /// Counts a read in progress and returns the open file. If none is open, `opened` becomes that
+  /// file. Returns null, and counts nothing, if `opened` is null too.
   private synchronized @Nullable ReadFile retain(@Nullable ReadFile opened)
       throws TableGoneException {
     if (closed) {

@@ -183,7 +183,7 @@ public final class TableWriter implements Closeable {
   }
 
   /// Returns when the table is due for compaction: when half of its entries are deleted or expired,
-  /// or one has been for a week. It is 0 if half are tombstones, or a long run of them is.
+  /// or one has been for a week. It is 0 if half are tombstones, or 1,000 in a row are.
   private long mergeAtMs(long nowMs) {
     int expired = (entries + 1) / 2 - tombstones;
     if (expired <= 0 || hasDeletedRange) {

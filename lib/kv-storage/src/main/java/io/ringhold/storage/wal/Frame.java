@@ -28,7 +28,7 @@ public record Frame(long at, long firstSequence, long synced, int count, byte[] 
     return firstSequence + count - 1;
   }
 
-  /// Whether the frame's sequences are valid and all come after `sequence`.
+  /// Whether the frame's count is not negative, and its sequences are all greater than `sequence`.
   boolean isBehind(long sequence) {
     return count >= 0 && firstSequence > sequence && lastSequence() >= sequence;
   }

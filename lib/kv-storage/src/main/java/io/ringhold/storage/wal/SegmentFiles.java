@@ -23,7 +23,6 @@ record SegmentFiles(FileSystem files, Path directory) {
     return directory.resolve(String.format(Locale.ROOT, "%012d.wal", number));
   }
 
-  /// Returns the numbers of the segment files, in ascending order.
   List<Long> numbers() throws IOException {
     return files.list(directory).stream()
         .map(NAME::matcher)

@@ -70,9 +70,8 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// Opens a log, or makes a new one, and hands over all frames that it holds; these are durable
-  /// when this returns. What is appended goes to a new segment, so that a torn tail is never
-  /// written over.
+  /// Opens or creates a log, and passes all its frames to `replay`. They are durable when this
+  /// returns. Later frames go to a new segment, so that a torn tail is never overwritten.
   ///
   /// @throws CorruptFileException when something that was durable cannot be read
   public static WriteAheadLog open(
@@ -146,7 +145,7 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// Recycles or deletes the full segments that end at or before this sequence, which is flushed.
+  /// Recycles or deletes the finished segments with no write after `sequence`, the last flushed.
   public void release(long sequence) throws IOException {
     while (!whole.isEmpty() && whole.getFirst().lastSequence() <= sequence) {
       long released = whole.getFirst().number();
@@ -223,8 +222,8 @@ public final class WriteAheadLog implements Closeable {
     return new IOException("the write-ahead log has failed: " + e.getMessage(), e);
   }
 
-  /// Makes everything durable, and writes a last frame that says so: from then on no damage can
-  /// pass for a torn tail.
+  /// Unless the log has failed, syncs it and appends an end mark if the segment has room for one.
+  /// The mark keeps recovery from mistaking later damage for a torn tail. Then closes the files.
   @Override
   public void close() throws IOException {
     try (var _ = open) {
