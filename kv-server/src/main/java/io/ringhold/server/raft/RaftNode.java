@@ -338,7 +338,7 @@ public final class RaftNode implements AutoCloseable {
     elections.prefer(peerIds);
   }
 
-  /// Returns the voters of all shards on this node, according to the Raft logs.
+  /// Returns the old and new voters of all shards that are open here, as their Raft logs name them.
   public List<ShardGroup.Member> voters() {
     return replicas().stream()
         .flatMap(replica -> replica.view().members().stream())
@@ -373,7 +373,7 @@ public final class RaftNode implements AutoCloseable {
     return peerDisks;
   }
 
-  /// Returns this node's clock minus the median clock of its peers and itself, or zero within 5 s.
+  /// Returns this node's clock minus the median of its own and its peers', or zero if at most 5 s.
   public Duration clockAhead() {
     return clocks.ahead();
   }
@@ -429,13 +429,13 @@ public final class RaftNode implements AutoCloseable {
     return !state.isClosingOrClosed() && state != LifeCycle.State.EXCEPTION;
   }
 
-  /// Hands all shards that this node leads to live followers. The node may lead again later.
+  /// Tries to hand each shard that this node leads to a live follower. The node may lead it again.
   public void giveLeadershipsAway() {
     leaderTransfer.handOverAll(replicas());
   }
 
-  /// Stops the watchdog and the balancer, and hands all shards that this node leads to followers
-  /// that can take over. It blocks for a few seconds at most.
+  /// Stops the watchdog and the balancer, and tries to hand each shard that this node leads to a
+  /// live follower. It blocks for a few seconds at most.
   public void handOverLeaderships() {
     watching.close();
     balancing.close();

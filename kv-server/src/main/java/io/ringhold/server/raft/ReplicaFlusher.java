@@ -24,7 +24,7 @@ public final class ReplicaFlusher {
     this.groups = groups;
   }
 
-  /// Truncates the log of a shard in the background. Call it after a flush.
+  /// Truncates the Raft log of this store's shard in the background. Call it after a store's flush.
   public void cutLog(String storeName) {
     raft.replicasIn(storeName)
         .forEach(replica -> Thread.startVirtualThread(() -> takeSnapshot(replica)));

@@ -66,11 +66,11 @@ public final class ShardAdmin {
         : replica.reader().confirmedGroup(deadline);
   }
 
-  /// Changes the voters of a shard that this node leads, and blocks until new voters have caught
-  /// up. Nothing happens if the shard has seen an order with a newer epoch.
+  /// Adds or removes one voter of a shard that this node leads, and blocks until a new voter has
+  /// caught up. The voters stay as they are if the shard has seen a request with a newer epoch.
   ///
-  /// @param before the peer ids that the voters must have, or nothing happens
-  /// @return why the change was not made, or null when it is done
+  /// @param before the peer ids that the current voters must have, or nothing changes
+  /// @return null if the voters are now those in `after`, or else why they are not
   public @Nullable String changeVoters(
       int shard, long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
       throws InterruptedException {
@@ -98,7 +98,7 @@ public final class ShardAdmin {
     return problem;
   }
 
-  /// Starts an election for a shard that this node led until it closed to install restored tables.
+  /// Makes this node stand for election in a shard that it led until it closed for a restore.
   public void leadAgain(Replica closed) throws InterruptedException {
     if (closed.view().divisionOrNull() instanceof RaftServer.Division group) {
       List<String> voters = RaftVoters.peerIds(group.getRaftConf());
@@ -107,7 +107,8 @@ public final class ShardAdmin {
     }
   }
 
-  /// Transfers a shard's leadership to a peer; with `toFit`, to another if that peer is not ready.
+  /// Transfers a shard's leadership to a peer. With `toFit`, only a follower that can serve clients
+  /// at once gets it: that peer if possible, and otherwise another one.
   public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
     Replica replica = raft.replica(shard);
     if (replica != null && toFit) {

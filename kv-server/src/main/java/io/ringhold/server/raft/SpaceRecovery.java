@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 public final class SpaceRecovery {
   private static final Logger LOG = System.getLogger(SpaceRecovery.class.getName());
 
-  /// On a full disk, a shard's change history (read by watches and backups) is cut to this age.
+  /// If a disk stays full, a shard's change history (for watches and backups) is cut to this age.
   static final Duration HISTORY_KEPT = Duration.ofSeconds(15);
 
   /// How many periodic checks in a row may find a disk full before the change history is truncated.
@@ -72,7 +72,8 @@ public final class SpaceRecovery {
     }
   }
 
-  /// On a leader, lets values expire and, after enough `rounds` without space, cuts the history.
+  /// On a data shard's leader, lets values expire, and cuts the change history if the number of
+  /// consecutive checks without disk space, `rounds`, exceeds [#ROUNDS_BEFORE_HISTORY].
   private void expire(Replica replica, long rounds) throws InterruptedException {
     if (replica.shard() != ShardGroup.META && replica.leads()) {
       advance(replica);

@@ -23,8 +23,8 @@ public final class EntryStopwatch {
     return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos(term));
   }
 
-  /// Returns the milliseconds since the previous log entry, for the next one, and restarts the
-  /// count. A fraction of a millisecond carries over, or no time would pass in a busy shard.
+  /// Returns the milliseconds since the previous log entry, to be written into the next entry, and
+  /// restarts the count. Fractions of a millisecond carry over, or a busy shard would count none.
   synchronized long lap(long term) {
     long beganAtNanos = beganAtNanos(term);
     long elapsedMs = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos);

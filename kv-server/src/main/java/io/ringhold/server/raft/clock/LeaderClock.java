@@ -60,7 +60,7 @@ public final class LeaderClock {
     this.clocks = clocks;
   }
 
-  /// Blocks until this leader has read the clocks of a majority of voters. Returns false if not.
+  /// Waits for a majority's clocks, unless this leader has them already. Returns false on failure.
   public boolean await(LeadershipStatus.Claim claim, Deadline deadline)
       throws InterruptedException {
     if (isKnown(claim)) {
@@ -117,8 +117,8 @@ public final class LeaderClock {
     return clocks.time(asked.others(), loggedMs.getAsLong());
   }
 
-  /// Whether a lease with this end needs a log entry at once: to expire it, or to record the
-  /// elapsed time, which a restart of the leader would lose.
+  /// Whether the leader must write a log entry now: to expire the lease that ends at `leaseEndMs`,
+  /// or to record the elapsed time, which a restart of the leader would lose.
   public boolean needsEntry(long leaseEndMs) {
     if (!allowed.test(Feature.CLOCKS_IN_ENTRIES)) {
       return leaseEndMs <= now().earliestMs();

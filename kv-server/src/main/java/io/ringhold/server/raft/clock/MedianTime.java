@@ -9,14 +9,15 @@ import java.util.Arrays;
 /// earlier one, because a time that is ahead would expire values for good.
 public record MedianTime(long earliestMs, long latestMs) {
   /// Clocks that differ by no more than this count as equal. Synchronized clocks differ by
-  /// milliseconds, but reading one over the network can be wrong by half of this.
+  /// milliseconds, but a reading taken over the network can be off by half of this tolerance.
   public static final long TOLERANCE_MS = 1_000;
 
-  /// A clock that is further behind a shard's last log timestamp is taken to be wrong. Released
-  /// builds may stamp entries up to 5 s ahead.
+  /// A clock that is more than this behind a shard's last log timestamp is taken to be wrong. The
+  /// margin is needed because released builds may stamp entries up to 5 s ahead.
   private static final long LOG_AHEAD_MS_MAX = 10_000;
 
-  /// Returns this node's own time, or the median of all clocks if its own is far from that.
+  /// Returns the range between the two middle clocks if they disagree by over a second. Otherwise
+  /// returns `ownMs` if that is within a second of the median, and else the median.
   ///
   /// @param loggedMs a time that has certainly passed, so a clock that is far behind it is wrong
   static MedianTime of(long loggedMs, long ownMs, long... othersMs) {

@@ -78,8 +78,8 @@ public final class PeerClocks implements AutoCloseable {
     return clock.millis() - steadyMs();
   }
 
-  /// Returns the median of this node's clock and the known clocks of these voters and of its
-  /// neighbours. The voters alone can be too few: while one is being replaced there are only two
+  /// Returns the median of the clocks of this node, these voters, and all nodes that share a shard
+  /// with it. The voters alone can be too few: while one is being replaced there are only two
   /// clocks, and nobody could say which one is wrong. For `loggedMs`, see [MedianTime#of].
   MedianTime time(Collection<String> voters, long loggedMs) {
     Set<String> peerIds = new HashSet<>(near);

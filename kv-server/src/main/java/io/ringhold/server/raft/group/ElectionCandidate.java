@@ -37,9 +37,9 @@ public record ElectionCandidate(
                 .thenComparing(ElectionCandidate::peerId));
   }
 
-  /// Whether the answers justify an election without a pre-vote. A majority must have lost its
-  /// leader. Unless the known leader is silent, all other answers must agree: they may come from a
-  /// leader, or from the successor in a handover.
+  /// Whether the voters' answers justify an election without a pre-vote. A majority must report a
+  /// lost leader. Unless `leader` is known and has not answered, every answer must report that,
+  /// because one that does not may come from a leader, or from the successor in a handover.
   ///
   /// @param leader the peer that the asking replica takes for the leader, if any
   public static boolean areLeaderless(

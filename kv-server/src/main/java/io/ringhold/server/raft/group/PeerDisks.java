@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers the free disk space of the nodes that share shards with this one, for [VoterDisks].
 public final class PeerDisks {
-  /// A peer counts as down after so many missed polls. One miss must not lead to refused writes.
+  /// A peer counts as down after this many missed polls in a row, so one miss refuses no writes.
   static final int MISSES_UNTIL_SILENT = 3;
 
   private final String self;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A replica's local view of its Raft group: leader, voters and term. It sends no RPC and never
 /// blocks.
 public final class RaftMemberView implements LeadershipView {
-  /// A follower that lags by at most this many entries counts as caught up, and can take over.
+  /// A replica that lags by at most this many log entries counts as caught up, and can take over.
   public static final long NEAR = 64;
 
   private final int shard;
@@ -61,7 +61,7 @@ public final class RaftMemberView implements LeadershipView {
     return division;
   }
 
-  /// Returns why the replica has stopped for good, or null while it serves or is being opened.
+  /// Returns why this opening of the replica has ended, or null while it serves or is being opened.
   public @Nullable String problem() {
     return problem.get();
   }

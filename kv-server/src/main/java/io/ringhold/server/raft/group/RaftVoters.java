@@ -20,7 +20,7 @@ public final class RaftVoters {
         : List.of(ids(conf.getCurrentPeers()), ids(before));
   }
 
-  /// Returns the voters as text, which is equal on two replicas if they need the same majorities.
+  /// Returns the sorted voters as text, so that two replicas can compare their configurations.
   public static String text(RaftConfiguration conf) {
     return halves(conf).stream().map(TreeSet::new).toList().toString();
   }

@@ -8,7 +8,7 @@ import java.util.Deque;
 /// a few large entries take a new process seconds. Lag counts from the check that first sees an
 /// entry, so a process that was frozen between two writes does not lag.
 final class ApplyLagTracker {
-  /// The most unapplied target indexes kept, one per poll. With more lag a replica is unfit anyway.
+  /// The most polls whose target index is kept until applied. A replica that lags longer is unfit.
   private static final int GOALS_MAX = 16;
 
   private record Goal(long index, long sinceNanos) {}

@@ -44,10 +44,10 @@ public final class ElectionPolicy {
   /// When, and in which term, the connection from each shard's leader last closed.
   private final Map<Integer, Loss> losses = new ConcurrentHashMap<>();
 
-  /// Since when this node has left the election of each leaderless shard to other replicas.
+  /// For each leaderless shard, when this node first found itself unfit to stand for election.
   private final Map<Integer, Long> yieldsSinceNanos = new ConcurrentHashMap<>();
 
-  /// The term in which this node last asked for pre-votes, by shard.
+  /// For each shard, the term in which this node last tried to begin a pre-vote.
   private final Map<Integer, Long> preVoteTerms = new ConcurrentHashMap<>();
 
   public ElectionPolicy(RaftPeerClient peers, LeaderFitness fitness, Timing timing) {
@@ -80,7 +80,7 @@ public final class ElectionPolicy {
   }
 
   /// Whether the replica keeps repeating a pre-vote, as Ratis does while one voter is silent and
-  /// another refuses. Such a candidate must not keep the replica that can win from standing.
+  /// another refuses. Such a candidate must not keep a replica that can win from being elected.
   private boolean isStuckInPreVote(Replica replica) throws IOException {
     return Objects.equals(preVoteTerms.get(replica.shard()), replica.term())
         && replica.view().division().getInfo().getRoleInfoProto() instanceof RoleInfoProto role
@@ -99,9 +99,9 @@ public final class ElectionPolicy {
     return all;
   }
 
-  /// Whether a replica whose election timeout has passed leaves the election to a fitter one. It
-  /// yields only for a limited time, because the other may be unable to reach a majority. It also
-  /// yields when too few voters answer in time, as in a process that has just started. Call this
+  /// Whether this replica skips its pre-vote: it is unfit to lead, and either a fit replica could
+  /// win, or too few voters answer in time, as in a process that has just started. It yields only
+  /// for a limited time, because the fit replica may be unable to reach a majority. Call this
   /// before each pre-vote. It blocks for a moment.
   public boolean yields(Replica replica) throws IOException {
     preVoteTerms.put(replica.shard(), replica.term());
@@ -161,11 +161,10 @@ public final class ElectionPolicy {
     }
   }
 
-  /// Stands for election if a majority has lost the leader and this replica is the best candidate.
-  /// Ratis' pre-vote is of no use here: followers refuse it for a timeout after their last
-  /// heartbeat.
+  /// Starts an election if a majority has lost the leader and this replica is the best candidate.
+  /// Ratis' pre-vote is no use here: followers refuse it for a timeout after their last heartbeat.
   ///
-  /// @param leader null if the replica knows none. That can last long, so each poll asks only once
+  /// @param leader null if none is known. That can last long, so the voters are asked only once
   private void succeed(Replica replica, @Nullable String leader) {
     int asksMax = leader == null ? 1 : ASKS_MAX;
     long term = replica.term();

@@ -24,7 +24,7 @@ public record FirstElection(RaftServer server, RaftPeerClient peers) {
   private static final Duration POLL = Duration.ofMillis(10);
   private static final long ANSWER_TIMEOUT_MS = 500;
 
-  /// The longest wait for a majority to open the shard. By then it has elected a leader by itself.
+  /// The longest wait for a majority to open the shard. Later, the election timeout does the job.
   private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
   /// Makes this node stand for election once a majority has opened the shard. A failure does no
@@ -44,7 +44,6 @@ public record FirstElection(RaftServer server, RaftPeerClient peers) {
     }
   }
 
-  /// Whether this node and a majority of the voters have opened the shard.
   private boolean isOpenAtMajority(int shard, List<String> voters) {
     List<CompletableFuture<Boolean>> answers =
         voters.stream()

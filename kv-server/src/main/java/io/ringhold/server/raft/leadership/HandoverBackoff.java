@@ -33,7 +33,7 @@ final class HandoverBackoff {
   }
 
   /// Whether a slow leader may hand over: it has led for a while, has stopped applying entries, or
-  /// keeps clients waiting for seconds. A term that no poll has seen yet has only just begun.
+  /// keeps clients waiting for seconds. A term that [#poll] has not seen yet counts as just begun.
   ///
   /// @param clientsWait how long requests queue on the node. A hung node may still commit entries
   boolean allows(long currentTerm, Duration clientsWait, long nowNanos) {

@@ -25,8 +25,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 public final class LeaderBalancer {
   private static final Logger LOG = System.getLogger(LeaderBalancer.class.getName());
 
-  /// In how many checks in a row the preferred leader must be caught up and ready before it gets
-  /// the leadership. So many checks take longer than a stopping node stays open.
+  /// The fewest consecutive checks in which the preferred leader must be caught up and ready before
+  /// it gets the leadership. They last longer than a shutdown, so a stopping node gets none.
   private static final int CHECKS_IN_A_ROW = 10;
 
   private static final int CHECKS_MORE_A_TURN = 3;

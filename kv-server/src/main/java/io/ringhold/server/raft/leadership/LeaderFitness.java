@@ -21,7 +21,7 @@ public final class LeaderFitness {
   /// A leader hands over at this apply lag. It is not in [Timing], as tests have no quicker disks.
   private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
-  /// The node counts as hung if it cannot serve clients at so many polls. One may be a mere pause.
+  /// The node counts as hung if this many polls in a row find it unresponsive. One may be a pause.
   private static final int POLLS_UNTIL_STUCK = 2;
 
   private final RaftNodeHooks node;

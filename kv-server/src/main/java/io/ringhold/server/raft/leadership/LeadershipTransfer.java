@@ -60,7 +60,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .ifPresent(to -> give(replica, to));
   }
 
-  /// Hands a shard to a follower that can serve clients at once. Returns its node, or empty.
+  /// Hands a shard to a follower that can serve at once. Returns its node, or empty if that fails.
   Optional<String> handOverToFit(Replica replica) {
     return fit(replica).findFirst().filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
   }
@@ -110,8 +110,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .map(PeerProgress::peerId);
   }
 
-  /// Transfers the leadership to a peer, and returns whether that worked. Ratis refuses this if the
-  /// leader is not ready or waits for a new replica, so that leader orders the election itself.
+  /// Transfers the leadership to a peer, and returns whether that worked. Ratis refuses while the
+  /// leader is not ready or is adding a replica, so the peer is then told to start an election.
   private boolean give(Replica replica, String peerId) {
     try {
       RaftServer.Division division = replica.view().division();
@@ -135,8 +135,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
     }
   }
 
-  /// Pauses writes until the successor has the whole log, which it needs to stand, and steps down.
-  /// It waits no longer than an election would take.
+  /// Pauses writes until the successor has the whole log, which it needs to be elected, and steps
+  /// down. After the shortest election timeout it steps down even if the successor lacks entries.
   private void stepDownFor(Replica replica, String successor) throws IOException {
     try {
       replica.commitQueue().awaitRest();
@@ -166,7 +166,6 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .anyMatch(follower -> !voters.contains(follower.getId().getId().toStringUtf8()));
   }
 
-  /// Makes this node stop leading a shard, without a successor.
   void stepDown(Replica replica) throws IOException {
     transfer(replica, null);
   }

@@ -40,8 +40,8 @@ public final class PeerReconnector {
     this.startedAtNanos = nanos.getAsLong();
   }
 
-  /// Notes that a follower answered in Raft `agoMs` ago. After an outage this does not cancel the
-  /// reconnect: heartbeats have their own connection, and the one for entries may still be stuck.
+  /// Notes that a follower answered a Raft RPC `agoMs` ago. After an outage the reconnect still
+  /// happens: heartbeats have their own connection, and the one for entries may still be stuck.
   void followed(String peerId, long agoMs) {
     long answered = nanos.getAsLong() - Duration.ofMillis(agoMs).toNanos();
     heardAtNanos.computeIfPresent(

@@ -26,7 +26,7 @@ enum ReplicaCondition {
   OVERLOADED,
   /// The replica leads and commits, but writes wait long behind others.
   QUEUEING,
-  /// The replica leads and is ready, but no write has reached its log.
+  /// The replica leads and is ready, but no entry was pending or appended since the previous poll.
   IDLE,
   SERVING;
 

@@ -30,7 +30,7 @@ public final class ReplicaConditionLogger {
   private static final Duration PERIOD = Duration.ofMillis(100);
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 
-  /// A request that waits for so long counts as held up.
+  /// A queueing time from this on counts as `OVERLOADED`, and a write latency as `QUEUEING`.
   private static final Duration SLOW = Duration.ofMillis(250);
 
   private record Sample(

@@ -19,10 +19,10 @@ public final class WarmUpPacer {
   /// The node counts as slow if clients wait longer than this. Tests do not scale it by [Timing].
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofMillis(50);
 
-  /// A shard is busy if it applies so many entries between two polls.
+  /// A shard counts as busy if it applies at least this many log entries between two polls.
   private static final long BUSY_ENTRIES = 5;
 
-  /// After a poll finds this node slow, it refuses to lead more busy shards for so many polls.
+  /// After a poll finds this node slow, it declines to lead more busy shards for this many polls.
   private static final int POLLS_DECLINED = 4;
 
   /// @param lags whether the replica has not applied all that was committed at the poll before

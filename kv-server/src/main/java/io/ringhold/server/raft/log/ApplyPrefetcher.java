@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// It changes no outcome, so it ignores errors: applying the entry meets them again. Only the
 /// applying thread may call it.
 final class ApplyPrefetcher {
-  /// Reading ahead ends at this many misses, so that they stay cached until they are applied.
+  /// The most cache misses prefetched for later entries. More could be evicted before their use.
   private static final int MISSES_AHEAD_MAX = 256;
 
   private static final int ENTRIES_AHEAD_MAX = 128;
@@ -35,7 +35,7 @@ final class ApplyPrefetcher {
   private final Log log;
   private final BooleanSupplier goesOn;
 
-  /// The index of the last entry whose misses were given to other threads.
+  /// The index of the last log entry for which prefetching on other threads has been started.
   private long startedIndex = -1;
 
   ApplyPrefetcher(KeyLookups lookups, Log log, BooleanSupplier goesOn) {
@@ -44,7 +44,7 @@ final class ApplyPrefetcher {
     this.goesOn = goesOn;
   }
 
-  /// Returns when the entry's reads are cached. Call it without a lock that readers need.
+  /// Loads what the entry will read into the caches. It blocks, so hold no lock that readers need.
   void prefetch(LogEntry entry, long index) {
     long earliestMs = entry.timestampMs();
     long latestMs = earliestMs + (entry.clocks() == null ? 0 : entry.clocks().doubtMs());

@@ -46,8 +46,8 @@ public final class ApplyRateTracker {
     return limit < BYTES_PER_SECOND_MIN ? NO_LIMIT : limit;
   }
 
-  /// Returns the write rate that a follower asks for while it keeps up, from its store's pressure.
-  /// The limit tightens gradually, because a follower can fall a little behind without harm.
+  /// Returns the write rate, in bytes a second or [#NO_LIMIT], that a follower asks for while it
+  /// keeps up. It falls gradually as the store's pressure rises, as a little lag is harmless.
   public long whileCurrent(double pressure) {
     double rate = WriteBackpressure.followerBytesPerSecond(pressure);
     return Double.isInfinite(rate) ? NO_LIMIT : Math.max(Math.round(rate), writersShare());

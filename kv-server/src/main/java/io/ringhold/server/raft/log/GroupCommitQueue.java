@@ -196,9 +196,9 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Whether a write is refused because it would get its turn just when its client gives up. That
-  /// needs an entry to have been applied while the oldest command waited: a queue without progress
-  /// may have lost its majority instead. A lease renewal is never refused, or the lease could end.
+  /// Whether to refuse a write because the oldest queued command has waited over half of the time
+  /// that this write has left. It is false if no entry was applied during that wait, as the shard
+  /// may have lost its majority instead. It is false for a lease renewal, or the lease could end.
   private boolean wouldBeLate(Waiting next) {
     Waiting first = queue.peekFirst();
     return first != null
@@ -222,7 +222,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Waits for the commands of the next entry. Returns none once the queue is closed and drained.
+  /// Waits for the commands of the next log entry. The list is empty once the queue has shut down.
   private List<Waiting> take() throws InterruptedException {
     lock.lock();
     try {
@@ -272,7 +272,6 @@ public final class GroupCommitQueue implements AutoCloseable {
         : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
   }
 
-  /// Answers the queued and in-flight commands whose deadline has passed.
   private void endOverdue() {
     if (System.nanoTime() - polledAtNanos < POLL_NANOS) {
       return;
@@ -423,7 +422,7 @@ public final class GroupCommitQueue implements AutoCloseable {
     }
   }
 
-  /// Shortens the longest pause of proposals that `holder` asked for, counted from its beginning.
+  /// Lowers `holder`'s limit on the running pause of proposals, counted from the pause's start.
   public void shortenHold(Object holder, Duration longest) {
     lock.lock();
     try {

@@ -128,8 +128,8 @@ public record LogDirectories(Path served, Path parked) {
   ///
   /// Ratis 3.3.0 stores such voters under their index in the leader's log, which this log may not
   /// have reached. An entry before that index would make Ratis go back to the initial voters. An
-  /// entry with other voters would lose against them after a restart, or at the same index fail the
-  /// start.
+  /// entry with other voters would be overridden by the file after a restart, or, if it has the
+  /// same index, make the start fail.
   ///
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
   public void repairVoters(UUID group, long durable) throws IOException {
@@ -146,7 +146,7 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Writes this Raft configuration to the group's voters file, unless that is as new or newer.
+  /// Writes this configuration to the group's voters file, unless the file's is at least as new.
   void keepVoters(UUID group, RaftConfiguration voters) throws IOException {
     long index = voters.getLogEntryIndex();
     LogEntryProto stored = votersFile(group).read();

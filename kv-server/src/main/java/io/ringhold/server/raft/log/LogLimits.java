@@ -16,7 +16,7 @@ public record LogLimits(LongSupplier spareDiskBytes, long entries) {
 
   private static final int HEAP_SHARE = 8;
 
-  /// Returns the number of entries that take an eighth of this heap.
+  /// Returns how many log entries fit into an eighth of this heap, at [#HEAP_BYTES_PER_ENTRY] each.
   public static long entriesFor(long heapBytes) {
     return heapBytes / HEAP_SHARE / HEAP_BYTES_PER_ENTRY;
   }

@@ -25,8 +25,8 @@ public record LogRetention(
   /// Stands for the commit index of a peer that this replica has not heard of since its start.
   public static final long UNKNOWN = -1;
 
-  /// How many entries are kept before the last one that all replicas have. Ratis needs one to
-  /// append to. The rest are for a leader that died before its own disk had what its followers
+  /// How many entries are kept before the lowest commit index of the replicas. Ratis needs one to
+  /// append to. The rest are for a leader that died before its disk had what its followers
   /// committed.
   public static final long ENTRIES_KEPT_FOR_PEERS = 32;
 

@@ -44,7 +44,7 @@ public record LogSizes(List<Segment> segments) {
         .sum();
   }
 
-  /// Returns the last index that whole segments can be deleted up to while `bytes` remain, or -1.
+  /// Returns the last index of the newest segment that has at least `bytes` of log after it, or -1.
   public long lastIndexBefore(long bytes) {
     long sum = 0;
     for (Segment segment : segments.reversed()) {

@@ -55,7 +55,6 @@ final class ProposalPause {
     }
   }
 
-  /// Ends the pause as early as its remaining holders allow.
   private void fitToHolders(long now) {
     long longest = holders.isEmpty() ? 0 : Collections.max(holders.values());
     until = now + Math.clamp(since + longest - now, 0, left(now));

@@ -27,7 +27,7 @@ final class ReplayBacklog {
     writes += entryWrites;
   }
 
-  /// Whether the entries would fill a memtable, even if they have left little in it.
+  /// Whether the log entries since the last flush add up to a memtable's size, however empty it is.
   boolean isTooLarge(long memtableBytesMax) {
     return bytes >= memtableBytesMax;
   }

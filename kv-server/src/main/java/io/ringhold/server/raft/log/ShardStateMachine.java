@@ -51,8 +51,8 @@ public final class ShardStateMachine extends BaseStateMachine
     implements Appenders.Owner, Transport.Closing {
   private static final Logger LOG = System.getLogger(ShardStateMachine.class.getName());
 
-  /// A flush is due once this much was deleted. Deletes take little memory, so on a quiet shard
-  /// they would otherwise wait for ever for the flush that frees the disk.
+  /// A flush is due when this many bytes were deleted since the last one. Deletes take little
+  /// memory, so a quiet shard would otherwise never get the flush that frees the disk.
   private static final long DELETED_BYTES_MAX = 1024 * 1024;
 
   /// The reply for an entry that this replica skips. Its clients learn that the outcome is unknown.
@@ -218,7 +218,7 @@ public final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Turns off a follower's backpressure delays, so that Ratis applies the last entries and closes.
+  /// Turns off a follower's delays between entries, so that Ratis can finish applying and close.
   public void beginToClose() {
     isClosing = true;
   }
@@ -261,8 +261,8 @@ public final class ShardStateMachine extends BaseStateMachine
     onFailure.accept(cause);
   }
 
-  /// Returns the entry to apply. Its reads are cached then: a leader has prefetched those of its
-  /// own entries before it proposed them.
+  /// Returns the entry to apply, after prefetching the data that it will read. An entry that this
+  /// replica proposed as the leader is returned at once, as its data was prefetched before that.
   private LogEntry prefetchedEntry(TransactionContext transaction, LogEntryProto logEntry) {
     if (transaction.getClientRequest() != null
         && transaction.getClientRequest().getMessage() instanceof EntryMessage message) {
@@ -291,7 +291,7 @@ public final class ShardStateMachine extends BaseStateMachine
     flushedDeletedBytes = machine.deletedBytes();
   }
 
-  /// Makes the next [#takeSnapshot] flush if much was deleted lately, and returns whether it will.
+  /// Asks the next [#takeSnapshot] to flush if 1 MiB was deleted since the last flush. True if so.
   public boolean requestFlushOfDeletes() {
     boolean isDue = machine.deletedBytes() - flushedDeletedBytes >= DELETED_BYTES_MAX;
     rotationRequested = isDue;
@@ -387,8 +387,8 @@ public final class ShardStateMachine extends BaseStateMachine
     return published instanceof SnapshotInfo state ? state.getIndex() : RaftLog.INVALID_LOG_INDEX;
   }
 
-  /// Deletes the log segments that end at this index or before it. It does nothing once the group
-  /// is closing, because the files may soon belong to the next opening.
+  /// Deletes the log segments that end at or before this index, if the flushed tables reach it. It
+  /// does nothing once the group is closing, because a reopened replica may soon own the files.
   public synchronized void truncateLog(RaftServer.Division division, long index)
       throws IOException {
     RaftLog log = division.getRaftLog();

@@ -28,8 +28,8 @@ public final class WriteBackpressure {
     return Math.min(NANOS_MAX, (long) (entryBytes * 1e9 / bytesPerSecond(pressure)));
   }
 
-  /// Returns the rate at which a follower applies entries at most, which is infinite if its store
-  /// keeps up. It is never below 1 MiB a second.
+  /// Returns the most bytes of log that a follower applies per second at this store pressure. It is
+  /// infinite if the store keeps up, and never below 1 MiB.
   static double followerBytesPerSecond(double pressure) {
     return bytesPerSecond(pressure - FOLLOWER_ALLOWANCE);
   }

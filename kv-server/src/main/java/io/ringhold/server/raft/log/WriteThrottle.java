@@ -11,8 +11,8 @@ public final class WriteThrottle {
   /// Limits expire after this time unless renewed, so a hung thread cannot slow writers for ever.
   static final Duration LIMITS_LAST = Duration.ofSeconds(5);
 
-  /// A limit counts as slowing the writers only if its pauses fill this share of the time. A limit
-  /// that they do not reach also yields pauses, but those end before the next entry comes.
+  /// A limit counts as slowing the writers only if its pauses fill this share of the time. Writers
+  /// below the limit also cause pauses, but those end before the next entry is due.
   private static final double SLOWS_FROM_SHARE = 0.7;
 
   private final LongSupplier nanos;

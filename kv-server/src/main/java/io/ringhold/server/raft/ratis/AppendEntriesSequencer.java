@@ -50,7 +50,7 @@ final class AppendEntriesSequencer {
   /// The highest log index among the entries that have arrived and are being written.
   private long last;
 
-  /// Completes when no entry is being written.
+  /// Completes when all appends, votes and snapshot notices that have arrived so far have ended.
   private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
 
   /// Completes when all waiting requests have been passed to Ratis.
@@ -140,9 +140,8 @@ final class AppendEntriesSequencer {
     }
   }
 
-  /// Makes a mismatch reply ask for the first uncommitted entry, as committed ones always match.
-  /// Ratis refuses a heartbeat whose previous entry was truncated, and would ask for even older
-  /// ones.
+  /// Makes a mismatch reply ask for no entry before the first uncommitted one, as committed ones
+  /// always match. Ratis refuses a heartbeat after a truncated entry, and would ask for older ones.
   private static AppendEntriesReplyProto skippingCommitted(AppendEntriesReplyProto reply) {
     return reply.getResult() == AppendResult.INCONSISTENCY
             && reply.getNextIndex() <= reply.getFollowerCommit()

@@ -39,18 +39,18 @@ public final class Appender extends GrpcLogAppender {
   /// The longest pause between two catch-up requests. By then a newer rate is known.
   private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
-  /// How often entries withheld during a voter change are rechecked, as no other event wakes this.
+  /// How often the appender rechecks entries withheld during a voter change, as no event wakes it.
   private static final long HELD_BACK_POLL_MS = 5;
 
   /// Batching of entries for a follower ends when commits have stalled for at least this long.
   private static final long STALL_NANOS_MIN = Duration.ofMillis(5).toNanos();
 
-  /// How long after a follower read entries are sent without batching. It is short, because the
+  /// How long entries go to a follower unbatched after a follower read ([#tell]). It is short: the
   /// Java client tries a follower a few times a second even if it reads from the leader.
   private static final long READING_NANOS = Duration.ofMillis(50).toNanos();
 
-  /// The configuration when this leader was elected. It applies until the leader's first entry
-  /// commits, as that entry ends a change of the voters, even an uncommitted one.
+  /// The Raft configuration when this leader was elected. The appender uses it until the leader's
+  /// first entry commits, because that entry ends any voter change, even an uncommitted one.
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
   private final WakeupSignal wakeup = new WakeupSignal();
@@ -175,8 +175,8 @@ public final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Ratis 3.3.0 ignores the higher term of a follower that joins. That follower would refuse this
-  /// leader for ever. So the leader takes that term, and an election follows.
+  /// Handles the term in a follower's reply. Ratis 3.3.0 ignores a joining follower's higher term,
+  /// and is then refused for ever. So this leader takes that term, and an election follows.
   @Override
   public boolean onFollowerTerm(long term) {
     if (!isJoining()) {
@@ -213,9 +213,9 @@ public final class Appender extends GrpcLogAppender {
   }
 
   /// Whether to offer the follower a snapshot. It needs none if its state ends right before this
-  /// leader's log, as when it comes late to a shard that was split off. Ratis 3.3.0 would offer one
-  /// for ever, although the follower answers that it needs none. That answer counts only once,
-  /// because the follower may have advanced by the next time.
+  /// leader's log, as when it comes late to a split-off shard. Ratis 3.3.0 would offer one for
+  /// ever, although the follower answers that it needs none. Each such answer suppresses only one
+  /// offer, because the follower may have advanced by the next time.
   @Override
   public boolean shouldInstallSnapshot(boolean hasSnapshot) {
     FollowerInfo follower = getFollower();
@@ -239,9 +239,9 @@ public final class Appender extends GrpcLogAppender {
     return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
   }
 
-  /// Whether entries must be held back. They wait for the answer to a probe, because their refusals
-  /// would restart the search. A follower that catches up gets one request at a time: each has
-  /// megabytes, and more would only take heap, and bandwidth from the other followers.
+  /// Whether no entries may be sent now: the follower's rate limit forbids it, or a request is
+  /// pending during a log probe or a catch-up. Refusals of more requests would restart the probe.
+  /// Catch-up requests have megabytes, so more would only take heap and other followers' bandwidth.
   private boolean mustWait() {
     boolean oneAtATime = isCatchingUp || probe.isActive(getFollower().getMatchIndex());
     return (oneAtATime && hasPendingDataRequests())

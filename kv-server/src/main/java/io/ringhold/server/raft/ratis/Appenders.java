@@ -17,7 +17,7 @@ public final class Appenders {
     Appenders appenders();
   }
 
-  /// The followers' catch-up rate limits expire unless renewed, as commits may need a follower.
+  /// Catch-up rate limits expire after this time unless renewed, as commits may need the follower.
   private static final Duration LIMITS_LAST = Duration.ofSeconds(5);
 
   private final Map<RaftPeerId, Appender> byFollower = new ConcurrentHashMap<>();
@@ -77,7 +77,7 @@ public final class Appenders {
     return byFollower.values().stream();
   }
 
-  /// Sends a heartbeat at once to each follower that does not know this commit index yet.
+  /// Sends a heartbeat at once to each follower that lacks this commit index; see [Appender#tell].
   public void tell(long committed) {
     byFollower.values().forEach(appender -> appender.tell(committed));
   }

@@ -53,7 +53,8 @@ public final class JoinPoint {
     }
   }
 
-  /// Whether a replica that has not heard that it is a voter may vote for this candidate.
+  /// Whether a new replica that is not yet among its own voters may vote: its log must have reached
+  /// the stored join position, and be behind the candidate's.
   static boolean allows(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
     return isStarting(replica)
@@ -64,8 +65,8 @@ public final class JoinPoint {
         && last.compareTo(point) >= 0;
   }
 
-  /// Refuses a vote request, from or to a new replica, if neither its log nor the candidate's has
-  /// reached the position at which it was added. Older entries may name its disk as a voter.
+  /// Throws for a vote request, from or to a new replica, if neither its log nor the candidate's
+  /// has reached the position at which it was added. Older entries may name its disk as a voter.
   static void requireReached(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
     if (read(replica) instanceof TermIndex point

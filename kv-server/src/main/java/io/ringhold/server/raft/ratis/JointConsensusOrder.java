@@ -20,10 +20,11 @@ import java.util.stream.LongStream;
 /// @param flushed the last index that the leader has synced
 record JointConsensusOrder(
     Set<String> before, Set<String> after, long index, Map<String, Long> confirmed, long flushed) {
-  /// The longest that entries are held back from a new voter, as nothing is committed meanwhile.
+  /// The longest that entries are withheld from a voter of the new configuration, as commits wait.
   static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
-  /// Returns the last index that a follower may be sent during a voter change. It needs `next`.
+  /// Returns the last log index that may be sent to a follower now. `next` is the first index that
+  /// it lacks, and `waited` is how long entries have been withheld from it.
   long lastFor(String follower, long next, Duration waited) {
     Set<String> staying = Sets.intersection(before, after);
     if (after.contains(follower) && waited.compareTo(WAIT_MAX) >= 0) {

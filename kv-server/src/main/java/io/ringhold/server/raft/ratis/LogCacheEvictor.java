@@ -55,8 +55,8 @@ public final class LogCacheEvictor {
 
   private LogCacheEvictor() {}
 
-  /// Lets Ratis drop cached log segments from the heap. After a start it drops none beyond the last
-  /// flush until it writes a new one, so a replay would fill the heap. Call this before any append.
+  /// Lets Ratis evict stored log segments from its cache. After a start it evicts none past the
+  /// last flush until it writes a segment, so a replay would fill the heap. Call it before appends.
   public static void allowForStoredSegments(RaftLog log) {
     long lastClosed = (Long) reflect(() -> LAST_CLOSED_INDEX.invoke(CACHE.get(log)));
     var evictable = (RaftLogIndex) reflect(() -> EVICTABLE_INDEX.get(WRITER.get(log)));
@@ -80,7 +80,6 @@ public final class LogCacheEvictor {
     return (Map<?, ?>) reflect(() -> CONTEXTS.get(TRANSACTIONS.get(replica)));
   }
 
-  /// Returns the number of closed segments whose entries are cached on the heap.
   static long cachedSegments(RaftLog log) {
     return (Long) reflect(() -> CACHED_SEGMENTS.invoke(CACHE.get(log)));
   }

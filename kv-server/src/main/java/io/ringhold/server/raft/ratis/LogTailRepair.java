@@ -150,7 +150,7 @@ public final class LogTailRepair {
     return end <= bytes.length && isOneBitFrom(checksumAt(end - CHECKSUM_BYTES), at, end);
   }
 
-  /// Whether one bit of the record, or of its checksum, explains why they do not fit.
+  /// Whether a single flipped bit, in the record or its checksum, explains the checksum mismatch.
   private boolean isOneBitFrom(int written, int at, int end) {
     int difference = checksum(at, end - CHECKSUM_BYTES) ^ written;
     // What each bit of the record does to its checksum, from the last one to the first.

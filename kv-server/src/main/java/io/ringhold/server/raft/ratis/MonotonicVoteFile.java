@@ -52,8 +52,9 @@ public final class MonotonicVoteFile implements RaftStorageMetadataFile {
     return file.getMetadata();
   }
 
-  /// Stores a higher term, or a vote in the current term. If a vote replaces another, one of them
-  /// is the replica's own, for a candidacy that the other has ended. Either prevents a third vote.
+  /// Stores a higher term, or a vote in the stored term, and ignores the rest. A vote can replace
+  /// another only if one was the replica's own, for a candidacy that the other vote has ended.
+  /// Either of them prevents a third vote.
   @Override
   public synchronized void persist(RaftStorageMetadata next) throws IOException {
     long term = file.getMetadata().getTerm();

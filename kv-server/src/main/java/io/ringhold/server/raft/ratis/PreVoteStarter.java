@@ -26,10 +26,10 @@ public final class PreVoteStarter {
 
   private PreVoteStarter() {}
 
-  /// Starts a pre-vote. Returns false if the replica is no follower, knows a leader, or has left
-  /// this term. A replica must not stand while it writes entries ([AppendEntriesSequencer]), and
-  /// one that knows no leader writes none: Ratis notes the sender of entries as the leader under
-  /// the same lock, and forgets it only in a vote or an election, which both wait for the entries.
+  /// Starts a pre-vote. Returns false unless the replica is a running follower in `term` that knows
+  /// no leader. It must not campaign while it writes entries ([AppendEntriesSequencer]), and
+  /// without a leader it writes none: Ratis notes the sender of entries as the leader under the
+  /// same lock, and forgets it only in a vote or an election, which both wait for the entries.
   public static boolean start(RaftServer.Division replica, long term) {
     synchronized (replica) {
       DivisionInfo info = replica.getInfo();

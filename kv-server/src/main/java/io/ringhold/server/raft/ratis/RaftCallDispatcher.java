@@ -25,7 +25,7 @@ record RaftCallDispatcher(RaftNodeHooks hooks)
   private static final Executor MAY_BLOCK =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-call-", 0).factory());
 
-  /// Installs the dispatcher. Add it after all other interceptors, so they run on its thread.
+  /// Installs the dispatcher. Add it last, so other interceptors run on the thread it chooses.
   void addTo(ServerBuilder<?> server) {
     server.directExecutor().callExecutor(this).intercept(this);
   }

@@ -171,8 +171,8 @@ public final class RaftCallFilter implements ServerInterceptor {
     };
   }
 
-  /// Returns the highest commit index in an append, so that a follower far behind sees its lag.
-  /// Ratis caps `leaderCommit` at the follower's log, and ignores a mismatched request's indexes.
+  /// Returns the highest commit index that an append names for any replica, so that a follower sees
+  /// its lag. Ratis caps `leaderCommit` at the follower's log, and ignores a mismatched request.
   private static long commitIndex(AppendEntriesRequestProto append) {
     long index = append.getLeaderCommit();
     for (CommitInfoProto replica : append.getCommitInfosList()) {

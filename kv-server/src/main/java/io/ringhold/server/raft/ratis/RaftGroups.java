@@ -95,8 +95,8 @@ public final class RaftGroups {
   }
 
   /// Waits until a group has closed, even when interrupted, because nobody may reopen it earlier.
-  /// The wait is bounded: closing a log of Ratis 3.3.0 can wait for its cache thread, which waits
-  /// for the log's lock.
+  /// It throws after 10 s, because Ratis 3.3.0 can deadlock: closing a log waits for the cache
+  /// thread, which waits for the log's lock.
   public static void await(CompletableFuture<Void> removal) throws NotClosed {
     try {
       Uninterruptibles.getUninterruptibly(removal, CLOSE_TIME_MAX);
@@ -132,8 +132,8 @@ public final class RaftGroups {
     return removed;
   }
 
-  /// Unregisters and closes a group. Between the two, Ratis 3.3.0 describes the group for a log
-  /// line. That throws if a failed log closes itself at that moment, and the group would run on.
+  /// Unregisters and closes a group. Between these steps Ratis 3.3.0 logs the group, which throws
+  /// if a failed Raft log closes at that moment. The group would run on, so it is then closed here.
   private void remove(GroupManagementRequest request, RaftServer.Division division)
       throws IOException {
     try {
@@ -152,8 +152,8 @@ public final class RaftGroups {
     }
   }
 
-  /// Waits until the group has closed. A group that closes by itself is removed at once, but until
-  /// it is closed it may still truncate its log, even after another opening has begun to use it.
+  /// Waits until the group has closed. Ratis' removal returns at once for a group that is already
+  /// closing by itself, and that group could still truncate the log under a reopened replica.
   private static void awaitClosed(RaftServer.Division division) throws InterruptedException {
     while (division.getInfo().getLifeCycleState() != LifeCycle.State.CLOSED) {
       Thread.sleep(POLL);

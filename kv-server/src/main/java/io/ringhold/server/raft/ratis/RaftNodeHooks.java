@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 
 /// Raft's callbacks into the node: readiness, the disk rollback check, and extra RPCs on its port.
 public interface RaftNodeHooks {
-  /// Whether a client's request would be worked on promptly now.
+  /// Whether this node would begin to work on a client's request promptly now.
   boolean servesClients();
 
   /// How long a client's request waits before the node begins to work on it.
@@ -25,7 +25,7 @@ public interface RaftNodeHooks {
   /// that port, so these calls never wait behind theirs.
   Set<String> questions();
 
-  /// Whether a method's answer takes no lock, so that a network thread may compute it.
+  /// Whether this gRPC method is answered without any lock, so that it may run on a network thread.
   default boolean isInstant(String method) {
     return false;
   }

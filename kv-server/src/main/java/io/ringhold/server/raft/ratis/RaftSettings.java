@@ -20,8 +20,8 @@ public final class RaftSettings {
   /// would make Ratis step down.
   static final int ENTRY_BYTES_MAX = 4 * 1024 * 1024;
 
-  /// The most entries per sync. Only so many can be torn by a power cut, and [LogTailRepair] cuts
-  /// no others. It is more than a leader has in flight, so it adds syncs only during a catch-up.
+  /// The most log entries per fsync. A power cut can tear no more, so [LogTailRepair] cuts no more.
+  /// A leader has fewer entries in flight, so the limit adds fsyncs only during a catch-up.
   public static final int ENTRIES_PER_SYNC_MAX = 8;
 
   /// The size of a log segment. It is small, because Ratis keeps the open segment on the heap,
@@ -29,9 +29,9 @@ public final class RaftSettings {
   public static final int SEGMENT_BYTES = 2 * 1024 * 1024;
 
   /// How far Ratis fills a segment with zeros ahead of its entries. Those zeros are synced, so the
-  /// disk writes their place twice. In return, the syncs of small entries need not grow the file.
+  /// disk writes these blocks twice. In return, the syncs of small entries need not grow the file.
   ///
-  /// Ratis fills the place of a larger entry too, whatever this says, and so meets a full disk
+  /// For a larger entry Ratis writes as many zeros as the entry needs, and so meets a full disk
   /// before it writes a part of the entry. The entry replaces those zeros in the page cache.
   private static final int PREALLOCATED_BYTES = 32 * 1024;
 
@@ -127,8 +127,8 @@ public final class RaftSettings {
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(settings, false);
   }
 
-  /// Refuses settings that would let an acknowledged write be lost. Each was shown to do so on
-  /// Ratis 3.3.0.
+  /// Throws for Ratis settings that could lose an acknowledged write, as each was shown to do on
+  /// Ratis 3.3.0. It also requires pre-vote, or a returning node would depose healthy leaders.
   public static void requireSafe(RaftProperties settings) {
     require(
         !RaftServerConfigKeys.Log.unsafeFlushEnabled(settings),

@@ -14,7 +14,7 @@ final class SnapshotNoticeFilter {
   private SnapshotNoticeFilter() {}
 
   /// Removes the voters from an InstallSnapshot request if its leader is deposed or the replica has
-  /// newer ones. No entry may be written until the request is handled.
+  /// newer voters. The caller must keep appends out until Ratis has handled the request.
   static InstallSnapshotRequestProto withoutOldVoters(
       RaftServer.Division replica, InstallSnapshotRequestProto notice) throws IOException {
     boolean isDeposed = notice.getLeaderTerm() < replica.getInfo().getCurrentTerm();

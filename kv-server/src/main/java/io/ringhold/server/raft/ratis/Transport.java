@@ -251,9 +251,9 @@ public final class Transport implements RpcType {
       };
     }
 
-    /// Enables a replica to vote that was opened while it joins or leaves. In Ratis 3.3.0 it does
-    /// not vote until it has heard a leader, and without its vote there may never be one. So it
-    /// gets a heartbeat in the name of its last leader or of the candidate, which changes neither
+    /// Lets a replica vote that was opened while it joins or leaves its group. In Ratis 3.3.0 it
+    /// does not vote until it has heard a leader, and without its vote there may never be one. So
+    /// it gets a fake heartbeat from its last leader or from the candidate, which changes neither
     /// its term nor its log, and commits nothing.
     private void wake(RequestVoteRequestProto vote) throws IOException {
       RaftRpcRequestProto candidate = vote.getServerRequest();

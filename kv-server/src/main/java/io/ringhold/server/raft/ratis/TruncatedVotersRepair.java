@@ -35,7 +35,7 @@ final class TruncatedVotersRepair {
 
   private TruncatedVotersRepair() {}
 
-  /// Sets the voters in an append's entries again once it is written, as a truncation makes Ratis
+  /// Reapplies the voter changes in an append once it is written, as a log truncation makes Ratis
   /// forget them. The returned reply waits for that, so no vote or other leader comes in between.
   /// An append that truncates nothing needs this too, as an earlier one may have been truncating.
   static CompletableFuture<AppendEntriesReplyProto> after(
@@ -49,7 +49,7 @@ final class TruncatedVotersRepair {
         : reply.whenComplete((_, _) -> changes.forEach(change -> addIfLogged(replica, change)));
   }
 
-  /// Sets the voters of an entry that is in the log. Ratis keeps those of a later entry in force.
+  /// Gives Ratis this entry's voters if the log has the entry. A later entry's voters still win.
   private static void addIfLogged(RaftServer.Division replica, LogEntryProto change) {
     if (replica.getRaftLog().contains(TermIndex.valueOf(change))) {
       try {

@@ -47,7 +47,7 @@ final class UnknownCandidateVotes {
   }
 
   /// Passes an unknown candidate's vote request to Ratis as if the replica itself had sent it. A
-  /// real vote for the current `term` or an earlier one passes unchanged, as it may have been cast.
+  /// real request for `term` or earlier passes unchanged: the replica may have voted in that term.
   RequestVoteReplyProto inOwnName(long term, RequestVoteRequestProto vote, Voter voter)
       throws IOException {
     if (!vote.getPreVote() && vote.getCandidateTerm() <= term) {
@@ -62,8 +62,8 @@ final class UnknownCandidateVotes {
     return reply.build();
   }
 
-  /// Marks the vote of the request's term as used, and returns whether it was still free. It must
-  /// also be called with each request that this node is about to send as a candidate.
+  /// Marks this node's vote in the request's term as used, and returns whether it was unused. A
+  /// pre-vote uses none. Also call this for each request that this node sends as a candidate.
   synchronized boolean spend(RequestVoteRequestProto vote) {
     if (vote.getPreVote()) {
       return true;

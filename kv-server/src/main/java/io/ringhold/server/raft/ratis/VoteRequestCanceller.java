@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.Context.CancellableContext;
 final class VoteRequestCanceller {
   private final Map<CancellableContext, RequestVoteRequestProto> open = new ConcurrentHashMap<>();
 
-  /// The term of each group's first round of vote requests. A higher term marks a repeated round.
+  /// For each group, the term of the first round of its latest election. Higher terms are repeats.
   private final Map<RaftGroupIdProto, Long> firstTerms = new ConcurrentHashMap<>();
 
   private final long repeatedRoundMs;
@@ -38,10 +38,10 @@ final class VoteRequestCanceller {
     }
   }
 
-  /// Returns the gRPC context for a vote request. Ratis 3.3.0 repeats an ordered election at each
+  /// Returns the gRPC context for a vote request. Ratis 3.3.0 repeats a forced election at each
   /// timeout, with a higher term and no pre-vote, and each round deposes a leader. So the calls of
-  /// the second round fail just before its end, which makes the candidate a follower. The first
-  /// round keeps all its time, for voters with slow disks.
+  /// a repeated round fail just before it times out, which makes the candidate a follower. The
+  /// first round gets no such deadline, for the sake of voters with slow disks.
   private CancellableContext contextOf(RequestVoteRequestProto vote) {
     long term = vote.getCandidateTerm();
     if (vote.getPreVote()) {
@@ -61,7 +61,7 @@ final class VoteRequestCanceller {
     }
   }
 
-  /// Cancels this node's vote requests when a leader calls, which would otherwise have to wait.
+  /// Cancels this node's vote requests up to a calling leader's term, or its append would wait.
   void giveWayTo(AppendEntriesRequestProto leader) {
     cancelUpTo(leader.getServerRequest().getRaftGroupId(), leader.getLeaderTerm());
   }

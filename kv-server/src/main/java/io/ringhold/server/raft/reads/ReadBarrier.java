@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Blocks a read until the replica has applied enough of its log for the requested [ReadLevel].
 public final class ReadBarrier {
-  /// How long a read waits for a follower that is a few entries behind, before it goes to the
+  /// How long a read waits for a slightly lagging follower, which then refuses and names the
   /// leader.
   private static final Duration BEHIND_MAX = Duration.ofMillis(100);
 
@@ -57,7 +57,8 @@ public final class ReadBarrier {
     };
   }
 
-  /// Waits for a read index. A leader confirms it with the voters, and a follower asks the leader.
+  /// Gets a read index from the voters or the leader, and waits until it is applied. Returns null
+  /// then, or else the refusal.
   private @Nullable Refusal awaitConfirmed(Deadline deadline) throws InterruptedException {
     if (!view.follows()) {
       return awaitOwnConfirmation(deadline);

@@ -25,11 +25,10 @@ public final class ReadBatch {
     @Nullable Refusal make() throws InterruptedException;
   }
 
-  /// A read makes its own ReadIndex check if a shared one could outlast its deadline by more.
+  /// A read checks ReadIndex itself if a shared check may outlast its deadline by more than this.
   private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  /// The most reads that share a thread. One that waits for the disk leaves the others to a new
-  /// one.
+  /// The most reads that share a thread. If one waits for the disk, the rest move to a new thread.
   private static final int READS_PER_THREAD_MAX = 64;
 
   private record ThreadKey(int shard, ReadLevel level, long timeLeft, int chunk) {}

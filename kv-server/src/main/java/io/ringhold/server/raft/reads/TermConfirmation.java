@@ -125,7 +125,7 @@ public final class TermConfirmation {
         });
   }
 
-  /// Asks voters to confirm these reads. The future completes when all are answered or are late.
+  /// Starts a ReadIndex round. The future completes when all reads are answered, or at `lateAfter`.
   private CompletableFuture<Void> start(List<Asked> round) {
     List<Ballot> ballots = ballots(round);
     rounds++;
@@ -224,7 +224,6 @@ public final class TermConfirmation {
       }
     }
 
-    /// Denies the reads that are still unconfirmed, after all calls of the round have ended.
     void close() {
       answer(
           denied(

@@ -97,7 +97,7 @@ final class LogReplay implements AutoCloseable {
     }
   }
 
-  /// Flushes, closes and describes the replayed store, and one more store for each replayed split.
+  /// Flushes and closes the replayed store. Returns descriptions of it and of each split-off copy.
   List<ShardCopy> finish() {
     LogPosition end = store.applied();
     store.flush(machine.attachment());

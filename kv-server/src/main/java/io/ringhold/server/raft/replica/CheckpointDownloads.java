@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs the attempts of this node to download checkpoints. It decides when an attempt begins and
 /// which node it asks, and cleans up after a copy that does not fit.
 final class CheckpointDownloads {
-  /// A download that did not fit the disk waits this multiple of the attempt's time, or for room,
-  /// before it asks its source again. To describe a checkpoint, the source reads all its tables.
+  /// After a download did not fit the disk, its source is asked again only when there is room, or
+  /// after this multiple of the attempt's time. To describe a checkpoint, it reads all its tables.
   private static final int PAUSE_FACTOR = 20;
 
   /// A checkpoint that lies complete in the staging directory, and that its source still keeps.
@@ -171,8 +171,8 @@ final class CheckpointDownloads {
     staging.clear();
   }
 
-  /// Whether a download fits the disk only if the old replica is deleted first. It is false while
-  /// other downloads run here, because each of them may free the room of an old replica.
+  /// Whether a download fits the disk only if this outdated replica is deleted first. It is false
+  /// while other downloads run here, because each may free space by replacing its own replica.
   boolean fitsOnlyInPlaceOf(Replica replica) {
     CopySpace space = options.space();
     if (!(shortages.get(replica.shard()) instanceof Shortage(var need, var trusted))

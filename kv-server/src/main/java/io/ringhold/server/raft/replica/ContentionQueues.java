@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 /// The queues are only in the leader's memory, and no promise depends on them. A transaction never
 /// waits for a younger one, so transactions with several keys cannot wait in a cycle.
 final class ContentionQueues {
-  /// A transaction loses its place in a key's queue this long after it last asked or got its turn.
+  /// A transaction leaves a key's queue this long after its last request or after it became first.
   static final Duration PLACE_KEPT = Duration.ofMillis(1_500);
 
   /// The most transactions queued for all keys of a shard. Further ones go on without waiting.
@@ -39,7 +39,7 @@ final class ContentionQueues {
   }
 
   /// Joins or leaves a key's queue. The result completes when the transaction may go on. Only later
-  /// calls notice an expired place ahead of it, so a waiting client has to ask again periodically.
+  /// calls remove expired waiters ahead of it, so its client must ask again periodically.
   synchronized CompletableFuture<Boolean> take(ContentionRequest turn) {
     if (isLapsed(sweptAtNanos)) {
       sweptAtNanos = nanos.getAsLong();

@@ -15,7 +15,7 @@ import java.util.Set;
 record FetchUrgency(RaftPeerClient peers) {
   /// Whether the shard lacks a majority until `fetchingNodes` end their download. Blocks briefly.
   ///
-  /// @param index that a voter's log must have reached, or else it is far behind as well
+  /// @param index a voter counts towards the majority only if its log has reached this index
   boolean isUrgent(RaftMemberView view, Set<String> fetchingNodes, long index) throws IOException {
     List<Set<String>> halves = RaftVoters.halves(view.division().getRaftConf());
     List<String> voters = halves.stream().flatMap(Set::stream).distinct().toList();

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class FlowControl {
   private static final Logger LOG = System.getLogger(FlowControl.class.getName());
 
-  /// A follower with more lag asks its leader to slow the writes, well before it counts as stale.
+  /// A follower whose lag exceeds this asks its leader to slow writes, well before it is stale.
   private static final Duration BEHIND_FROM = Duration.ofSeconds(2);
 
-  /// The time until the leader acts on a follower's report: two periodic tasks and one poll.
+  /// The time that a follower's rate limit takes to reach its leader and to come into force there.
   private static final Duration REPORT_TAKES = Duration.ofSeconds(3);
 
   private final Replica replica;
@@ -44,7 +44,6 @@ public final class FlowControl {
     this.peers = peers;
   }
 
-  /// Returns how long the leader must wait after a log entry of this size.
   long pauseNanos(int entryBytes) {
     return throttle.pauseNanos(entryBytes);
   }
@@ -105,10 +104,10 @@ public final class FlowControl {
         : applyRate.whileBehind();
   }
 
-  /// Returns the rate at which this follower may be sent log, so that it stays within its budget
-  /// until the leader hears its next report. Only committed entries count: the follower can apply
-  /// those without any further entry, so it never waits for a leader that waits for it. A replica
-  /// that has halted for a restore applies nothing, and needs the log to go on.
+  /// Returns how many bytes of log a second this follower may be sent, to stay within its budget
+  /// until the leader hears its next report. Only committed, unapplied entries count: it can apply
+  /// those without a further entry, so it never waits for a leader that waits for it. None count if
+  /// it has halted for a restore, as it then applies nothing and needs the log to go on.
   private long ownLogRate(RaftLog log, LogSizes sizes, LogBudget budget) {
     long committed = log.getLastCommittedIndex();
     long applied = replica.stateMachine().halt() == null ? replica.appliedIndex() : committed;

@@ -38,8 +38,8 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
     @Nullable String make() throws InterruptedException;
   }
 
-  /// Changes the voters, after new peers have caught up without a vote. Returns null when that is
-  /// done, or else the reason.
+  /// Adds or removes at most one voter; a new one first catches up without a vote. Returns null if
+  /// the voters are now those in `after`, or else the reason.
   public @Nullable String replaceVoters(
       long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
       throws InterruptedException {
@@ -82,7 +82,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
         });
   }
 
-  /// Runs a voter change or a split under a lock, so that no other comes after its epoch check.
+  /// Runs a voter change or a split under a lock, so no other runs between its check and its end.
   private @Nullable String alone(Deadline deadline, Change change) throws InterruptedException {
     ReentrantLock turn = replica.votersChange();
     if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
@@ -161,7 +161,7 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
 
   /// Returns the next voters on the way to `goal`, with at most one added or removed. A new leader
   /// of Ratis 3.3.0 forgets the old voters of an uncommitted change, which is safe only if all old
-  /// and new majorities overlap. Older builds order more at once, and then repeat the order.
+  /// and new majorities overlap. Older builds ask for several changes at once, and then retry.
   private static List<RaftPeer> oneStep(Collection<RaftPeer> voters, List<RaftPeer> goal) {
     List<RaftPeer> coming = goal.stream().filter(peer -> !voters.contains(peer)).toList();
     List<RaftPeer> going = voters.stream().filter(peer -> !goal.contains(peer)).toList();

@@ -28,7 +28,7 @@ public final class KeyspaceCounter {
   /// The most cached ranges, to bound the memory. At this number, small neighbours are joined.
   private static final int RANGES_MAX = 512;
 
-  /// The most that the tables may hold of a keyspace that is cheap to count: about a second's work.
+  /// A keyspace with at most this many table entries is cheap to count: about a second's work.
   private static final long CHEAP_ENTRIES_MAX = 1_000_000;
 
   private static final long CHEAP_BYTES_MAX = 256 << 20;
@@ -38,7 +38,7 @@ public final class KeyspaceCounter {
   private final Bytes end;
   private final Supplier<Snapshot> snapshots;
 
-  /// The lock for reading a page. The writer never takes it, so it never waits for a scan.
+  /// The lock for counting a page. Writes never take it, so they never wait for a scan.
   private final Object reading = new Object();
 
   /// The cached counts by first key. This object's lock guards them and the two fields below.
@@ -77,7 +77,7 @@ public final class KeyspaceCounter {
     }
   }
 
-  /// Estimates all keys from so many blocks of the tables. The result is not cached.
+  /// Estimates the keyspace's size from a sample of `blocks` table blocks. Nothing is cached.
   ///
   /// @throws io.ringhold.storage.StorageException if the store is closed or damaged
   public RangeCount estimate(int blocks, long nowMs) {

@@ -38,7 +38,7 @@ public final class KeyspaceUsageTracker {
   private final LongSupplier nanos;
   private final Map<Integer, Asked> byKeyspace = new ConcurrentHashMap<>();
 
-  /// The time at which past lookups of old values will average out to 1/SHARE of the writer's time.
+  /// A rate limiter's clock: each lookup of an old value advances it by SHARE times its duration.
   private long paidAtNanos;
 
   /// @param snapshots must wait for a write that has begun, or a count could miss it
@@ -49,8 +49,8 @@ public final class KeyspaceUsageTracker {
     this.paidAtNanos = nanos.getAsLong();
   }
 
-  /// Returns the counter of the keys that a keyspace has in a part of the ring. Get it anew for
-  /// each page, because one that was not asked for is no longer kept up to date.
+  /// Returns the counter of a keyspace's keys in this arc of the hash ring. Call this again for
+  /// each page, because a counter that nobody has requested for 10 minutes is no longer updated.
   public KeyspaceCounter of(int keyspaceId, Arc arc) {
     long now = nanos.getAsLong();
     return byKeyspace

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class LagTimer {
   private static final long SAMPLE_EVERY_NANOS = Duration.ofMillis(250).toNanos();
 
-  /// The most timed commit indexes kept, about 16 s' worth. A longer lag is overestimated.
+  /// The most (commit index, time) samples kept, about 16 s' worth. A longer lag is overestimated.
   private static final int SAMPLES_MAX = 64;
 
   private record Sample(long committedIndex, long atNanos) {}

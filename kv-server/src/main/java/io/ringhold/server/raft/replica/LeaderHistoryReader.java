@@ -42,8 +42,8 @@ record LeaderHistoryReader(Replica replica, ChangeHistory.Query query, Deadline 
     }
   }
 
-  /// Returns the end of a wait for changes. It is aligned, so that the waits for all idle shards of
-  /// a node end together, and their reader asks for all of them again in one call.
+  /// Returns the deadline of a wait for changes: the next multiple of 500 ms. So the waits for all
+  /// idle shards of a node end together, and their reader asks for all of them again in one call.
   private static Deadline endOfWait() {
     long latest = Deadline.in(WAIT).atNanos();
     return new Deadline(latest - Math.floorMod(latest, WAIT.toNanos()));

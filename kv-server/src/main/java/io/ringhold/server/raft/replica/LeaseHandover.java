@@ -78,8 +78,8 @@ final class LeaseHandover {
     }
   }
 
-  /// Waits until the lease is free, a release has taken the waiter's write along, or the time is
-  /// up. Only the first waiter watches the lease's key, which can also go without a release.
+  /// Waits until this waiter is first and the lease is free, its write has joined a release's log
+  /// entry, or time is up. Only the first waiter watches the key, which can go without a release.
   private void awaitTurn(Leader leader, Waiter waiter, Deadline wait) throws InterruptedException {
     BooleanSupplier isOver = () -> waiter.claimed().get() || time.until(wait) == 0;
     Bytes lease = waiter.name().lease();
@@ -95,7 +95,7 @@ final class LeaseHandover {
     }
   }
 
-  /// Waits for the outcome of a waiter's write that a release took along. Returns null if refused.
+  /// Waits for the outcome of a waiter's write that joined a release's log entry. Null if refused.
   private @Nullable Outcome handedOver(Waiter waiter, Deadline deadline)
       throws InterruptedException {
     while (waiter.claimed().get() && waiter.outcome().get() == null) {
@@ -114,8 +114,8 @@ final class LeaseHandover {
 
   /// Proposes the commands, with the next waiter's write after each release of a lease.
   ///
-  /// @param stamp runs only after the waiters are chosen. A lease that began before its client
-  ///   asked would end while the client still counts on it
+  /// @param stamp builds the timestamped entry, after the waiters are chosen. A lease dated before
+  ///   its client asked would end while the client still counts on it
   CompletableFuture<List<Outcome>> propose(
       List<Command> gathered, Function<List<Command>, LogEntry> stamp) {
     List<Successor> successors = machine.leases() == 0 ? List.of() : claimSuccessors(gathered);

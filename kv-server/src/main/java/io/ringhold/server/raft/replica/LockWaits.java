@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes reads and writes that hit a transaction's lock wait and retry on the shard's leader, which
 /// is the first to know when they can proceed.
 final class LockWaits {
-  /// The longest wait for a lock. Each retry renews the waiter's place and notices a lost leader.
+  /// The longest wait between retries. A retry keeps the waiter queued and notices a lost leader.
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /// A blocked request is not retried this close to its deadline, as its outcome could be unknown.
@@ -58,7 +58,6 @@ final class LockWaits {
     this.time = time;
   }
 
-  /// Returns how many writes and transaction steps have had to wait for a lock on this replica.
   long conflicts() {
     return conflicts.sum();
   }

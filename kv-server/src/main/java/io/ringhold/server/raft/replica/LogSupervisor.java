@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogSupervisor {
   private static final Logger LOG = System.getLogger(LogSupervisor.class.getName());
 
-  /// How long the last poll's rate limits are sent to peers, so a hung poll cannot slow them long.
+  /// Peers get the last poll's result for this long only, so a hung poll cannot keep slowing them.
   private static final Duration RESULT_LASTS = Duration.ofSeconds(5);
 
   private record Log(Replica replica, RaftServer.Division group, LogSizes sizes, LogBudget used) {}

@@ -101,8 +101,8 @@ public final class LogTruncator {
     return indexes;
   }
 
-  /// Returns what a copy of the shard would cost. It also brings the writes that are in no table
-  /// yet, because they are in a memtable or still have to be applied.
+  /// Returns the cost of copying the shard, in bytes, and at least [LogLimits#BYTES_MIN]. It
+  /// includes the unflushed log, because a copy also brings the writes that are in no table yet.
   private long copyBytes(long unflushedLogBytes) {
     long bytes = replica.store().stats().tableBytes() + unflushedLogBytes;
     return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, bytes));
@@ -116,7 +116,7 @@ public final class LogTruncator {
   }
 
   /// Returns the indexes from which this replica asks the voters to keep the log: those of its
-  /// checkpoints and, on a leader, of replicas that catch up, as only it knows of one that joins.
+  /// checkpoints and, on a leader, of replicas that catch up, as only a leader knows joining ones.
   List<LogHold> ownHolds() {
     Stream<Long> led = replica.leads() ? catchingUp.stream() : Stream.empty();
     return Stream.concat(checkpoints().stream(), led.map(index -> new LogHold(index, null)))

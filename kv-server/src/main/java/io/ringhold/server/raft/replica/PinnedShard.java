@@ -29,13 +29,12 @@ public final class PinnedShard implements AutoCloseable {
   private final ShardView view;
   private final Hold hold;
 
-  /// The latest that the true time can have been at the pinned state, if the nodes' clocks differ.
+  /// The upper bound of the true time at the pinned state. It matters if the nodes' clocks differ.
   private final long latestMs;
 
   /// The transactions under way in the pinned state. [#confirm] clears them to free their values.
   private volatile Open open;
 
-  /// The transactions that were under way in the pinned state.
   private record Open(List<TxnRow.Intent> intents, Set<Attempt> unsettled) {
     static final Open NONE = new Open(List.of(), Set.of());
   }
@@ -113,8 +112,8 @@ public final class PinnedShard implements AutoCloseable {
     return pinned;
   }
 
-  /// Fails if the shard no longer owns the hash range, or if a value has expired while locked. Such
-  /// a value is gone only after the locking transaction, which the snapshot may lack.
+  /// Fails if the shard no longer owns the hash range, or if a locked value has expired. That
+  /// expiry takes effect only after the locking transaction, which the snapshot may not include.
   private void requireWhole() {
     replica.requireOwner(arc);
     long nowMs = view.snapshot().position().timestampMs();
@@ -171,8 +170,8 @@ public final class PinnedShard implements AutoCloseable {
     }
   }
 
-  /// Whether the intent still exists. It can go without leaving a version here: with a split, or
-  /// when its transaction is too old to be remembered.
+  /// Whether this transaction intent still exists. It can vanish without a write on this shard: in
+  /// a split, or when its transaction is too old to be remembered.
   private boolean isStaged(TxnRow.Intent intent) {
     var key = new KeyRange(intent.key(), intent.key().next());
     return replica.machine().ask(shard -> shard.intents(key).anyMatch(intent::equals), false);

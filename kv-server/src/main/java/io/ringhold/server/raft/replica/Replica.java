@@ -212,8 +212,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return misses.isEmpty() ? CompletableFuture.completedFuture(null) : prefetch(misses, deadline);
   }
 
-  /// Reads the lookups on other threads. The result is null, or else the refusal if too many reads
-  /// wait for the disk or it has failed. After the deadline, a retry continues.
+  /// Reads the lookups into the cache on other threads. The result is null, or a refusal if the
+  /// disk is overloaded or has failed. Reading stops at the deadline; a retry reads the rest.
   private CompletableFuture<@Nullable Refusal> prefetch(List<Lookup> lookups, Deadline deadline) {
     MedianTime now = clock.now();
     var read = machine.lookups().prefetcher(now.earliestMs(), now.latestMs(), yielding(deadline));
@@ -383,13 +383,12 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return view.voterStoreIds();
   }
 
-  /// Returns the lock that is held during a change of voters, for up to a minute. It is not the
-  /// monitor, because a thread that reports a failure of the replica meanwhile must not wait.
+  /// Returns the lock that is held during a voter change or a split, for up to a minute. It is not
+  /// this object's monitor, because a thread that reports a failure of the replica must not wait.
   ReentrantLock votersChange() {
     return votersChange;
   }
 
-  /// Begins to remove the Raft group. Later calls return the same future.
   CompletableFuture<Void> removal(RaftGroups groups) {
     removal = removal == null ? groups.beginRemoval(view.groupId()) : removal;
     return removal;
@@ -418,7 +417,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return store.applied().timestampMs();
   }
 
-  /// Returns when the last entry was applied, on the monotonic clock.
+  /// Returns when the last entry with commands was applied, on the monotonic clock.
   public long appliedAtNanos() {
     return stateMachine.appliedAtNanos();
   }
@@ -455,7 +454,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
   }
 
-  /// Fails unless the shard owns this hash range. Call it after taking a snapshot, to cover that.
+  /// Fails unless the shard owns this hash range. Call it after taking a snapshot, to see a split.
   public void requireOwner(Arc asked) {
     if (!arc().covers(asked)) {
       throw Errors.refused(machine.split());
@@ -498,7 +497,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return applied.get();
   }
 
-  /// Returns why the replica has stopped for good, or null while it serves or is being opened.
+  /// Returns why this opening of the replica has ended, or null while it serves or is being opened.
   public @Nullable String problem() {
     return incarnation.problem();
   }

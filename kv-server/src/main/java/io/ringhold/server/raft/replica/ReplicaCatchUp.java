@@ -115,7 +115,7 @@ final class ReplicaCatchUp implements AutoCloseable {
     thread.start();
   }
 
-  /// Deletes a partial copy if the replica has got further through the log, as from a new leader.
+  /// Deletes a partly downloaded checkpoint if the replica has applied its log that far meanwhile.
   void dropNeedlessCopy(Replica replica) throws IOException {
     if (replica.incarnation().isOpen()
         && !outdated.contains(replica)

@@ -73,7 +73,7 @@ public final class ReplicaLifecycle {
     return replica;
   }
 
-  /// Applies an event to the state, and returns whether the state has changed.
+  /// Applies an event to the state, notes the next step, and returns whether the state has changed.
   private synchronized boolean tell(Event event) {
     ReplicaState before = state;
     Next next = ReplicaTransitions.after(before, event);
@@ -231,8 +231,8 @@ public final class ReplicaLifecycle {
     }
   }
 
-  /// Does the work of [#open] on another thread, when the node starts. The state changes at once,
-  /// so that the replica does not look absent while it waits for its turn.
+  /// Does the work of [#open] on `threads`, when the node starts. The state changes at once, so
+  /// that the replica does not look absent while it waits for a thread.
   public Future<?> start(ShardGroup held, Executor threads) {
     isStarting = true;
     var _ = tell(new Event.Open(), held);
@@ -245,7 +245,7 @@ public final class ReplicaLifecycle {
         threads);
   }
 
-  /// Whether the node's startup has yet to open this replica, or to find that it cannot.
+  /// Whether the node's startup has not yet finished its attempt to open this replica.
   public boolean isStarting() {
     return isStarting;
   }
@@ -296,8 +296,8 @@ public final class ReplicaLifecycle {
     }
   }
 
-  /// Creates this replica from its parent shard's store, and has it opened. Does nothing if the
-  /// replica exists or has existed, because a restart replays the split's log entry.
+  /// Creates this replica from its parent shard's store, and opens it in the background. Does
+  /// nothing if the replica exists or has existed, because a restart replays the split's log entry.
   void splitOff(Command.Split split, long term, Shard store, Bytes attachment) throws IOException {
     if (tasks.hasVotes(group)) {
       return;
@@ -352,7 +352,7 @@ public final class ReplicaLifecycle {
     awaitDropped();
   }
 
-  /// Waits for the deletion, which a thread that was already working on the replica may carry out.
+  /// Waits until the replica is deleted, possibly by another thread. Throws if the deletion fails.
   private synchronized void awaitDropped() throws IOException {
     try {
       while (state instanceof ReplicaState.Dropping) {

@@ -67,7 +67,6 @@ public record ReplicaLifecycleTasks(
     return logs().hasVotes(group.id());
   }
 
-  /// Makes a replica of a new shard from the state of the one that it is split off.
   void splitOff(Command.Split split, long term, Shard store, Bytes attachment) throws IOException {
     CheckpointStaging staging = transfers.staging(split.child());
     if (!staging.isCommitted()) {
@@ -179,9 +178,9 @@ public record ReplicaLifecycleTasks(
     }
   }
 
-  /// Lets Ratis apply, in the background, what this replica knew to be committed before it closed.
-  /// No leader replaces such entries, and the note of them is deleted with the log. Later entries
-  /// wait for a leader.
+  /// Lets Ratis apply, in the background, the entries up to the commit index that was recorded
+  /// before the replica closed. No leader replaces such entries, and the record is deleted with the
+  /// log. Later entries wait for a leader.
   private void replayCommitted(ShardGroup group, RaftServer.Division division) throws IOException {
     long committed = logs().synced(group.id());
     RaftLog log = division.getRaftLog();

@@ -57,9 +57,8 @@ public final class ReplicaReader {
     this.sampler = sampler;
   }
 
-  /// Starts a read. The gets of a batch run one after another on a shared thread, so only the first
-  /// one waits for a majority to confirm the leader. A get that waits for the disk holds up no
-  /// other.
+  /// Starts a read. A batch's linearizable gets share a thread, so only the first one waits for a
+  /// majority to confirm the leader. A get that waits for the disk holds up no other.
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone) {
     Executor thread =
@@ -115,7 +114,7 @@ public final class ReplicaReader {
     return barrier.await(level, new ReadBatch(), deadline);
   }
 
-  /// Returns a read index for a follower, which a majority confirms after this call.
+  /// Returns a read index for a follower once a majority confirms this leader, or else a denial.
   public CompletableFuture<ReadIndexResult> confirmation() {
     return confirmation
         .ask(replica.view())
@@ -141,7 +140,7 @@ public final class ReplicaReader {
         : answer;
   }
 
-  /// Answers a read. One that must wait for a lock, the time or a log entry gets its own thread.
+  /// Answers a read as of now. It moves to a new thread if it must wait for a lock or check expiry.
   private CompletableFuture<QueryResult> answerAsOfNow(Query query, Deadline deadline) {
     QueryResult first;
     try {

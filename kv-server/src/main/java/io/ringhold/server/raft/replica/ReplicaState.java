@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The lifecycle state of this node's replica of a shard; see [ReplicaTransitions].
 public sealed interface ReplicaState {
-  /// How often the replica was opened since the node started. Events that name an earlier
-  /// incarnation are ignored.
+  /// The number of the replica's latest opening or copy attempt since the node started. Events that
+  /// name an earlier number are ignored.
   int incarnation();
 
   record Absent(int incarnation) implements ReplicaState {}

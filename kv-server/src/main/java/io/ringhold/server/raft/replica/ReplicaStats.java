@@ -76,8 +76,8 @@ public final class ReplicaStats {
         && !replica.view().hearsNoLeader(LEADER_SILENCE);
   }
 
-  /// Whether a follower is too far behind. Until it has caught up once since its start or its copy,
-  /// it may know only an old commit index, so its log proves nothing.
+  /// Whether a follower is too far behind. Lag in time is ignored if its log reaches the commit
+  /// index, but not before it has caught up once since its start or copy: that index may be old.
   static boolean followerTrails(ReplicaLag lag, long lastLogIndex, long committedIndex) {
     boolean onlyHasToApply = lag.time() != null && lastLogIndex >= committedIndex;
     return onlyHasToApply ? trailsBySize(lag) : !lag.isCurrent();

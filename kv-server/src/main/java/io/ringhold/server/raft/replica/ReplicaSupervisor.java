@@ -53,9 +53,9 @@ public final class ReplicaSupervisor {
 
   private record Note(long index, boolean isOfLastPoll) {}
 
-  /// Records the commit index, up to which the log is synced. The next opening may replay that far,
-  /// and `LogTailRepair` must keep that part. A record costs two fsyncs, so a busy log gets one
-  /// only at every other poll.
+  /// Records the commit index on disk. The next opening may replay the log that far, and
+  /// `LogTailRepair` must keep that part. A record costs two fsyncs, so a busy log gets one only at
+  /// every other poll.
   private void noteSynced(Replica replica, long index) throws IOException {
     Note last = notes.getOrDefault(replica.shard(), new Note(-1, false));
     if (last.isOfLastPoll()) {

@@ -130,8 +130,8 @@ final class RequestRateSampler {
     return past;
   }
 
-  /// Returns the hash nearest to the middle of the requests, if at least 30 % lie on each side. It
-  /// must also divide each minute's requests: a split does not help with one hot key after another.
+  /// Returns the key hash that best halves the sampled requests, if at least 30 % lie on each side.
+  /// It must also divide each minute's requests: no split helps with one hot key after another.
   private static OptionalLong border(List<Samples> minutes) {
     long[] hashes = minutes.stream().flatMapToLong(Samples::kept).sorted().toArray();
     int best = 0;

@@ -30,7 +30,7 @@ public interface ShardReplica {
   @Nullable Refusal noRoomOnFollowers(DiskUse use);
 
   /// Answers when the state is as fresh as the level asks. A get does not block, and is dropped if
-  /// its client has gone before it gets a thread. A scan runs on this thread, which waits anyway.
+  /// its client has gone before it gets a thread. A scan blocks the caller, who waits anyway.
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone);
 
@@ -44,8 +44,8 @@ public interface ShardReplica {
   /// Joins or leaves the queue for a contended key. Completes when the transaction may go on.
   CompletableFuture<Boolean> take(ContentionRequest turn);
 
-  /// Whether a transaction keeps others from reading the key, or from writing it. The answer may be
-  /// out of date.
+  /// Whether a transaction's lock blocks a write of the key, or a read if `writes` is false. The
+  /// answer may be out of date.
   boolean isLocked(Bytes key, boolean writes);
 
   /// Returns the next page of the shard's change history, and extends its recording for a while.

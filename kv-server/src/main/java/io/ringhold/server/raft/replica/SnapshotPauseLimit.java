@@ -11,9 +11,9 @@ final class SnapshotPauseLimit {
   private static final long USUAL_MS = 300;
   private static final long LONGEST_MS = 3_000;
 
-  /// How long a measurement raises the limit. It covers the cool-down after the longest pause, and
-  /// the first step of the next attempt. An older measurement says nothing about the load, and
-  /// would let one frozen node pause all shards for seconds.
+  /// How long a slow snapshot keeps the pause limit raised. It covers the cool-down after the
+  /// longest pause, and the first step of the next attempt. An older measurement says nothing about
+  /// the load, and would let one frozen node pause all shards for seconds.
   private static final Duration REMEMBERED_FOR = Duration.ofSeconds(10);
 
   private final LongSupplier nanoTime;
@@ -24,8 +24,8 @@ final class SnapshotPauseLimit {
     this.nanoTime = nanoTime;
   }
 
-  /// Returns the longest pause allowed. `leaseEndsInMs` is the time until the shard's next lease
-  /// ends, which matters because its renewal waits with the writes.
+  /// Returns how long a snapshot may pause writes. Lease renewals wait too, so a pause above 300 ms
+  /// may take at most half of `leaseEndsInMs`, the time until the shard's next lease ends.
   synchronized Duration get(long leaseEndsInMs) {
     return Duration.ofMillis(Math.clamp(leaseEndsInMs / 2, USUAL_MS, limitMs()));
   }
