@@ -14,7 +14,7 @@ public final class AuditLog {
   private static final Logger LOG = System.getLogger("audit");
   private static final int REQUEST_CHARS_MAX = 16 * 1024;
 
-  /// The most refusals that are logged per second, so that a refused client cannot fill the disk.
+  /// The most refusals logged per second for all callers together, so they cannot fill the disk.
   private static final int REFUSALS_A_SECOND_MAX = 20;
 
   private final LongSupplier nanos;

@@ -6,7 +6,7 @@ public enum Permission {
   READ(true),
   /// Put and delete keys.
   WRITE(true),
-  /// Permits nothing: the user's reads and writes of these keys go to the audit log.
+  /// Grants no access, but sends the user's reads and writes of the granted keys to the audit log.
   AUDIT(true),
   /// See the state of the cluster: its nodes, shards, keyspaces and their sizes.
   OBSERVE(false),

@@ -27,7 +27,7 @@ public final class UserRateLimiter {
     this.nanoTime = nanoTime;
   }
 
-  /// @throws io.ringhold.server.failure.Failure when the caller has to wait
+  /// @throws io.ringhold.server.failure.Failure if the caller has used up its quota for now
   public void admit(Identity caller) {
     Quota quota = quotaOf(caller);
     Account account = accounts.get(caller.name());
@@ -47,7 +47,7 @@ public final class UserRateLimiter {
     }
   }
 
-  /// Charges a request to the caller's quota. A change of the quota resets the account.
+  /// Charges a request to the caller's quota. Usage under a different, earlier quota is forgotten.
   public void charge(Identity caller, int operations, LongSupplier bytes) {
     Quota quota = quotaOf(caller);
     if (quota.equals(Quota.NONE)) {

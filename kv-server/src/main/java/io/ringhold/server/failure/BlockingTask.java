@@ -18,7 +18,7 @@ public interface BlockingTask<T> {
     return CompletableFuture.supplyAsync(work::callOrFail, Thread::startVirtualThread);
   }
 
-  /// Runs a step that may block on the executor, and then follows the future that the step returns.
+  /// Runs `step`, which may block, on `executor`. The result completes with the future it returns.
   static <T> CompletableFuture<T> begin(
       BlockingTask<CompletableFuture<T>> step, Executor executor) {
     return CompletableFuture.completedFuture(step)

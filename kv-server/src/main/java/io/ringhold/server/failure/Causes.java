@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /// Turns an exception and its causes into a readable message without Java class names.
 public final class Causes {
-  /// Libraries put the names of their classes into messages. Ratis appends them to a group's id.
+  /// Matches Java class names in error messages, also those that Ratis appends to a group's id.
   private static final Pattern CLASS_NAME =
       Pattern.compile(
           "\\b(?:javax?|jdk|sun|org|io|com)(?:\\.[a-z]\\w*)+\\.[A-Z]\\S* ?"
@@ -21,7 +21,7 @@ public final class Causes {
 
   private Causes() {}
 
-  /// Describes the innermost cause, which names the file. Outer ones only say who hit the error.
+  /// Describes the root cause, which has the details, such as a file name. Wrappers are ignored.
   public static String message(Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     if (cause instanceof FileSystemException file && file.getReason() == null) {
@@ -37,7 +37,7 @@ public final class Causes {
     return words.isEmpty() ? kind(cause) : words;
   }
 
-  /// Like [#message], but keeps the failure's own message, which says what was being done.
+  /// Like [#message], but keeps the outermost message, which says what was being done.
   public static String withContext(Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     return failure.getCause() != null && failure.getMessage() instanceof String own

@@ -35,7 +35,7 @@ public final class Errors {
   public static final String HISTORY_GONE = "HISTORY_GONE";
   public static final String SNAPSHOT_ENDED = "SNAPSHOT_ENDED";
 
-  /// The advice at the end of the message of a request whose outcome is unknown.
+  /// The advice that [#indeterminate] appends to its message: how to learn the request's outcome.
   public static final String FIND_OUT =
       ". Retry with the same client_id and request_id, or read the key";
 
@@ -142,7 +142,7 @@ public final class Errors {
         Kind.FAILED_PRECONDITION, "WRONG_CLUSTER", message, Map.of("cluster_id", ownId), null);
   }
 
-  /// The cursor is from another cluster. `WRONG_CLUSTER` would make a client try other addresses.
+  /// For a cursor from another cluster. Not `WRONG_CLUSTER`, on which clients try other addresses.
   public static Failure cursorOfOtherCluster(String ownId) {
     return invalid(
         "INVALID_POSITION",
@@ -305,7 +305,7 @@ public final class Errors {
         null);
   }
 
-  /// Returns a failure's message for use inside another message, which gives advice of its own.
+  /// Returns a failure's message without [#FIND_OUT], for quoting in a message with its own advice.
   public static String asCause(Failure why) {
     return why.facts().message().replace(FIND_OUT, "");
   }
@@ -346,7 +346,7 @@ public final class Errors {
             new Outcome.Refused(refusal)));
   }
 
-  /// The client has cancelled the call or disconnected. Only the metrics see this failure.
+  /// The client has cancelled the call or disconnected, so it never receives this error.
   public static Failure clientHasGone() {
     return error(Kind.CANCELLED, Kind.CANCELLED.name(), "the client has gone");
   }
@@ -395,7 +395,7 @@ public final class Errors {
     return error(kind, reason, message);
   }
 
-  /// Converts an exception to a [Failure]. Any other type is reported as an unknown outcome.
+  /// Returns a [Failure] unchanged, and converts any other exception to an `INDETERMINATE` failure.
   public static Failure of(Throwable thrown) {
     return switch (thrown) {
       case Failure failure -> failure;
@@ -408,8 +408,8 @@ public final class Errors {
     };
   }
 
-  /// Picks the failure to report for several parts. One that may have been applied, now or earlier,
-  /// outranks one that was not.
+  /// Picks the failure to report for a multi-part request: an unknown outcome first, then an
+  /// expired session (an earlier attempt may be applied), then others, and a failed condition last.
   public static Failure worst(List<Failure> failures) {
     return Collections.min(failures, Comparator.comparingInt(Errors::certainty));
   }
@@ -436,7 +436,7 @@ public final class Errors {
     };
   }
 
-  /// Returns the shard's reply, or throws a [Failure] if the step was refused or is in doubt.
+  /// Returns a shard's reply to a transaction step. Throws a [Failure] if refused or indeterminate.
   public static Outcome.Replied replied(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Replied replied -> replied;

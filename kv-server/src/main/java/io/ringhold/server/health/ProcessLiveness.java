@@ -34,7 +34,7 @@ public class ProcessLiveness implements HealthCheck {
         && (node == null || node.raft().isAlive());
   }
 
-  /// Whether the list of threads is empty. A JVM returns null for that, a native image an array.
+  /// Whether no thread is deadlocked. A JVM reports that as null, a native image as an empty array.
   static boolean areNone(long @Nullable [] threads) {
     return threads == null || threads.length == 0;
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @Readiness
 @ApplicationScoped
 public class ServingReadiness implements HealthCheck {
-  /// How long a starting node waits for leaders. A shard that can elect one needs no longer.
+  /// How long after its start a node is unready for any leaderless shard. Elections need no longer.
   private static final Duration SETTLING_MAX = Duration.ofSeconds(60);
 
   private final NodeHolder nodes;
@@ -110,13 +110,13 @@ public class ServingReadiness implements HealthCheck {
     return hasLeaders(voting, leaderless, settled);
   }
 
-  /// Whether all shards here have a leader. After the startup wait (`settled`), one is enough.
+  /// Whether all `voting` replicas know a leader. Once startup has `settled`, one of them suffices.
   static boolean hasLeaders(long voting, long leaderless, boolean settled) {
     return leaderless == 0 || (settled && leaderless < voting);
   }
 
-  /// Returns the replicas that the placement puts on this disk. A new copy has no leader until it
-  /// has a vote, and a removed one has none until it is deleted. Neither makes the node unready.
+  /// Returns the replicas that the cluster document assigns to this disk. Others are left out, so
+  /// as not to fail readiness: a new copy that cannot vote yet, or a removed one, knows no leader.
   private static List<Replica> placed(List<Replica> served, ClusterState state, String storeId) {
     return served.stream().filter(replica -> state.isPlaced(replica.shard(), storeId)).toList();
   }

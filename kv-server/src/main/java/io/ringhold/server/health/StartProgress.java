@@ -15,7 +15,7 @@ import org.eclipse.microprofile.health.Startup;
 @Startup
 @ApplicationScoped
 public class StartProgress implements HealthCheck {
-  /// The time limit of a step. The longest opens one shard and reads its log, at most 64 MiB.
+  /// The time limit of one startup step. The slowest opens a shard and reads up to 64 MiB of log.
   private static final Duration STEP_MAX = Duration.ofMinutes(5);
 
   private final NodeHolder nodes;

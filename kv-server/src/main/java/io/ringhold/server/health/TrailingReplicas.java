@@ -29,8 +29,8 @@ final class TrailingReplicas {
     return Set.copyOf(trailing);
   }
 
-  /// Returns the shards in which this disk has yet to take the place of its node's lost one. Other
-  /// moves do not count, even from a lost disk, because all nodes can get one at the same time.
+  /// Returns the shards that this disk must still copy because it replaces its node's lost disk.
+  /// Other moves do not count: all nodes may receive one at once, and would all be unready.
   static List<Integer> toRebuild(ClusterState state, String storeId) {
     String name = state.nameOf(storeId);
     return state.moves().open().stream()

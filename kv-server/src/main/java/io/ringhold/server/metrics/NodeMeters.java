@@ -47,7 +47,7 @@ public final class NodeMeters implements AutoCloseable {
     disk(disk);
   }
 
-  /// Reads the replica count's gauge, which adds the gauges of new replicas and removes old ones.
+  /// Adds the gauges of new replicas and removes those of old ones, by reading the replica count.
   public static void followReplicas(MeterRegistry registry) {
     registry.find(REPLICAS).gauges().forEach(Gauge::value);
   }
@@ -90,7 +90,6 @@ public final class NodeMeters implements AutoCloseable {
         () -> raft.transfers().bytesReceived());
   }
 
-  /// Registers the gauges of the SSTables per level, summed over all shards.
   private void tables() {
     for (int level = 0; level < LEVELS; level++) {
       int at = level;

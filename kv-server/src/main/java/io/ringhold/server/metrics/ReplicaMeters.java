@@ -84,7 +84,6 @@ final class ReplicaMeters implements AutoCloseable {
     this.readAtNanos = System.nanoTime() - oneScrapeNanos;
   }
 
-  /// Returns the reports of the replicas, which stay the same for the length of a scrape.
   Collection<ReplicaReport> reports() {
     return fresh().values();
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Holds the node's lifecycle state and, once it has started, its [ServingNode]. The services need
 /// both, because the gRPC port is open before the node serves and while it stops.
 public final class NodeHolder {
-  /// The queueing delay above which a node counts as stuck. Overload is refused long before it.
+  /// The queueing delay at which a node counts as unable to serve. Load shedding starts far lower.
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofSeconds(1);
 
   private final AuditLog audit = new AuditLog(System::nanoTime);
@@ -33,7 +33,7 @@ public final class NodeHolder {
     waiting("the node waits for the others to found the cluster");
   }
 
-  /// Sets the rollback detector. Call it before [#introduce], or peers would see no marks here.
+  /// Sets the disk rollback detector. Call it before [#introduce], or peers get no progress marks.
   public void comparesMarksWith(DiskRollbackDetector started) {
     detector = started;
   }
@@ -70,7 +70,8 @@ public final class NodeHolder {
     return raft;
   }
 
-  /// Whether this node has this store id and cluster id. It is false until it has read its disk.
+  /// Whether this node has this store id and cluster id. The cluster id is compared only while the
+  /// node serves. Always false before [#introduce] or [#serve] has set the node's identity.
   public boolean is(String storeId, @Nullable String clusterId) {
     ClusterBootstrap.Introduction self = introduction;
     ServingNode node = serving;
@@ -84,10 +85,10 @@ public final class NodeHolder {
     return Optional.ofNullable(serving).map(node -> node.view().state().clusterId());
   }
 
-  /// Refuses a request that names another cluster. A node that does not serve refuses every id,
-  /// because it could begin to serve before the request is carried out.
+  /// Refuses a request that names another cluster. A node that is not serving refuses any cluster
+  /// id, because it cannot check the id, and could begin to serve before the request runs.
   ///
-  /// @param named null or empty if the request is for whichever cluster is here
+  /// @param named the request's cluster id; null or empty skips the check
   public void requireCluster(@Nullable String named) {
     if (named != null && !named.isEmpty()) {
       String own = serving().view().state().clusterId();

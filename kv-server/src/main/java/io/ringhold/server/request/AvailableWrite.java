@@ -22,7 +22,7 @@ public record AvailableWrite(
     };
   }
 
-  /// Whether the write removes or replaces existing values, which needs read permission.
+  /// Whether the write is a delete, a remove or has `replaces` set. Those need read permission too.
   boolean takesAway() {
     return replaces || change.removes();
   }

@@ -47,7 +47,7 @@ public record Caller(
     return new Caller(who, endsHere, call, new ReadBatch());
   }
 
-  /// Runs work that may block on a new thread. It is not begun if the caller has gone by then.
+  /// Runs blocking work on a new virtual thread. Fails instead if the client has gone by then.
   public <T> CompletableFuture<T> fork(BlockingTask<T> work) {
     return BlockingTask.fork(() -> unlessGone(work));
   }

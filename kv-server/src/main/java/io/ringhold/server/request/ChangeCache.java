@@ -54,7 +54,7 @@ final class ChangeCache {
   private long bytes;
   private long bytesSinceAllWoke;
 
-  /// The cache has all pages after this version. It is `Long.MAX_VALUE` while the feed is broken.
+  /// The cache has all pages after this version. `Long.MAX_VALUE` if polling has no valid page yet.
   private long firstVersion;
 
   private long lastVersion;
@@ -163,8 +163,8 @@ final class ChangeCache {
         : null;
   }
 
-  /// Whether a watcher at this version lags behind what the cache holds for its range. If not, it
-  /// lacks at most the page that was being fetched when it subscribed.
+  /// Whether a watcher at `version` needs changes that were evicted or predate the subscription of
+  /// `range`. If not, the cache lacks at most the page that was in flight when `range` was added.
   synchronized boolean isBehind(KeyRange range, long version) {
     return !(subscriptions.get(range) instanceof Subscription one)
         || version < Math.max(firstVersion, one.wantedAt);

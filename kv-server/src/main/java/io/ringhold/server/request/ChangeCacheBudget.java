@@ -20,8 +20,8 @@ final class ChangeCacheBudget {
     return new ChangeCacheBudget(Runtime.getRuntime().maxMemory() / 16, caches);
   }
 
-  /// Returns how many bytes of older pages each cache may keep. The shares take only half of the
-  /// budget, because a page that has just arrived can be much larger than a share.
+  /// Returns how many bytes each cache may keep besides its newest page. All shares add up to at
+  /// most half of the budget, because a newest page can be much larger than a share.
   long share() {
     return Math.min(SHARE_BYTES_MAX, bytesMax / 2 / Math.max(1, caches.getAsInt()));
   }

@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 public final class ChangeHistoryReader implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /// The pause between two polls for a shard's changes, so that it sends fewer, larger pages.
+  /// The pause between two polls of a shard, so that its leader sends fewer, larger pages.
   private static final Duration BETWEEN_PAGES = Duration.ofMillis(5);
 
   final Time time;
@@ -114,7 +114,7 @@ public final class ChangeHistoryReader implements AutoCloseable {
         source -> read(source.after(OptionalLong.empty(), false), false).version());
   }
 
-  /// Reads a page of changes after a short pause, in one RPC with other polls of the same node.
+  /// Reads a page of changes after a short pause, in one RPC with other polls to the same node.
   ChangeHistory.Page readInNextRound(ChangeHistory.Query query) throws InterruptedException {
     return rounds.inNextRound(
         leaders.otherLeader(query.source().shard()), () -> read(query, false));

@@ -27,7 +27,7 @@ record KeyAccess(
     return new KeyAccess("get", key, null, true, false, null);
   }
 
-  /// Returns the access of a condition on a key. It is a read, because its result reveals the key.
+  /// Returns the access that a condition on a key makes: a read, as it reveals the key's state.
   static KeyAccess check(Bytes key) {
     return new KeyAccess("check", key, null, true, false, null);
   }

@@ -66,7 +66,7 @@ public record KeyspaceResolver(String node, Supplier<ClusterState> state, Refres
     return state.get().keyspace(name.isEmpty() ? Keyspace.DEFAULT : name);
   }
 
-  /// Fails until all nodes can read the log entries of leases and histories.
+  /// Throws unless the cluster's feature level allows leases and change histories (watch, backup).
   void requireLeasesAndHistories() {
     require(Feature.HISTORY_AND_LEASES, "watch, leases and backup");
   }

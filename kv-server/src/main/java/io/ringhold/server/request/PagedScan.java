@@ -75,8 +75,8 @@ public final class PagedScan {
   private long rowsLeft;
   private long lastPageBytes;
 
-  /// Whether the next page is the first of a new snapshot. Its quota is charged already, and the
-  /// client has no token yet with which to release the snapshot.
+  /// Whether the next page is the first of a new snapshot. If so, the rate limit was charged when
+  /// the snapshot was taken, and the client has no token yet with which to release the snapshot.
   private boolean opensSnapshot;
 
   /// @param extent see [Requests#scan(Caller, Options, KeyRange)]
@@ -176,8 +176,8 @@ public final class PagedScan {
     return page;
   }
 
-  /// Whether a failure leaves the reader no way to go on with its snapshot. After any other, it may
-  /// ask for the page again.
+  /// Whether `result` is a failure after which the scan's snapshot cannot be read any more. After
+  /// any other failure, the client may ask for the same page again.
   static boolean isEndOfSnapshot(Result<?> result) {
     return result instanceof Result.Failed<?>(var why)
         && (why.isRefusal(Refusal.Reason.CLOCKS_DIFFER)

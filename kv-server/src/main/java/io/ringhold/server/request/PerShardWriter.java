@@ -132,8 +132,8 @@ record PerShardWriter(
     return List.copyOf(byShard.values());
   }
 
-  /// Converts the position of a failed condition from its shard's part to the whole batch. Parts
-  /// that report the same failure were one part in an attempt before a split.
+  /// Converts the index of a failed condition from one shard's part to the whole batch. Parts with
+  /// an identical failure count as one, since they repeat the result of an attempt before a split.
   private static Failure inWhole(Failure failure, List<Lost> all) {
     if (!(failure.failedCondition() instanceof Outcome.ConditionFailed failed)) {
       return failure;

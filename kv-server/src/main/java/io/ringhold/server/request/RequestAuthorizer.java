@@ -67,8 +67,8 @@ public final class RequestAuthorizer {
         });
   }
 
-  /// Authorizes and runs a multi-key read that may answer only its first keys. The caller pays for
-  /// the others when it asks again. A failure costs one operation, and is logged for every key.
+  /// Authorizes and runs a multi-key read that may answer only its first keys. Only those are
+  /// charged and audited. If the read fails, it costs one operation, and every key is audited.
   <T> List<T> passFirst(
       Identity who,
       List<KeyAccess> accesses,
@@ -107,7 +107,7 @@ public final class RequestAuthorizer {
     }
   }
 
-  /// Fails the future unless the caller may make all accesses. Another thread audits a denial.
+  /// Like [#permit], but never blocks: a denial is audited on another thread, and fails the future.
   CompletableFuture<Boolean> permitted(Identity who, List<KeyAccess> accesses) {
     if (denial(who, accesses) == null) {
       return completedFuture(true);
@@ -118,7 +118,6 @@ public final class RequestAuthorizer {
     });
   }
 
-  /// Returns why the caller may not make all these accesses, or null if it may.
   private @Nullable String denial(Identity who, List<KeyAccess> accesses) {
     if (who.isTrusted()) {
       return null;
@@ -151,10 +150,10 @@ public final class RequestAuthorizer {
         : policy.permits(who, wanted, keyspace(access), access.userKeys());
   }
 
-  /// Checks the caller's rate limit. Call it once for all parts of a request, or the first part
-  /// could use up the quota of the others at each retry.
+  /// Checks the caller's rate limit. Call it once per request, not per part, or at every retry the
+  /// first part could use up the quota, and the other parts would be refused.
   ///
-  /// @throws Failure when the caller has to wait
+  /// @throws Failure if the caller has used up its quota for now
   void admit(Identity who) {
     rateLimiter.admit(who);
   }
@@ -169,8 +168,8 @@ public final class RequestAuthorizer {
     rateLimiter.charge(who, operations, bytes);
   }
 
-  /// Begins the work, and writes its outcome to the audit log before the result completes. Logging
-  /// can block, so it takes a thread for a caller that is audited.
+  /// Begins the work. If the caller is audited, logs the outcome before the returned future
+  /// completes, on a new virtual thread, because logging can block.
   <T> CompletableFuture<T> audited(
       Identity who, List<KeyAccess> accesses, Supplier<CompletableFuture<T>> work) {
     CompletableFuture<T> ended = completedFuture(work).thenCompose(Supplier::get);

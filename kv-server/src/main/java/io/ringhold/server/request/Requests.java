@@ -156,8 +156,8 @@ public record Requests(
     return scan(caller, options, null);
   }
 
-  /// @param extent the user's keys that this and later scans read from a new snapshot; null for
-  ///   only the range of this scan
+  /// @param extent if the scan takes a new snapshot, the range of user keys that it must cover for
+  ///     this and later scans; null for only the range of this scan
   public Result<PagedScan> scan(
       Caller caller, PagedScan.Options options, @Nullable KeyRange extent) {
     Result<PagedScan> scan =
@@ -202,7 +202,7 @@ public record Requests(
         () -> new MultiKeyHandler(this, caller, name).delete(keys, condition, identity));
   }
 
-  /// Counts keys from `start` for a bounded time. At the range's end it releases the snapshot.
+  /// Counts keys from `start`, up to a time and key limit. Releases the snapshot on reaching `end`.
   public Result<RangeProgress> count(
       Caller caller,
       String name,
@@ -237,13 +237,13 @@ public record Requests(
     authorizer.admit(caller.who());
   }
 
-  /// Returns how many operations a caller may have in flight: at most one second of its quota.
+  /// Returns `atMost`, or the caller's quota of operations per second if that is lower.
   public int operationsAtOnce(Caller caller, int atMost) {
     long quota = authorizer.quotaOf(caller.who()).operationsPerSecond();
     return quota == 0 ? atMost : (int) Math.min(atMost, quota);
   }
 
-  /// Returns how many bytes a caller may have in flight: at most one second of its quota.
+  /// Returns `atMost`, or the caller's quota of bytes per second if that is lower.
   public long bytesAtOnce(Caller caller, long atMost) {
     long quota = authorizer.quotaOf(caller.who()).bytesPerSecond();
     return quota == 0 ? atMost : Math.min(atMost, quota);
@@ -254,8 +254,8 @@ public record Requests(
     return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - nowMs.getAsLong());
   }
 
-  /// Returns a put that replaces one version of a key and keeps its expiry (0 for never). Until the
-  /// cluster allows transactions, the expiry moves by the duration of the write.
+  /// Returns a put that replaces one version of a key and keeps its expiry (0 for never). Below the
+  /// feature level of transactions it sets a TTL instead, so the write's latency delays the expiry.
   public Operation replacing(Bytes key, Bytes value, long version, long expiresAtMs) {
     long keptMs = keyspaces.allows(Feature.TRANSACTIONS) ? expiresAtMs : 0;
     return new Operation.Put(

@@ -19,10 +19,10 @@ public interface ResponseMemory extends ReadMemory {
   /// Reduces the reservation for the response to `bytes`, and frees the rest.
   void shrinksTo(long bytes);
 
-  /// Reserves memory for a response even beyond the budget, because the call may have written.
+  /// Reserves memory for a response even beyond the budget, as a write may be applied already.
   void sends(long bytes);
 
-  /// Fails if the budget is exhausted. Each request of a pipeline checks it, as a call would.
+  /// Fails if the budget is exhausted. Pipelined requests check this one by one, like new calls.
   void requireRoom();
 
   /// Counts this call as a watch until it ends. It fails when the node or the user has too many.

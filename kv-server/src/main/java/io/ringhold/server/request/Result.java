@@ -26,8 +26,8 @@ public sealed interface Result<T> {
     return of(() -> BlockingTask.await(request));
   }
 
-  /// Removes the key from a `LOCKED` error. Use it where the node has found the keys itself,
-  /// because the caller may not be allowed to see them.
+  /// Removes the key from a `LOCKED` error. Use it if the key came from a scan, not from the
+  /// request, because the caller may lack permission to see it.
   default Result<T> withoutLockedKey() {
     return this instanceof Failed<T>(var why)
             && why.facts().outcome() instanceof Outcome.Refused(var refusal)

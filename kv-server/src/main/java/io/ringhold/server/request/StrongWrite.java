@@ -52,7 +52,7 @@ public record StrongWrite(
     this(keyspace, List.of(operation), identity, Scope.SINGLE);
   }
 
-  /// Returns the most demanding feature that this write uses, which a refusal names.
+  /// Returns the feature to check against the keyspace's mode: the most demanding one in the write.
   OperationContract verb() {
     if (scope != Scope.SINGLE) {
       return OperationContract.ATOMIC_BATCH;

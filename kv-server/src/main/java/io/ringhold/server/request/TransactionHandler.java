@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Validates and authorizes a client's [Transaction], charges its quota, and commits it.
 final class TransactionHandler {
-  /// The most keys that a transaction may have to be validated on the event loop, not on a thread.
+  /// The most checks, reads and writes to validate on the event loop. More take a virtual thread.
   private static final int KEYS_WITHOUT_THREAD_MAX = 32;
 
   private final Requests requests;

@@ -38,7 +38,7 @@ final class TransactionalWrite {
   private final List<TxnCondition> checks = new ArrayList<>();
   private final List<Integer> operationOfCheck = new ArrayList<>();
 
-  /// The position of the last operation on each key. It overrides earlier ones on that key.
+  /// For each key, the index of its last operation in the command, which overrides earlier ones.
   private final SequencedMap<Bytes, Integer> operationOfKey = new LinkedHashMap<>();
 
   private final Command.Write command;

@@ -42,8 +42,8 @@ record TxnCommit(
     @Nullable RequestIdentity identity,
     IntUnaryOperator ofCheck,
     IntUnaryOperator ofWrite) {
-  /// How far in the future a request's timestamp may be. A later one would be last in every queue,
-  /// and be remembered for long.
+  /// How far in the future a request's timestamp may be. A transaction dated later would be last in
+  /// every wait queue, and its result would be kept for too long.
   private static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
   CompletableFuture<Transaction.Done> start() {
@@ -144,7 +144,7 @@ record TxnCommit(
     return requests.strong().shards().shardOfStored(key);
   }
 
-  /// Returns the receipt of the key's shard, or else the first, as a retry may have only one.
+  /// Returns the receipt of the key's shard, or else the first, as a retry may return only one.
   private Receipt receipt(TxnCoordinators.Answered answered, Bytes key) {
     int shard = shardOf(key);
     return answered.receipts().stream()

@@ -20,14 +20,14 @@ import java.util.zip.CRC32C;
 final class WatchResumeToken {
   private static final int ARC_BYTES = 2 * Long.BYTES;
 
-  /// The version that marks a hash range that the watch does not follow. It is the highest, because
-  /// a client's mirror waits until all versions have reached those of another token.
+  /// The version that marks a hash range as not watched. It is the maximum, because a client-side
+  /// mirror waits until each version has reached that of another token, and must skip this range.
   private static final long NOT_FOLLOWED = Long.MAX_VALUE;
 
   private final String scope;
   private final NavigableMap<Long, Long> versionByStart = new TreeMap<>(Long::compareUnsigned);
 
-  /// @param scope names the cluster and the keyspace; the position is refused for others
+  /// @param scope identifies the cluster and keyspace; a token made for another scope is refused
   WatchResumeToken(String scope) {
     this.scope = scope;
   }
@@ -88,6 +88,8 @@ final class WatchResumeToken {
     return versionByStart.containsValue(NOT_FOLLOWED);
   }
 
+  /// Throws unless the token has a version for every shard that can hold the watched keys.
+  ///
   /// @param hash the hash that all watched keys share, or empty if they can be in any shard
   void requireFollowed(OptionalLong hash) {
     if (hash.isPresent() ? versionAt(hash.getAsLong()) == NOT_FOLLOWED : isNarrow()) {

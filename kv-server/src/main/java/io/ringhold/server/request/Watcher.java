@@ -153,8 +153,8 @@ public final class Watcher {
 
   /// Returns the shards that this watch follows, and gives the resume token one version for each.
   ///
-  /// While the cluster has older nodes, that is every shard, because the client may go on at one of
-  /// them. A token for one shard proves that they are gone, even if this node has not heard so yet.
+  /// Keys with one hash need only one shard, but all are followed while the client could resume at
+  /// a node of an older build. A one-shard token proves that no such node is left.
   private List<Integer> alignPosition(Sharding sharding) {
     if (hash.isPresent()
         && (position.isNarrow() || requests.keyspaces().allows(Feature.SINGLE_SHARD_READS))) {

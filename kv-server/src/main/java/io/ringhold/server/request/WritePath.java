@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 /// Checks and executes one caller's writes to a STRONG keyspace. The order is always: keyspace,
 /// limits, permission, feature level and keyspace quota, rate limit, execution, audit log.
 record WritePath(Requests requests, Caller caller) {
-  /// Starts a write without blocking. A batch can be large, so another thread checks it.
+  /// Starts a write without blocking. A batch may be large, so it is validated on another thread.
   CompletableFuture<StrongWrite.Done> start(StrongWrite write) {
     return requests
         .keyspaces()

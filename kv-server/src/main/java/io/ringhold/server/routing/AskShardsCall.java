@@ -54,12 +54,11 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
     this.parts = parts;
   }
 
-  /// Sends requests to one node without blocking. Each call has the deadline of its last request.
+  /// Sends requests to one node without blocking. Each RPC uses its last list element's deadline.
   static void send(List<Part> parts) {
     Lists.partition(parts, REQUESTS_MAX).forEach(some -> new AskShardsCall(some).start());
   }
 
-  /// Sends requests to one node in shared RPCs, each with the earliest deadline of its requests.
   static void sendByEarliestDeadline(List<Part> parts) {
     Comparator<Part> byDeadline =
         Comparator.comparing(part -> requireNonNull(part.peer().getCallOptions().getDeadline()));

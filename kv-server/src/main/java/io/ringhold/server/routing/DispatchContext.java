@@ -39,7 +39,7 @@ public record DispatchContext(
     this(deadline, endsHere, () -> false, new ReadBatch(), span);
   }
 
-  /// Returns a copy for a retry, which makes a new ReadIndex check, as the old refusal is cached.
+  /// Returns a copy with a new [ReadBatch], as the old one caches the failed ReadIndex check.
   DispatchContext forRetry() {
     return new DispatchContext(deadline, endsHere, call, new ReadBatch(), span);
   }

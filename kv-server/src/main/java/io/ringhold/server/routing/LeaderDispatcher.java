@@ -66,11 +66,11 @@ public final class LeaderDispatcher {
         (others, node) -> others.renew(node, keyspace, renew, context.deadline()));
   }
 
-  /// Sends a transaction step to a shard's leader without blocking. A full disk never refuses a
-  /// step that ends an attempt.
+  /// Sends a transaction step to a shard's leader without blocking. A step that only finishes or
+  /// aborts a transaction is accepted even on a full disk.
   ///
   /// @param use the disk use of the whole transaction, so that no shard prepares a part that the
-  ///   other shards will refuse
+  ///     other shards will refuse
   public CompletableFuture<Outcome.Replied> transact(
       int shard, Command.Transact step, DiskUse use, DispatchContext context) {
     return switch (shards.routes().forWrite(shard, context.endsHere())) {
@@ -88,7 +88,7 @@ public final class LeaderDispatcher {
     };
   }
 
-  /// Waits a while in the queue of a key, or leaves it. Returns whether the transaction may go on.
+  /// Waits up to 500 ms in a key's queue, or leaves it. Returns whether the transaction may go on.
   public boolean take(Keyspace keyspace, ContentionRequest turn, DispatchContext context)
       throws InterruptedException {
     long nanos = Math.min(TURN_WAIT_MAX.toNanos(), time.until(context.deadline()) / 2);
@@ -99,7 +99,7 @@ public final class LeaderDispatcher {
         (others, node) -> others.take(node, keyspace, turn, context.deadline()));
   }
 
-  /// Returns the timestamp of a shard's last applied entry, which is ahead if clocks were set back.
+  /// Returns the time of a shard's last applied entry. It can be in the future if clocks went back.
   public long timeMs(int shard, DispatchContext context) throws InterruptedException {
     return shards.onLeader(
         shard,
@@ -108,7 +108,7 @@ public final class LeaderDispatcher {
         (others, node) -> others.timeMs(node, shard, context.deadline()));
   }
 
-  /// Returns the presumed leader of a shard, or empty if this node handles its requests itself.
+  /// Returns the presumed leader of a shard, or empty if this node would not forward writes to one.
   public Optional<String> otherLeader(int shard) {
     return shards.routes().forWrite(shard, false).otherNode();
   }

@@ -20,7 +20,7 @@ final class NodeBatch {
     this.node = node;
   }
 
-  /// Registers a task. It must then be run, because the batch's RPC waits for all of its tasks.
+  /// Registers a task. Call [Member#run] on the result, or the batch's RPC waits for it for ever.
   synchronized Member join() {
     awaited++;
     return new Member();
@@ -38,7 +38,7 @@ final class NodeBatch {
       }
     }
 
-    /// Stops the batch from waiting for this task, and returns whether it will send `part`.
+    /// Stops the batch from waiting for this task. Returns whether `part` has joined the batch.
     private boolean arrive(AskShardsCall.@Nullable Part part) {
       if (hasArrived) {
         return false;
@@ -50,7 +50,7 @@ final class NodeBatch {
     }
   }
 
-  /// Adds a task's request, if any. Returns the requests to send: all for the last task, else none.
+  /// Adds a task's request, if any. Returns all requests if no task is still awaited, else none.
   private synchronized List<AskShardsCall.Part> add(AskShardsCall.@Nullable Part part) {
     if (part != null) {
       parts.add(part);
@@ -58,15 +58,15 @@ final class NodeBatch {
     return --awaited == 0 ? List.copyOf(parts) : List.of();
   }
 
-  /// Lets the current thread's batch go on without it, if the route leads to no other node. Local
-  /// work, or the wait for an election, would hold up the other requests.
+  /// Takes the current task out of its batch, unless `route` leads to another node. Local work, or
+  /// the wait for an election, would hold up the requests of the other tasks.
   static void leaveUnlessRemote(Route route) {
     if (!(route instanceof Route.Remote) && CURRENT.isBound()) {
       var _ = CURRENT.get().arrive(null);
     }
   }
 
-  /// Returns whether the current thread's batch will send the request.
+  /// Adds the request to the current task's batch. Returns false if the caller must send it alone.
   static boolean offer(AskShardsCall.Part part) {
     return CURRENT.isBound() && CURRENT.get().arrive(part);
   }

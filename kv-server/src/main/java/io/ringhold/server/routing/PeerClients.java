@@ -71,7 +71,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
 
-  /// How long a stream of term checks takes new requests, before the next one opens a new stream.
+  /// How long a stream of term checks accepts requests. A later request opens a new stream.
   private static final long SHARING_MS = 100;
 
   /// The headers that name the cluster and the disk that a call is meant for. Any other node or
@@ -244,7 +244,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     ListenableFuture<A> to(PeerGrpc.PeerFutureStub peer);
   }
 
-  /// Calls the Raft port, which no client uses. For an older build it falls back to the gRPC port.
+  /// Sends an RPC to the Raft port, clear of client load. Older builds get it on the gRPC port.
   private <A> CompletableFuture<A> ask(String peerId, long timeoutMs, Rpc<A> rpc) {
     return unlessUnknown(
         askAt(AddressBook.Entry::raftAddress, peerId, timeoutMs, rpc),
@@ -354,7 +354,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
         .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// Returns a stub for the admin service of a store's node, which does not forward the requests.
+  /// Returns a stub for the admin service of the node with this store id. Calls forbid forwarding.
   public AdminGrpc.AdminBlockingStub admin(String storeId, Deadline deadline) {
     return endingAt(store(storeId), AdminGrpc::newBlockingStub, deadline);
   }

@@ -52,8 +52,8 @@ final class PeerConnection implements AutoCloseable {
     this.triedAt = nanoTime.getAsLong();
   }
 
-  /// Returns the channel, which is recreated if it is silent or keeps failing. Its backoff is
-  /// reset, because gRPC waits up to two minutes between attempts, and resolves names only then.
+  /// Returns the channel, recreated if it is silent or keeps failing. While connecting fails, it
+  /// resets gRPC's backoff each second, or reconnects and DNS lookups could be two minutes apart.
   synchronized Channel channel() {
     long now = nanoTime.getAsLong();
     Long failing = monitor.failingSince;
@@ -73,7 +73,7 @@ final class PeerConnection implements AutoCloseable {
         && nanoTime.getAsLong() - monitor.madeAt >= silentNanos;
   }
 
-  /// Replaces the channel. Calls in flight continue, unless the last call got no connection.
+  /// Replaces the channel. Calls in flight go on, but are cancelled if it was failing to connect.
   synchronized void renew() {
     Runnable endOld = monitor.failingSince == null ? channel::shutdown : channel::shutdownNow;
     boolean heard = monitor.heardAt != monitor.madeAt;

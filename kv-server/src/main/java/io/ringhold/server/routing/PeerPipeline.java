@@ -117,7 +117,7 @@ final class PeerPipeline {
   }
 
   private final class Answers implements StreamObserver<PipelineResponse> {
-    /// The open requests by number. An answered one is removed, as its memory is no longer counted.
+    /// The unanswered requests by index. Answered ones are dropped, as their memory is unaccounted.
     private final Map<Integer, PointRequest> unanswered = new ConcurrentHashMap<>();
 
     Answers(List<PointRequest> requests) {

@@ -30,13 +30,12 @@ record PointRequest(
     this(message, deadline, Context.current(), new CompletableFuture<>());
   }
 
-  /// Whether the request is small enough, and has enough time left, to share a call with others.
   boolean mayShare(long nowNanos) {
     return message.getSerializedSize() <= CALL_BYTES_MAX / 2
         && deadline.atNanos() - nowNanos >= 10 * DEADLINE_SPREAD_NANOS;
   }
 
-  /// Divides requests into calls. The first request of each call has its earliest deadline.
+  /// Groups requests into shared calls. Each group is sorted by deadline, the earliest first.
   static List<List<PointRequest>> inCalls(List<PointRequest> requests) {
     var sorted = new ArrayList<>(requests);
     sorted.sort((one, other) -> Long.signum(one.nanosAfter(other)));

@@ -109,8 +109,8 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
     }
   }
 
-  /// Cancels a download whose source is silent. gRPC's keep-alive takes at least 10 s, and
-  /// meanwhile the replica accepts no entries, although the next leader may need it for a majority.
+  /// Cancels a download whose source is silent. gRPC's keep-alive takes at least 10 s, in which the
+  /// downloading replica accepts no entries, although a new leader may need it for a majority.
   private void cancelWhenSilent(
       Context.CancellableContext call, String node, DownloadStallDetector stalls) {
     do {

@@ -17,7 +17,7 @@ public final class Router implements Routes {
   private final ClusterView view;
   private final RaftNode raft;
 
-  /// Leaders of shards that have no replica here, as other nodes named them.
+  /// The node to try next for each shard that this node cannot serve: its leader, or a guess.
   private final Map<Integer, String> leaderHints = new ConcurrentHashMap<>();
 
   public Router(String self, ClusterView view, RaftNode raft) {
@@ -46,8 +46,8 @@ public final class Router implements Routes {
         : new Route.Remote(leader);
   }
 
-  /// Routes a read to the local replica if it is placed here and healthy, else like a write. Its
-  /// ReadIndex call to the leader takes no longer than forwarding, and serves all waiting reads.
+  /// Routes a read to the local replica if it is healthy and assigned to this node, else like a
+  /// write. A follower's ReadIndex call is no slower than forwarding, and serves all waiting reads.
   @Override
   public Route forRead(int shard, boolean forwarded) {
     Replica here = raft.replica(shard);

@@ -34,7 +34,7 @@ public final class ScatterScan {
   private static final int ROWS_PER_ASK_MIN = 16;
   private static final int BYTES_PER_ASK = 256 * 1024;
 
-  /// The most bytes of values that one keys-only page may skip, since shards still read them.
+  /// A keys-only page ends once its omitted values total this size, since shards still read them.
   private static final int OMITTED_BYTES_PER_PAGE = 16 << 20;
 
   /// The heap overhead of a row, in addition to its key and value.
@@ -169,7 +169,7 @@ public final class ScatterScan {
     return new Page(merged, receipts, more);
   }
 
-  /// Returns how many rows to request per shard: twice its share, so a second request is rare.
+  /// Returns the rows to request per shard: about twice its share, so a second request is rare.
   private int rowsPerAsk(long rows) {
     long share = 2 * rows / parts.size();
     return (int) Math.min(rows, Math.clamp(share, ROWS_PER_ASK_MIN, ROWS_PER_ASK_MAX));

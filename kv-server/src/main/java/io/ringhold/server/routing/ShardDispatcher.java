@@ -90,10 +90,10 @@ public record ShardDispatcher(
                 .formatted(self, node, shard, silence.getMessage()));
   }
 
-  /// Gives a command to the local replica, if the disks have room. Asking a disk can block, so that
-  /// is done only if the last poll found one of them nearly full, and on another thread.
+  /// Proposes a command on the local replica, or refuses it if disks are too full. Checking a disk
+  /// can block, so it is done on another thread, and only if the last poll found one nearly full.
   ///
-  /// @param use is null for a command that no full disk refuses
+  /// @param use the command's effect on disk space; null to accept it even on a full disk
   CompletableFuture<Outcome> propose(
       ShardReplica replica,
       int shard,
@@ -175,7 +175,7 @@ public record ShardDispatcher(
         : level;
   }
 
-  /// Whether the leader may serve a read that a follower has refused, as when that one is behind.
+  /// Whether `answer` is a refusal after which the leader is worth asking, as when a follower lags.
   private static boolean mayLeaderKnow(QueryResult answer) {
     return answer instanceof QueryResult.Refused(var refusal)
         && (refusal.reason() == Refusal.Reason.NOT_LEADER
@@ -205,8 +205,8 @@ public record ShardDispatcher(
     };
   }
 
-  /// Repeats an attempt for up to 5 s while it is refused for an election or a split, unless it
-  /// must end here. The first retry follows at once, because a refusal often names the new leader.
+  /// Repeats an attempt for up to 5 s while its result is transient, but never if the context has
+  /// `endsHere` set. The first retry follows at once, because a refusal often names the new leader.
   private <T> CompletableFuture<T> withRetries(
       DispatchContext context,
       Function<DispatchContext, CompletableFuture<T>> attempt,
@@ -238,7 +238,6 @@ public record ShardDispatcher(
         });
   }
 
-  /// Whether the same request may succeed in a moment.
   private static boolean isTransient(Refusal refusal) {
     return switch (refusal.reason()) {
       case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER -> true;
@@ -295,7 +294,7 @@ public record ShardDispatcher(
     }
   }
 
-  /// Runs one attempt of a call on a shard's leader, and waits for it. The client retries.
+  /// Runs a call on a shard's leader, and waits for it. Retries are left to the client.
   <T> T onLeader(int shard, boolean endsHere, Here<T> here, There<T> there)
       throws InterruptedException {
     Route route = routes.forWrite(shard, endsHere);
@@ -329,7 +328,7 @@ public record ShardDispatcher(
     return disk.refusal(self, use);
   }
 
-  /// Returns the refusal if this node's or a follower's disk is too full for this use, or null.
+  /// Returns the refusal if this disk, or that of a follower the shard needs, is too full, or null.
   @Nullable Refusal noRoom(ShardReplica leader, DiskUse use) {
     return noRoom(use) instanceof Refusal here ? here : leader.noRoomOnFollowers(use);
   }

@@ -16,8 +16,8 @@ final class SharedRpcStream<Q, A> {
   private final Function<StreamObserver<A>, StreamObserver<Q>> calling;
   private final Executor delayed;
 
-  /// Runs all accesses to this stream's state one at a time. With a lock, two answers that each
-  /// lead to a request to the other's node could deadlock.
+  /// Serializes all accesses to this stream's state without blocking. With a lock instead, two
+  /// streams could deadlock if a response on each triggered a request on the other.
   private final Executor sequential = MoreExecutors.newSequentialExecutor(Runnable::run);
 
   private @Nullable Call current;

@@ -22,7 +22,7 @@ public final class SqlRunner {
     this.requests = requests;
   }
 
-  /// @param call is evaluated here, because reading a parameter can cause an SQL error
+  /// @param call supplies the statement lazily, so that SQL errors in its parameters are caught
   /// @throws Failure if the statement has not run to its end
   public Sql.Result run(Caller caller, Supplier<Sql.Call> call) throws InterruptedException {
     requests.admit(caller);

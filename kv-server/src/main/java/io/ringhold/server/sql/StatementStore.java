@@ -59,7 +59,6 @@ final class StatementStore implements SqlStore {
     this.keyspace = keyspace;
   }
 
-  /// Returns the number of writes that were applied.
   long changed() {
     return changed;
   }
@@ -243,8 +242,8 @@ final class StatementStore implements SqlStore {
         : new Operation.Delete(change.key(), condition);
   }
 
-  /// Runs a request, and waits if the caller's quota is used up. A statement makes many requests,
-  /// so if it failed at the first one above the quota, it would fail at every retry.
+  /// Runs a request, and retries it for up to 2 s while the caller is over quota. A statement makes
+  /// many requests, so without waiting it would hit the quota again each time that it is rerun.
   private <T> T withinQuota(BlockingTask<Result<T>> request) throws InterruptedException {
     Time time = requests.time();
     Deadline deadline = time.after(QUOTA_WAIT_MAX);

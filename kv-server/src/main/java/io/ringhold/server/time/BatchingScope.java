@@ -55,9 +55,9 @@ public final class BatchingScope {
     }
   }
 
-  /// Passes all that waits for this thread of an [#executor] to a new one: the tasks behind the
-  /// current one, and what earlier ones have deferred. Call it before the thread waits for the
-  /// disk.
+  /// Moves the queued and deferred tasks of the current thread to new threads, so that they need
+  /// not wait for the running task. Call it before waiting for the disk. It does nothing unless an
+  /// [#executor] has started the current thread.
   public static void continueOnAnotherThread() {
     if (CURRENT.isBound() && CURRENT.get().queued instanceof Queue<Runnable> left) {
       BatchingScope scope = CURRENT.get();
@@ -72,9 +72,9 @@ public final class BatchingScope {
     }
   }
 
-  /// Returns an executor that runs tasks on another thread. The tasks that one burst gives to the
-  /// same group share that thread, and are a burst again. So a task may block only on what all of
-  /// its group need, or after [#continueOnAnotherThread].
+  /// Returns an executor that runs tasks on another thread. Tasks submitted in one scope for the
+  /// same `group` run one after another on one thread, in a new scope. So a task may block only on
+  /// what the whole group needs, or after [#continueOnAnotherThread].
   public static Executor executor(Object group) {
     return task -> {
       if (CURRENT.isBound()) {

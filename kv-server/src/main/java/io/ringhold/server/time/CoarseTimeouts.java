@@ -25,7 +25,7 @@ public final class CoarseTimeouts {
   private final Executor soon;
   private final Queue<Timeout> timeouts = new ConcurrentLinkedQueue<>();
 
-  /// The number of pending timeouts. A poll is scheduled exactly while it is above 0.
+  /// The size of `timeouts`. A sweep of that queue is scheduled or running while it is above 0.
   private final AtomicInteger count = new AtomicInteger();
 
   CoarseTimeouts(LongSupplier nanos, Executor soon) {

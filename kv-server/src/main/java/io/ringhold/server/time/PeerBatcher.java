@@ -30,7 +30,7 @@ public final class PeerBatcher<R> {
     this.sender = sender;
   }
 
-  /// Returns a batcher that waits for no answer. The requests of one [BatchingScope] share a call.
+  /// Returns a batcher that sends when the current [BatchingScope] ends, with no limit on calls.
   ///
   /// @param sender sends a batch without blocking, and sees to it that each request is answered
   public static <R> PeerBatcher<R> withinScopes(Consumer<List<R>> sender) {
@@ -53,7 +53,7 @@ public final class PeerBatcher<R> {
     executor.execute(this::sendWaiting);
   }
 
-  /// Puts requests of an open call back before the waiting ones, so that a later call takes them.
+  /// Requeues requests that were given to the sender, ahead of the waiting ones, for a later call.
   public synchronized void putBack(List<? extends R> requests) {
     waiting.addAll(0, requests);
   }

@@ -30,7 +30,7 @@ public interface Time {
     BatchingScope.executor(this).execute(task);
   }
 
-  /// Runs a task that does not block after a delay, unless the result is cancelled before.
+  /// Runs a non-blocking task after the delay. Cancelling the returned future prevents that.
   default Future<?> schedule(long delayNanos, Runnable task) {
     return ForkJoinPool.commonPool().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }

@@ -20,8 +20,8 @@ public record Timing(double scale) {
     }
   }
 
-  /// A follower that hears no leader begins an election after a time between this and
-  /// [#electionMax]. A leader sends two heartbeats in it.
+  /// The shortest time without hearing a leader after which a follower begins an election; the
+  /// longest is [#electionMax]. A leader sends two heartbeats in this time.
   public Duration electionMin() {
     return millis(1_000);
   }
@@ -39,12 +39,12 @@ public record Timing(double scale) {
     return millis(1_500);
   }
 
-  /// How long a replica that could not serve as leader lets better candidates win the elections.
+  /// How long a replica that is unfit to lead leaves elections to better candidates.
   public Duration yielding() {
     return millis(4_000);
   }
 
-  /// The time within which a follower must have answered to count as able to take over at once.
+  /// How recently a follower must have answered its leader to count as able to take over at once.
   public Duration prompt() {
     return millis(1_500);
   }
@@ -69,8 +69,8 @@ public record Timing(double scale) {
     return millis(1_000);
   }
 
-  /// If a peer answers again after this long without an answer, its connection is renewed. That
-  /// takes two lost answers.
+  /// If a peer answers again after being silent for this long, which means two missed answers in a
+  /// row, the Raft connection to it is replaced.
   public Duration peerSilence() {
     return millis(2_500);
   }
@@ -89,8 +89,8 @@ public record Timing(double scale) {
     return millis(1_000);
   }
 
-  /// How long a leader waits before it hands a shard to its preferred node again, after the
-  /// leadership came back. A slow leader that still commits keeps its shard for as long.
+  /// The least time between two handovers of one shard by this node to its preferred leader. It is
+  /// also how long into its term a slow leader that still applies entries keeps its shard.
   public Duration betweenHandovers() {
     return millis(30_000);
   }
@@ -125,7 +125,7 @@ public record Timing(double scale) {
     return millis(2_000);
   }
 
-  /// How long a node waits for a split to create its replica of the new shard before it copies it.
+  /// How long a node waits for a split to create its replica of a new shard before fetching a copy.
   public Duration missingShard() {
     return millis(30_000);
   }
@@ -135,12 +135,12 @@ public record Timing(double scale) {
     return millis(10_000);
   }
 
-  /// How long a watcher or an HTTP client may read nothing before it is disconnected.
+  /// How long a gRPC watch or a streamed HTTP response may go unread before the node ends it.
   public Duration stall() {
     return millis(30_000);
   }
 
-  /// How long a connection may be silent before a ping. It is closed [#pongWithin] after that.
+  /// How long a gRPC connection may be idle before a ping. No reply in [#pongWithin] closes it.
   public Duration pingAfter() {
     return millis(20_000);
   }

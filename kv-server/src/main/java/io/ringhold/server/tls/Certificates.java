@@ -140,13 +140,12 @@ public final class Certificates {
     own.updateIdentityCredentials(material.chain().toArray(X509Certificate[]::new), material.key());
   }
 
-  /// Sets the action that tells the web ports of changed files. If it throws, it is retried.
+  /// Sets the action that reloads the web ports when the files change. It is retried if it throws.
   public synchronized void onChange(Runnable action) {
     onChange = action;
     isChangeUntold |= !current.equals(first); // the ports may have read the files before a change
   }
 
-  /// Reads the files again, and uses them if they have changed.
   synchronized void reread() {
     try {
       TlsMaterial read = read();
@@ -189,7 +188,7 @@ public final class Certificates {
     return own;
   }
 
-  /// Returns the server TLS context for clients, which may connect with or without a certificate.
+  /// Returns the TLS context of the gRPC server. Callers may connect with or without a certificate.
   public SslContext forClients() {
     return context(
         SslContextBuilder.forServer(own).trustManager(anyone).clientAuth(ClientAuth.OPTIONAL));

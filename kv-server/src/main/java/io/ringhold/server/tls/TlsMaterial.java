@@ -59,8 +59,8 @@ record TlsMaterial(
     return revoked.stream().anyMatch(one -> one.getPublicKey().equals(certificate.getPublicKey()));
   }
 
-  /// Returns the earliest expiry in the chain and its CA. Of several CAs with the issuer's name the
-  /// longest valid one counts, because a renewed one may stand beside the old one.
+  /// Returns the earliest expiry among the chain and its CA. If several CAs have the issuer's name,
+  /// the one that expires last counts, because a renewed CA may be listed beside the old one.
   static Instant expiry(List<X509Certificate> chain, List<X509Certificate> authorities) {
     Optional<Instant> issuer =
         authorities.stream()
@@ -110,7 +110,7 @@ record TlsMaterial(
     }
   }
 
-  /// Requires that the key matches the certificate: only one of the files may be replaced so far.
+  /// Throws unless the key matches the certificate. A renewal may have replaced only one file yet.
   private void requirePair(Path directory) throws Unusable {
     String algorithm =
         switch (key.getAlgorithm()) {

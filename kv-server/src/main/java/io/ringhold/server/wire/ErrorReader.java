@@ -95,7 +95,7 @@ public final class ErrorReader {
     return info(e).map(ErrorInfo::getReason).filter(Errors.INDETERMINATE::equals).isPresent();
   }
 
-  /// Whether a retry, on the same node or another, would fail in the same way.
+  /// Whether the status code blames the request itself, so that no retry on any node would succeed.
   public static boolean isFinal(StatusRuntimeException e) {
     return switch (e.getStatus().getCode()) {
       case FAILED_PRECONDITION, NOT_FOUND, INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE -> true;
@@ -119,7 +119,7 @@ public final class ErrorReader {
     return info(e).map(info -> info.getReason() + ": ").orElse("") + description(e);
   }
 
-  /// Returns the delay before a retry, or empty unless the same request can safely be sent again.
+  /// Returns the error's retry delay, or empty if the error does not say that a retry is safe.
   private static Optional<Long> retryAfterMs(Throwable e) {
     return StatusDetails.find(e, RetryInfo.class)
         .map(retry -> Durations.toMillis(retry.getRetryDelay()));

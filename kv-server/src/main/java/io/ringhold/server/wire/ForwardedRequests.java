@@ -66,7 +66,7 @@ public final class ForwardedRequests {
     return request.build();
   }
 
-  /// Encodes a write as a batch without a scope, so the receiver treats it as that of one shard.
+  /// Encodes a write as a batch with no scope, which tells the receiver that it is for one shard.
   public static BatchRequest batch(Keyspace keyspace, Command.Write write) {
     BatchRequest.Builder request = BatchRequest.newBuilder().setKeyspace(keyspace.name());
     write.operations().forEach(operation -> request.addOperations(operation(operation)));

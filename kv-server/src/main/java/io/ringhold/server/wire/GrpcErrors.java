@@ -19,7 +19,7 @@ import java.util.Objects;
 public final class GrpcErrors {
   private GrpcErrors() {}
 
-  /// Converts an exception to a gRPC error. The error of another node is passed on unchanged.
+  /// Converts an exception to a gRPC error. One that is a gRPC error already is returned unchanged.
   public static StatusRuntimeException of(Throwable thrown) {
     if (thrown instanceof StatusRuntimeException error) {
       return error;

@@ -41,7 +41,7 @@ public final class Responses {
         response.getNumber());
   }
 
-  /// Decodes the response to a batch. An older node does not report which keys existed before.
+  /// Decodes a batch response. Older builds omit whether keys existed, which then reads as false.
   public static Outcome.Written outcome(BatchResponse response) {
     return new Outcome.Written(
         receipt(response.getReceipts(0)),

@@ -165,7 +165,7 @@ public final class AccessCalls {
         node, MetaLeaderRouter.changed(node, epoch, now -> command.apply(AccessCommands.on(now))));
   }
 
-  /// Waits for the other nodes to get `state`. The response names those that have not in time.
+  /// Waits up to 3 s for the other nodes to get `state`. The response names those that may lack it.
   static ChangeResponse announce(ServingNode node, ClusterState state) throws InterruptedException {
     return ChangeResponse.newBuilder()
         .setEpoch(state.epoch())
@@ -199,7 +199,7 @@ public final class AccessCalls {
     return true;
   }
 
-  /// Whether a node has the cluster state of `epoch` or later. If not, the call makes it fetch it.
+  /// Asks whether `member` has reached `epoch`. The RPC also makes a node that is behind catch up.
   private static boolean knows(ServingNode node, Member member, long epoch, Deadline deadline) {
     Metadata headers = new Metadata();
     headers.put(EpochSyncInterceptor.EPOCH, Long.toString(epoch));

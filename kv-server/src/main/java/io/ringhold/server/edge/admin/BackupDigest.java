@@ -17,7 +17,7 @@ final class BackupDigest implements AutoCloseable {
   private final long atMs;
   private final StateDigest digest = new StateDigest();
 
-  /// The snapshot to hash; null once reading begins. It is released early, as it pins memtables.
+  /// The snapshot to hash. It pins memtables, so it is closed and set to null when hashing begins.
   private @Nullable Snapshot unread;
 
   private @Nullable Cursor cursor;
@@ -44,7 +44,7 @@ final class BackupDigest implements AutoCloseable {
     }
   }
 
-  /// Hashes the next 128 KiB or so of entries, and returns the bytes read, which are 0 at the end.
+  /// Hashes about 128 KiB of further entries. Returns the bytes read, or 0 if none were left.
   synchronized long readPiece() {
     long bytes = 0;
     while (cursor != null && bytes < PIECE_BYTES) {

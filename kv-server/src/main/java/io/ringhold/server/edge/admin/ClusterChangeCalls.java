@@ -85,8 +85,8 @@ public final class ClusterChangeCalls {
         });
   }
 
-  /// Returns the shards in whose Raft group the member is or may be a voter: those without a leader
-  /// or in a change of voters count too. It asks in parallel, to meet the deadline.
+  /// Returns the shards in whose Raft group the member may be a voter, which includes every group
+  /// with no leader or with changing voters. The groups are asked in parallel to meet the deadline.
   private static List<Integer> groupsThatName(ServingNode node, ClusterState state, Member member) {
     return IntStream.range(ClusterState.META, state.shards())
         .boxed()
@@ -227,7 +227,7 @@ public final class ClusterChangeCalls {
         node, request.getEpoch(), commands -> commands.limit(request.getAtOnce(), bytesPerSecond));
   }
 
-  /// Makes a node lead a shard. The placement stays, so the preferred leader takes it back later.
+  /// Transfers a shard's leadership. Its preferred leader is unchanged, and takes it back later.
   static TransferLeaderResponse transferLeader(ServingNode node, TransferLeaderRequest request)
       throws InterruptedException {
     ClusterState state = node.view().state();

@@ -105,7 +105,6 @@ public final class HealthReports {
         .toList();
   }
 
-  /// Returns the policy for splits by size, given the shards' sizes as their leaders report them.
   private static SizeSplitPolicy sizes(NodeStatusSurvey survey) {
     OptionalLong[] bytes = new OptionalLong[survey.state().shards()];
     Arrays.fill(bytes, OptionalLong.empty());
@@ -161,8 +160,8 @@ public final class HealthReports {
         .toList();
   }
 
-  /// Returns the lag that a replica reports. An older node reports none, and is judged by its
-  /// indexes and its leader's report.
+  /// Returns the lag that a replica reports. A node of an older build reports none, which gives
+  /// `NONE`; its replica is then judged by its log indexes and its leader's report.
   private static ReplicaLag ownLag(ReplicaStatus replica) {
     ReplicaStatus.Lag lag = replica.getLag();
     return replica.hasLag()

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// Caches key and byte counts per keyspace and shard. When asked, it recounts only those that have
 /// changed, in the background and with a bounded share of a processor.
 final class KeyCountCache {
-  /// The blocks that are sampled for a part's first estimate, which a request waits for.
+  /// How many SSTable blocks are sampled for the quick first estimate, which a request waits for.
   static final int ROUGH_BLOCKS = 16;
 
-  /// The blocks that are sampled for all later estimates. Their error is a few percent.
+  /// How many SSTable blocks are sampled for each later estimate, whose error is a few percent.
   static final int FINE_BLOCKS = 256;
 
   /// How the parts are counted that are too large for a cheap count.
@@ -48,15 +48,15 @@ final class KeyCountCache {
     /// Whether an unchanged [#version] proves that a cached count is still exact.
     boolean isExact();
 
-    /// Counts for a few milliseconds from a user key on. Returns empty if the keys cannot be read.
+    /// Counts one bounded page of keys, starting at user key `from`. Empty if the read fails.
     Optional<Page> page(Bytes from, long nowMs) throws InterruptedException;
 
-    /// Whether counting all pages reads little. A source that cannot [#estimate] says true.
+    /// Whether a full count reads little data. It must be true if [#estimate] is not implemented.
     default boolean isCheap(long nowMs) {
       return true;
     }
 
-    /// Estimates all keys from so many sampled blocks. Returns empty if they cannot be read.
+    /// Estimates the total count from a sample of `blocks` SSTable blocks. Empty if that fails.
     default Optional<Page> estimate(int blocks, long nowMs) {
       return Optional.empty();
     }
@@ -127,7 +127,7 @@ final class KeyCountCache {
     return next;
   }
 
-  /// Brings the counts up to date, and does first what a waiting request gains most from.
+  /// Updates stale counts, fastest results first: rough estimates, full scans, then fine estimates.
   private void refresh(List<Source> sources) throws InterruptedException {
     List<Source> scanned = new ArrayList<>();
     List<Source> estimated = new ArrayList<>();

@@ -41,8 +41,8 @@ public final class KeyspaceCalls {
     return answer(node, request.getEpoch(), name, command);
   }
 
-  /// The nodes that may still serve a dropped keyspace of this name. They would acknowledge writes
-  /// for the new keyspace, and lose them.
+  /// Returns the nodes that may still serve a dropped AVAILABLE keyspace of this name. They would
+  /// acknowledge writes meant for a new keyspace of the same name, and lose them.
   private static List<String> mayServeDropped(ServingNode node, String name)
       throws InterruptedException {
     ClusterState state = ClusterStateMapper.confirmed(node);

@@ -87,7 +87,7 @@ final class NodeStatusReports {
     return one.build();
   }
 
-  /// Returns one status per shard, although a quarantined replica that reopens is in both inputs.
+  /// Merges the inputs into one status per shard. A quarantined replica that reopens is in both.
   static List<ReplicaStatus> onePerShard(
       List<ReplicaStatus> reported, Map<Integer, String> quarantined) {
     Map<Integer, ReplicaStatus> byShard = new LinkedHashMap<>();

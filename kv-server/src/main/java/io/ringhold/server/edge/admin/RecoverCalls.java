@@ -63,8 +63,8 @@ final class RecoverCalls {
     node.recovery().confirm(planId);
   }
 
-  /// Whether every shard has a leader, so that a recovery can be refused without replaying logs. It
-  /// is false on a node that has stopped for a recovery, as a new plan may be its only way back.
+  /// Whether every shard has a leader, so that a recovery can be refused without replaying logs.
+  /// Always false if this node has stopped for a recovery: it may need a new plan to serve again.
   private static boolean everyShardServes(ServingNode node) throws InterruptedException {
     return !node.recovery().survivor().isStopped()
         && HealthReports.judged(NodeStatusSurvey.of(node)).shards().stream()
@@ -106,7 +106,7 @@ final class RecoverCalls {
     }
   }
 
-  /// Returns how much of a shard a recovery may lose. The meta group's state is on every node.
+  /// Returns what a shard may lose. The meta group never loses everything: each node has its state.
   private static Loss loss(RecoveryPlan.Source source) {
     if (source.copy() == null && source.shard() != ClusterState.META) {
       return Loss.EVERYTHING;

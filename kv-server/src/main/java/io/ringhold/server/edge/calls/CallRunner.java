@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// It starts the threads itself, because with Quarkus' `@RunOnVirtualThread` calls fail with
 /// "Half-closed without a request" under load.
 public final class CallRunner {
-  /// The timeout of a call whose client has set no deadline.
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
   private static final Context.Key<Deadline> DEADLINE = Context.key("ringhold-deadline");
@@ -87,7 +86,7 @@ public final class CallRunner {
     }
   }
 
-  /// Runs a read-only handler whose response may be large, and repeats it if memory was short.
+  /// Runs a read-only handler. If its response exceeds the memory budget, waits and reruns it once.
   ///
   /// @param expected the bytes to reserve before the handler begins
   public static <T extends MessageLite> void reading(
@@ -187,7 +186,7 @@ public final class CallRunner {
     return CallTracing.SPAN.get();
   }
 
-  /// Runs `requests` in the context of `call`; their reads share the ReadIndex checks of the batch.
+  /// Runs `requests` in the gRPC context `call`. Their reads share ReadIndex checks in `readBatch`.
   public static void together(Context call, ReadBatch readBatch, Runnable requests) {
     call.withValue(READ_BATCH, readBatch).run(requests);
   }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 @GlobalInterceptor
 @ApplicationScoped
 public class EpochSyncInterceptor implements ServerInterceptor {
-  /// The header with the epoch of the sender of a request or a response.
+  /// The header that carries the version (epoch) of the cluster document that its sender has.
   public static final Metadata.Key<String> EPOCH =
       Metadata.Key.of("ringhold-epoch", Metadata.ASCII_STRING_MARSHALLER);
 

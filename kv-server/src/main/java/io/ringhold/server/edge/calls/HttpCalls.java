@@ -77,7 +77,7 @@ public class HttpCalls {
       OperationMetrics metrics,
       AuditLog audit,
       long beganAtNanos) {
-    /// Runs the body on a virtual thread, and returns at once. `path` is written to the audit log.
+    /// Runs `body` on a virtual thread without waiting. Admin calls are audited under `path`.
     public void run(String path, RequestSummary summary, Body body, Consumer<Failure> onError) {
       context.run(() ->
           CallRunner.run(
@@ -132,8 +132,8 @@ public class HttpCalls {
       }
     }
 
-    /// Cleans up after the client has closed the connection. Only a request to acquire a lease is
-    /// cancelled, as nobody would release that lease; others run to their end.
+    /// Cleans up after the client has closed the connection. A request to acquire a lease is
+    /// cancelled, as nobody would release that lease. Other running requests are not interrupted.
     public void abandon() {
       endSpan(Failure.Kind.CANCELLED.name());
       if (method.equals(KvGrpc.getAcquireLeaseMethod())) {

@@ -79,7 +79,7 @@ public final class MetaLeaderRouter {
             .formatted(why, node.view().state().nodesOf(ClusterState.META)));
   }
 
-  /// Returns the store ids to try: the known leader first, then the meta group's other voters.
+  /// Returns the store ids of the meta group's leader, then of its other voters, except this node.
   private static List<String> candidates(ServingNode node) {
     ClusterState state = node.view().state();
     List<String> stores = new ArrayList<>();
@@ -100,7 +100,7 @@ public final class MetaLeaderRouter {
     return done(node.meta().change(Optional.of(epoch), command, CallRunner.deadline()));
   }
 
-  /// Returns the cluster state after a change, or throws the error for the caller.
+  /// Returns the cluster state in a successful result, and throws a `Failure` for any other result.
   public static ClusterState done(MetaGroup.Result result) {
     return switch (result) {
       case MetaGroup.Result.Done(var state) -> state;

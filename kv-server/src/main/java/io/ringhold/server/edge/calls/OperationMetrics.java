@@ -42,7 +42,7 @@ public class OperationMetrics implements ServerInterceptor {
   private static final Set<String> PIPELINES = Set.of("pipeline", STREAMING_PIPELINE);
   private static final int SUBJECT_CHARS_MAX = 200;
 
-  /// The verbs that are not recorded. They wait on purpose, and would distort the latencies.
+  /// The RPCs, in lower case, that are not recorded. They wait by design, which would skew latency.
   private static final Set<String> WAITING = Set.of("watch", "acquirelease", "turn");
 
   private static final Duration[] BUCKETS =
@@ -51,7 +51,7 @@ public class OperationMetrics implements ServerInterceptor {
           .toArray(Duration[]::new);
 
   private record Operation(String verb, String outcome) {
-    /// Whether the operation has failed. A condition that does not hold is an ordinary answer.
+    /// Whether the operation counts as an error. A failed condition (compare-and-set) does not.
     boolean isError() {
       return !outcome.equals(OK) && !outcome.equals(Errors.CONDITION_FAILED);
     }

@@ -59,7 +59,7 @@ public class RecipientInterceptor implements ServerInterceptor {
     }
   }
 
-  /// Whether this is a status call to a node that is not serving yet. It skips the cluster check.
+  /// Whether this is `Admin/Status` on a node that is not serving. It skips the cluster id check.
   private boolean asksWhyNotServing(ServerCall<?, ?> call) {
     String method = call.getMethodDescriptor().getFullMethodName();
     return nodes.servingOrNull() == null

@@ -33,7 +33,7 @@ public final class ResponseStream<T extends MessageLite> {
     }
   }
 
-  /// Waits until the client has taken the last response, counts this one's memory, and sends it.
+  /// Waits until gRPC can take another message, reserves memory for `answer`, and sends it.
   ///
   /// @throws io.grpc.StatusRuntimeException when the client has gone
   public void send(T answer) throws InterruptedException {
@@ -42,15 +42,15 @@ public final class ResponseStream<T extends MessageLite> {
     sendNow(answer);
   }
 
-  /// Sends a response without waiting. The caller has reserved its memory and called [#awaitTaken].
+  /// Sends a response without waiting. First reserve its memory and call [#awaitTaken].
   ///
-  /// @throws io.ringhold.server.failure.Failure when the caller's login is no longer valid
+  /// @throws io.ringhold.server.failure.Failure when the client's login is no longer valid
   public void sendNow(T answer) {
     AuthInterceptor.recheckBeforeSending();
     observer.onNext(answer);
   }
 
-  /// Waits until the client has taken what was sent before.
+  /// Waits until flow control allows another message, because the client has read the earlier ones.
   ///
   /// @throws io.grpc.StatusRuntimeException when the client has gone
   public void awaitTaken() throws InterruptedException {

@@ -37,7 +37,8 @@ public final class LargeFrames extends ChannelInboundHandlerAdapter {
     this.grpc = grpc;
   }
 
-  /// Returns an interceptor that allows large frames once `method` is called. Run it after login.
+  /// Returns an interceptor that allows large HTTP/2 frames on each connection that calls `method`.
+  /// It must run after authentication.
   public static ServerInterceptor after(MethodDescriptor<?, ?> method) {
     return new ServerInterceptor() {
       @Override

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class PreLoginThrottle extends ChannelDuplexHandler {
   static final int BYTES_PER_SECOND = 4 * 1024;
 
-  /// How long a client that has sent too much gets for a login, before its connection is closed.
+  /// The time left to log in for a client that exceeds the pre-login byte limit; then it is closed.
   static final int CLOSE_AFTER_SECONDS = 2;
 
   private final Channel channel;
@@ -44,7 +44,7 @@ final class PreLoginThrottle extends ChannelDuplexHandler {
     }
   }
 
-  /// Closes the socket itself: gRPC would wait for the calls that are open.
+  /// Closes the socket directly, because closing through gRPC would wait for the open calls.
   void close() {
     ChannelHandlerContext context = channel.pipeline().context(this);
     if (context != null) {

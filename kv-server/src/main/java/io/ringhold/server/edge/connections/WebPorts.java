@@ -26,7 +26,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /// handler to its listening sockets.
 @Singleton
 class WebPorts {
-  /// The burst allowed before a login: a handshake and the longest URL, or loading the console.
+  /// The pre-login burst limit. It fits a TLS handshake with the longest URL, or the web console.
   private static final int BYTES_BEFORE_LOGIN = 64 * 1024;
 
   /// The name under which `WebTls` gives Quarkus the certificates.

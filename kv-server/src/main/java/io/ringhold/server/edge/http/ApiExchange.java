@@ -32,7 +32,7 @@ final class ApiExchange {
   /// The limit on a request body. It has room for the largest batch in Base64.
   private static final int BODY_BYTES_MAX = 5 << 20;
 
-  /// How much of a refused body is read: many clients read the response only after sending it all.
+  /// How much of a refused body is drained, as many clients send it all before reading the reply.
   private static final int DISCARDED_BYTES_MAX = 16 << 20;
 
   private final HttpServerRequest http;
@@ -217,7 +217,7 @@ final class ApiExchange {
     }
   }
 
-  /// Closes the socket. Vert.x would first wait until the client has read everything.
+  /// Closes the socket at once. A close through Vert.x would wait for the client to read all data.
   static void abort(HttpServerRequest http) {
     var _ = ((ConnectionBase) http.connection()).channelHandlerContext().close();
   }

@@ -99,7 +99,7 @@ final class ApiRequest {
     return JsonText.parse(JsonBody.inUtf8(body));
   }
 
-  /// Returns the rest of the path after the endpoint's prefix, such as `kv/`.
+  /// Returns the percent-decoded path after the endpoint's prefix: `a/b` for `/api/v1/kv/a/b`.
   Bytes name() {
     String path = requireNonNull(http.path());
     return decode(path.substring(path.indexOf('/', HttpApi.ROOT.length()) + 1).replace("+", "%2B"));
@@ -202,7 +202,7 @@ final class ApiRequest {
     return fenced(versionCondition());
   }
 
-  /// Returns `also`, plus the condition that the lease in the parameter `fence` is held, if given.
+  /// If the parameter `fence` names a lease, returns `also` and "that lease is held"; else `also`.
   Condition fenced(Condition also) {
     if (!isGiven("fence") && !flag("attach")) {
       return also;

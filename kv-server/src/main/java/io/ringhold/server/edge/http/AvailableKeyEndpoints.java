@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 record AvailableKeyEndpoints(NodeHolder nodes) {
   private static final String CONTEXT = "Ringhold-Context";
 
-  /// Whether this class serves the request. It does not serve one that uses a feature of STRONG
-  /// keyspaces: [KeyEndpoints] refuses that and says why.
+  /// Whether the request is for an AVAILABLE keyspace or has an option that only those support.
+  /// False if it has a STRONG-only option ([KeyEndpoints] explains that error); throws if both.
   boolean takes(ApiRequest request) throws InterruptedException {
     if (Stream.of("ttl", "fence", "attach", "level", "pointer").anyMatch(request::isGiven)
         || Stream.of("If-Match", "If-None-Match", "Idempotency-Key").anyMatch(request::has)) {

@@ -74,7 +74,8 @@ record FolderListing(List<Child> children, @Nullable Bytes resume) {
                 : new Key(entry.key(), size.bytes(), entry.expiresAtMs(), entry.leased()));
   }
 
-  /// Returns the key to list next. If the last child is a folder, skips its rest as incomplete.
+  /// Returns the start key of the next read. If the last child is a folder, this marks the folder
+  /// incomplete and skips its remaining keys.
   private static Bytes leaveFolder(List<Child> children, Bytes resume) {
     if (!(children.getLast() instanceof Folder open)) {
       return resume;

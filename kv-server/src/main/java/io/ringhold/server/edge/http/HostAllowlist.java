@@ -16,7 +16,7 @@ record HostAllowlist(String listensOn, List<String> listed, boolean isInPod) {
       Pattern.compile("localhost|127(\\.\\d+){3}|\\[?(::|(0:){7})1]?");
   private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|\\[[\\p{XDigit}:.]+]");
 
-  /// Matches the Kubernetes Service names that a sidecar passes on. No website has such a name.
+  /// Matches Kubernetes Service names, which a sidecar proxy sends as `Host`. No website has one.
   private static final Pattern SERVICE = Pattern.compile("[^.]+|.+\\.svc(\\.cluster\\.local)?");
 
   /// @param host the value of the `Host` header

@@ -36,7 +36,7 @@ class HttpApi {
   /// The routes' priority: they run before Quarkus' body limit, which refuses without saying why.
   private static final int ORDER = -10;
 
-  /// Matches the paths that may reach static files, as Quarkus' own URL check is turned off.
+  /// Matches the paths allowed to reach static files. It replaces Quarkus' disabled URL validation.
   private static final Pattern FILE = Pattern.compile("[\\w./-]+");
 
   private static final String CLUSTER_ID = "Ringhold-Cluster-Id";

@@ -15,7 +15,6 @@ final class JsonBody {
 
   private JsonBody() {}
 
-  /// Returns the body in UTF-8, without a byte order mark.
   static Bytes inUtf8(Bytes body) {
     if (body.length() == 0) {
       throw HttpErrors.invalidJson("the body is empty, and must be JSON");

@@ -77,7 +77,6 @@ record JsonFields(Map<String, JsonText> members) {
     }
   }
 
-  /// Returns the value of a field that must be present and a positive integer.
   long requiredPositive(String name) {
     if (!members.containsKey(name)) {
       throw HttpErrors.invalid("'%s' is missing".formatted(name));
@@ -85,13 +84,13 @@ record JsonFields(Map<String, JsonText> members) {
     return positive(name);
   }
 
-  /// Returns the string field `name` as UTF-8, or the decoded `name_base64`; just one must exist.
+  /// Returns the string field `name` as UTF-8, or `name_base64` decoded. Exactly one must exist.
   Bytes bytes(String name) {
     String given = plainOrEncoded(name);
     return decoded(text(given), given);
   }
 
-  /// Returns a string field's UTF-8, the decoded `name_base64`, or the text of any other JSON.
+  /// Like [#bytes], but if the field `name` is not a string, returns its JSON text.
   Bytes value(String name) {
     return members.get(name) instanceof JsonText json
             && json.kind() != JsonText.Kind.STRING

@@ -81,7 +81,6 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
             .with("Ringhold-Ttl-Ms", nodes.requests().ttlMsUntil(entry.expiresAtMs()));
   }
 
-  /// Reads the request's key, and fails if the key does not exist.
   private UserEntry.Found read(ApiRequest request) {
     request.caller().call().memory().shrinksTo(0);
     var found =
@@ -160,8 +159,8 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
         : merge(request);
   }
 
-  /// Applies a merge patch with compare-and-set. If the key has changed meanwhile, it patches the
-  /// newer value.
+  /// Applies a JSON merge patch with compare-and-set. After a concurrent write it retries on the
+  /// newer value until the deadline, unless the request has `If-Match`.
   private ApiResponse merge(ApiRequest request) throws InterruptedException {
     request.refuse(
         "With If-Match a patch is applied at most once", "Idempotency-Key", "If-None-Match");
@@ -194,8 +193,8 @@ record KeyEndpoints(NodeHolder nodes, AvailableKeyEndpoints siblings) {
     }
   }
 
-  /// Returns the body as a merge patch. It refuses a JSON Patch (RFC 6902), whose list would
-  /// replace the value. The content type does not tell: curl sends both as a form or as JSON.
+  /// Returns the body as a merge patch. It refuses a JSON Patch (RFC 6902), whose array would
+  /// replace the value. The body is checked too, as curl users send both as a form or as JSON.
   private static JsonText mergePatch(ApiRequest request) {
     JsonText patch = request.json();
     if (request.header("Content-Type").toLowerCase(Locale.ROOT).contains("json-patch")

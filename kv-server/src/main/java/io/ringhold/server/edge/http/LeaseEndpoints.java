@@ -25,7 +25,7 @@ record LeaseEndpoints(NodeHolder nodes) {
     };
   }
 
-  /// Rewords a failed condition as "the lease is held", because the caller has given no condition.
+  /// Rewords an acquire's "condition failed" as "the lease is held", as the user set no condition.
   private static Failure taken(Failure.Facts facts) {
     String message =
         "somebody holds the lease, or its key has an ordinary value; nothing was changed. Ask again with wait=5s, or read the key to see the holder";

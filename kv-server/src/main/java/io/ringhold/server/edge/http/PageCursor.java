@@ -14,7 +14,7 @@ record PageCursor(Bytes resume, @Nullable String snapshot) {
   }
 
   /// @param text the cursor that the client has sent; empty for the first page
-  /// @param inSnapshot must be the same for all pages, or they would silently mix states
+  /// @param inSnapshot whether to read a snapshot; all pages must agree, or they would mix states
   static PageCursor of(String text, boolean inSnapshot) {
     if (text.isEmpty()) {
       return new PageCursor(Bytes.EMPTY, inSnapshot ? "" : null);

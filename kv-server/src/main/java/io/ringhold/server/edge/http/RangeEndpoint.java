@@ -58,7 +58,7 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     }
   }
 
-  /// Returns the options of a scan of the keys that `prefix`, `from`, `to` and `cursor` all allow.
+  /// Returns the scan options. The range is the intersection of `prefix`, `from`, `to`, `cursor`.
   static PagedScan.Options options(ApiRequest request, CursorTag tag, long limit) {
     boolean reverse = request.flag("reverse");
     PageCursor cursor =

@@ -10,8 +10,8 @@ import java.util.function.Function;
 final class RangeSteps {
   private RangeSteps() {}
 
-  /// Counts or deletes parts of a range while `goesOn` is true. A refusal after the first part only
-  /// ends the loop, as it would claim that nothing was changed; the next request can report it.
+  /// Counts or deletes parts of a range while `goesOn` is true. If a step after the first is
+  /// refused, it returns the progress so far, as the error would claim that nothing was changed.
   ///
   /// @param from runs the step that begins at a cursor
   static RangeProgress walk(

@@ -79,7 +79,7 @@ final class PipelineHandler implements StreamObserver<PipelineRequest> {
         .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
   }
 
-  /// Returns the action that starts a message's requests; empty if it has none or the call ends.
+  /// Returns the action that starts a message's requests; empty if it has none or is rejected.
   private Optional<Consumer<Batch>> accept(PipelineRequest request, boolean onlyWrites) {
     long now = System.nanoTime();
     int first = accepted;

@@ -31,7 +31,7 @@ final class PipelineResponder {
 
   private int unanswered;
 
-  /// The number of request messages whose memory is held until no request is left unanswered.
+  /// The number of request messages whose memory is still reserved. Freed once all are answered.
   private int messagesInMemory;
 
   private boolean isSending;

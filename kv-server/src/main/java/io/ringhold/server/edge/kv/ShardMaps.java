@@ -36,7 +36,7 @@ final class ShardMaps {
     return map.build();
   }
 
-  /// Guesses a shard's leader: the node that writes are forwarded to, else the preferred leader.
+  /// Guesses a shard's leader: the node that this one forwards writes to, or the preferred leader.
   private static String guess(ServingNode node, int shard, List<String> replicas) {
     return node.requests().forwardsTo(shard).or(() -> replicas.stream().findFirst()).orElse("");
   }

@@ -20,12 +20,12 @@ public final class AdaptiveConcurrencyLimiter {
   /// attempt, and above a GC pause.
   static final Duration WAIT_MAX = Duration.ofMillis(200);
 
-  /// The usual minimum of the limit. It admits a client with 256 calls in flight as long as all
-  /// clients wait for their answers. It is somewhat higher, because a call leaves only after its
-  /// answer, when the next may have arrived.
+  /// The initial limit, and its floor unless clients abandon requests. It always admits a client
+  /// with 256 calls in flight. The margin above 256 is needed because a call is counted until just
+  /// after its response is sent, when the client's next call may already have arrived.
   public static final int LIMIT_MIN = 320;
 
-  /// The floor of the limit while clients time out. Even a new process on a shared core keeps up.
+  /// The limit's floor while clients abandon requests. Even a cold JVM on a shared core keeps up.
   static final int LIMIT_MIN_WHILE_ABANDONED = 32;
 
   private static final int LIMIT_MAX = 1 << 16;
@@ -75,7 +75,7 @@ public final class AdaptiveConcurrencyLimiter {
     waitedBefore = waits;
   }
 
-  /// Adjusts the limit only for a long delay, as a starting node is quick just because it refuses.
+  /// Like [#measured], but ignores short delays: a starting node is fast only as it refuses calls.
   void measuredWhileStarting(Duration wait) {
     if (wait.compareTo(WAIT_MAX) > 0) {
       measured(wait);

@@ -71,7 +71,7 @@ public class CallLimits
         .maxConnectionIdle(CONNECTION_IDLE_MINUTES_MAX, TimeUnit.MINUTES);
   }
 
-  /// Runs this interceptor inside the others, so that `OperationMetrics` counts what it refuses.
+  /// Orders this interceptor after the others, so that `OperationMetrics` counts its refusals.
   @Override
   public int getPriority() {
     return -1;

@@ -31,7 +31,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
   /// The number of copies of a running request in memory: as received, as command and as log entry.
   private static final int COPIES = 3;
 
-  /// The overhead charged for each piece of a request, which keeps the buffer that it arrived in.
+  /// The extra bytes charged per received chunk of a request, as each retains its network buffer.
   private static final int PIECE_BYTES = 256;
 
   /// How long a call waits for memory. Without overload, some is freed within milliseconds.
@@ -122,8 +122,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     }
   }
 
-  /// Ends the call. While an earlier message is being carried out, the stream is reset instead,
-  /// because a refusal would tell the client that nothing was applied.
+  /// Ends the call with the error `why`. If a handler is still running for an earlier message, it
+  /// resets the stream instead, because the error would tell the client that nothing was applied.
   synchronized void refuse(Failure why) {
     if (!refused && call != null) {
       refused = true;
@@ -139,7 +139,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return refused;
   }
 
-  /// Reserves what the call still lacks, and returns whether it could. `inAnyCase` ignores limits.
+  /// Raises the reservation to what the call needs; false if no room. `inAnyCase` ignores limits.
   private boolean fits(boolean inAnyCase) {
     long missing = request + answer - taken;
     if (missing <= 0 || users == 0) {
@@ -161,7 +161,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return answer > 0 ? budget.forAnswers() : budget.forRequests();
   }
 
-  /// Notes that a handler has started. The memory stays reserved until [#ends], even if cancelled.
+  /// Notes that a handler has started. Memory stays reserved until [#ends], even after a cancel.
   public synchronized void begins() {
     users++;
     arriving = 0;
@@ -199,7 +199,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     Context.current().withValue(CURRENT, part).run(request);
   }
 
-  /// Drops the closed accounts of single requests, which would pile up on a long-lived stream.
+  /// Drops the closed accounts that [#part] created, which would pile up on a long-lived stream.
   public synchronized void forgetTakenParts() {
     parts.removeIf(part -> part.isClosed);
   }
@@ -241,7 +241,7 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     isTheClientsTurn = false;
   }
 
-  /// How long the call has waited for its client to send or to read.
+  /// Returns how long the call has now been waiting for its client to send or read; else zero.
   synchronized Duration waitsForItsClient() {
     return isTheClientsTurn
         ? Duration.ofNanos(System.nanoTime() - turnBeganAtNanos)
@@ -328,8 +328,8 @@ public final class CallMemory extends ServerStreamTracer implements ResponseMemo
     return true;
   }
 
-  /// Reserves memory for a response that is built already. It waits long enough for stalled clients
-  /// to lose theirs, because after a failure the stream's earlier responses would be sent again.
+  /// Reserves memory for a response that is already built. It waits long enough for stalled calls
+  /// to be cancelled, because failing would make the client fetch the stream's earlier data again.
   public void holds(long bytes) throws InterruptedException {
     shrinksTo(0);
     try {

@@ -35,8 +35,8 @@ public class GrpcEventLoops {
     }
   }
 
-  /// Starts another gRPC server on the same address. It only lends its event loop to the first one,
-  /// whose services, interceptors and TLS apply to all connections. It stops with its verticle.
+  /// Adds an event loop by starting another gRPC server on the same address. The first server's
+  /// services, interceptors and TLS still apply to all connections. Returns the verticle's id.
   static Future<String> addLoop(Vertx owner, String host, int port, Runnable onLoop) {
     return owner.deployVerticle(
         new AbstractVerticle() {

@@ -71,7 +71,7 @@ final class MemoryBudget {
     watches.remove(call);
   }
 
-  /// Registers a watch. All watches may take a quarter of the budget, and one user's half of that.
+  /// Registers a watch. Watches may use a quarter of the budget, and an ordinary user's an eighth.
   ///
   /// @throws io.ringhold.server.failure.Failure when there are too many
   synchronized void admitWatch(CallMemory call, Identity caller) {

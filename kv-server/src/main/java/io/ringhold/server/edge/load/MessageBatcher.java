@@ -14,18 +14,18 @@ import java.util.function.Consumer;
 /// Most clients send again as soon as they have an answer. So a batch begins when it has nearly as
 /// many messages as were lately under way, or after a time that grows with the node's load.
 public final class MessageBatcher {
-  /// A message with at least this many requests starts no batch, but joins one that is waiting.
+  /// A message with this many requests or more joins a waiting batch if any, and else runs at once.
   static final int MESSAGE_REQUESTS_ENOUGH = 12;
 
-  /// How many requests must be in flight before a single one is held for a batch. A few callers
-  /// save little by waiting, and often depend on each other, as the holders of a lock do.
+  /// How many requests must be in flight for a one-request message to open a batch and wait. A few
+  /// callers save little by waiting, and often depend on each other, as the users of a lock do.
   static final int SINGLE_REQUESTS_MIN = 16;
 
   /// The number of requests at which a batch begins without waiting for more. It is well below
   /// [AdaptiveConcurrencyLimiter#LIMIT_MIN], so that one batch does not overload a node.
   static final int BATCH_REQUESTS_ENOUGH = 128;
 
-  /// The longest delay of a batch. One whose first message has only writes may wait twice as long.
+  /// The longest wait of a batch. It is doubled if the batch's first message has only writes.
   static final Duration DELAY_MAX = Duration.ofMillis(50);
 
   /// A message whose deadline is nearer than this begins at once instead of waiting for a batch.
@@ -85,7 +85,7 @@ public final class MessageBatcher {
 
   private final Timer timer;
 
-  /// The number of unanswered requests, except those that bypassed batching by [#beginAlone].
+  /// The number of unanswered requests on this node, except those started by [#beginAlone].
   private final AtomicInteger unanswered = new AtomicInteger();
 
   private volatile Duration delay = Duration.ZERO;
@@ -99,7 +99,7 @@ public final class MessageBatcher {
     this.timer = timer;
   }
 
-  /// Sets the batching delay from a moving average of this queueing delay. One thread calls it.
+  /// Adds a queueing delay to the moving average that sets the batching delay. Not thread-safe.
   public void measured(Duration wait) {
     meanWaitNanos += (Math.min(wait.toNanos(), WAIT_NANOS_MAX) - meanWaitNanos) / SMOOTHING;
     long millis = Duration.ofNanos(DELAY_PER_WAIT * (meanWaitNanos - IDLE_WAIT_NANOS)).toMillis();

@@ -82,7 +82,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
         timer.scheduleWithFixedDelay(this::measure, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
   }
 
-  /// Puts gRPC calls under admission control, and probes this event loop, which will read them.
+  /// Puts gRPC calls under admission control, and starts measuring the current event loop's delay.
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
     var tracers =
@@ -108,7 +108,7 @@ public class OverloadMonitor implements ServerBuilderCustomizer<VertxServerBuild
             task -> loop.runOnContext(_ -> Thread.startVirtualThread(task)), System::nanoTime));
   }
 
-  /// Measures the delay of the slowest event loop, because its clients cannot choose another.
+  /// Reports the slowest event loop's queueing delay as the node's: clients cannot pick their loop.
   private void measure() {
     Duration wait =
         probes.stream()

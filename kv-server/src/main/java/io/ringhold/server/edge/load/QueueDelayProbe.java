@@ -17,7 +17,8 @@ final class QueueDelayProbe {
     this.nanos = nanos;
   }
 
-  /// Returns how long the last empty task waited, or has so far. If it has run, queues the next.
+  /// Returns how long the last probe task was queued, and submits a new one. If a probe is still
+  /// queued, submits none, and returns the longer of its wait so far and the previous result.
   synchronized Duration next() {
     if (isUnderWay) {
       return Duration.ofNanos(Math.max(tookNanos, nanos.getAsLong() - sentAtNanos));

@@ -57,7 +57,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
   private static final Context.Key<Identity> CALLER = Context.key("ringhold-caller");
   private static final Context.Key<Runnable> RECHECK = Context.key("ringhold-login-recheck");
 
-  /// The limit on concurrent calls of methods that need no login. Each takes memory from others.
+  /// The limit on concurrent health checks. They need no login, but use the shared memory budget.
   private static final int UNKNOWN_CALLERS_MAX = 1_000;
 
   private final AtomicInteger unknownCallers = new AtomicInteger();
@@ -96,10 +96,10 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
     }
   }
 
-  /// Checks the credentials of the current call again, before a stream sends what it has read.
+  /// Checks the credentials of the current call again, before a stream sends more data.
   ///
-  /// @throws Failure if they have expired or were revoked. It asks for a retry, because the client
-  ///   may have newer credentials by now, with which it can resume the stream
+  /// @throws Failure if they have expired or were revoked. The error is retryable, because the
+  ///     client may have newer credentials by now, with which it can resume the stream
   public static void recheckBeforeSending() {
     try {
       recheck();
@@ -246,7 +246,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
     };
   }
 
-  /// Whether a request is one chunk of a restore's upload. Only the upload's last call is audited.
+  /// Whether the request is a data chunk of a restore's upload, which is audited only if it fails.
   private static boolean isPiece(Message request) {
     return request instanceof UploadShardRequest upload && !upload.getFile().isEmpty();
   }

@@ -109,7 +109,7 @@ record AskShardsHandler(
       };
     }
 
-    /// Queues a response. The responses that one log entry causes share a message.
+    /// Sends a response. Small ones from one [BatchingScope] (one log entry, say) share a message.
     private synchronized void send(AskShardsResponse reply, CallMemory part) {
       ready.add(new Ready(reply, part));
       if (reply.getSerializedSize() > HELD_BYTES_MAX || !BatchingScope.afterwards(this::flush)) {

@@ -68,7 +68,7 @@ public final class AvailableReplicaCalls implements AvailableTransport {
         });
   }
 
-  /// Serves `Peer/AskReplicas` without blocking. A newer cluster state is fetched from the sender.
+  /// Serves `Peer/AskReplicas` without blocking. First fetches the sender's cluster state if newer.
   static CompletableFuture<AskReplicasResponse> answer(
       ServingNode node, AskReplicasRequest request) {
     Deadline deadline = CallRunner.deadline();

@@ -195,7 +195,6 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
     return answer(at, SHORT, peer -> peer.describeDisk(request).getTotalBytes()).orElse(0L);
   }
 
-  /// Calls a node's peer service, and returns the response, or empty if the call fails.
   private <T> Optional<T> answer(
       Member at, Duration time, Function<PeerGrpc.PeerBlockingStub, T> call) {
     try {
@@ -248,7 +247,7 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements Contro
         .build();
   }
 
-  /// Sends a command to a leader, and returns the problem that prevented it, or null on success.
+  /// Sends a command to a leader. Returns null on success, or else why it failed or got no reply.
   private @Nullable String order(
       Member leader, Duration time, Function<PeerGrpc.PeerBlockingStub, String> call) {
     try {

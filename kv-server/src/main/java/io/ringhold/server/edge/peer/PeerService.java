@@ -88,8 +88,8 @@ public class PeerService implements BindableService {
     CallRunner.unary(answer, () -> DiskMarkCalls.answer(nodes, request));
   }
 
-  /// Serves term checks for nodes of older builds. It stays on the event loop, like [#readIndex],
-  /// because every linearizable read waits for it.
+  /// Serves term checks for nodes of older builds, which do not use the Raft port. Like
+  /// [#readIndex], it runs on the event loop, because linearizable reads wait for it.
   private void confirmTerms(
       ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
     answer.onNext(new RaftPortCalls(nodes).terms(request));

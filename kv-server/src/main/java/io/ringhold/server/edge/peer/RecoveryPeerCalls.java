@@ -30,7 +30,8 @@ public record RecoveryPeerCalls(PeerClients peers) implements RecoveryPeers {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
-  /// Asks a node what data it has for a recovery. A short first call tells lost from slow nodes.
+  /// Asks a node what data it has for a recovery. A quick first RPC detects an unreachable node,
+  /// which counts as lost; only then follows the slow RPC that replays logs.
   @Override
   public RecoveryPeers.Answer ask(String clusterId, Member member) {
     boolean hasAnswered = false;
