@@ -31,8 +31,8 @@ record ClusterEntry(ServerConfig config, NodeHolder holder) {
   /// How long a node waits for its zone. A mounted ConfigMap is updated within about a minute.
   private static final Duration ZONE_TIMEOUT = Duration.ofSeconds(60);
 
-  /// Returns the configured zone, or else the one in [ClusterInfo]. If that names none in time, the
-  /// node keeps its zone from the cluster document, so that it still counts in zone spreading.
+  /// Returns the configured zone, or else waits for [ClusterInfo] to name the machine's zone. On a
+  /// timeout it uses the zone in the cluster document, so the node still counts in zone spreading.
   String zone(NodeSettings settings, ClusterView view, String storeId)
       throws IOException, InterruptedException {
     if (!settings.zone().isEmpty() || config.machine().isEmpty()) {
@@ -53,7 +53,8 @@ record ClusterEntry(ServerConfig config, NodeHolder holder) {
     return before;
   }
 
-  /// Blocks until the node belongs to the cluster: it is a member already, founds it, or joins it.
+  /// Blocks until the node has founded or joined the cluster, unless it is a member already.
+  /// Returns the cluster's founding nodes if this disk is one of them.
   Optional<InitialCluster> enter(
       NodeSettings settings,
       Member self,

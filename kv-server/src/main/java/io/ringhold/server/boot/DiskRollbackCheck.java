@@ -57,7 +57,7 @@ final class DiskRollbackCheck implements AutoCloseable {
   /// Starts to compare this disk's progress marks with what the other members remember. Returns
   /// false, and writes a marker file, if their first answers show that the disk was rolled back.
   ///
-  /// @param stop is told why the node must stop if a later answer shows it
+  /// @param stop is called with a message if a later answer shows a rollback; it must stop the node
   boolean passes(PeerClients peers, Timing timing, Consumer<String> stop) throws IOException {
     holder.starting("the node asks the others what they remember of its disk");
     var calls = new DiskMarkCalls(peers, settings.cluster(), settings.node());

@@ -50,8 +50,8 @@ record DiskRollbackRecovery(
     }
   }
 
-  /// Refuses the start if the cluster has removed this node's name. The node would be admitted at
-  /// once, and would erase its files although nobody has asked for that.
+  /// Refuses the start if no member has this node's name any more. Otherwise the node would be
+  /// admitted at once as a new one, and would erase its files although nobody has asked for that.
   private void requirePlace(ClusterState known) throws StartRefused {
     ClusterState newest = known;
     for (Member member : known.belonging().toList()) {

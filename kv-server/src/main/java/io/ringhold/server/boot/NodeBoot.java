@@ -90,7 +90,7 @@ final class NodeBoot {
   private final Consumer<String> refused;
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
-  /// @param refused is told why a node that has started must not go on
+  /// @param refused is called with the reason if the node must shut down while it is running
   NodeBoot(
       ServerConfig config,
       Timing timing,
@@ -129,8 +129,8 @@ final class NodeBoot {
         Math.max(0L, config.compactionMibPerSecond()) << 20);
   }
 
-  /// Starts the node on a data directory. Returns false if the disk was rolled back, was replaced,
-  /// or has the outcome of a recovery. The start then begins again with what is on the disk.
+  /// Starts the node on a data directory. Returns false if the caller must start it anew, because a
+  /// disk rollback was detected or resolved, or a recovery from a lost majority has ended.
   private boolean startOn(DataDirectory data, DiskGuard disk, NodeSettings configured)
       throws IOException, StartRefused, InterruptedException {
     Path root = configured.dataDirectory();
@@ -414,8 +414,7 @@ final class NodeBoot {
     }
   }
 
-  /// Hands leaderships over while all services still answer, then closes what was started, last
-  /// first.
+  /// Transfers leaderships while the node still serves, then closes its parts in reverse order.
   void stop() {
     holder.beginToStop();
     ServingNode node = holder.servingOrNull();

@@ -96,7 +96,7 @@ record NodeSettings(
         cluster, node, zone, config.shards(), config.replication(), founders);
   }
 
-  /// Returns the addresses of the nodes that may know the cluster already.
+  /// Returns the gRPC addresses of the other founding nodes, to ask them about the cluster.
   List<String> seeds() {
     return founders.stream()
         .filter(member -> !member.equals(self))

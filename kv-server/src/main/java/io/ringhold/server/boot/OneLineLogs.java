@@ -20,8 +20,8 @@ public final class OneLineLogs implements Filter {
   private static final String NOT_READY =
       "org.apache.ratis.protocol.exceptions.ServerNotReadyException";
 
-  /// Ratis warns of these when a leader changes or a node stops, although nothing is wrong. The
-  /// node logs a failed handover itself.
+  /// Matches the Ratis warnings that are dropped, because they are normal when a leader changes or
+  /// a node stops. The node logs a failed leadership transfer itself.
   private static final Pattern ROUTINE =
       Pattern.compile(
           "Failed to recognize .* < currentTerm"

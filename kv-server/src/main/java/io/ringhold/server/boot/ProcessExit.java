@@ -16,8 +16,8 @@ final class ProcessExit {
 
   private ProcessExit() {}
 
-  /// Prints the reason and halts without closing anything, so call it only before the node opens
-  /// its data. It never returns: the return type only lets a caller write `throw`.
+  /// Prints the reason and halts the JVM without closing anything, so call it only before the node
+  /// opens its data. It never returns: the return type only lets a caller write `throw`.
   static AssertionError refuseStart(@Nullable String why) {
     failAtOnce(why);
     return new AssertionError(why);

@@ -17,19 +17,19 @@ public interface ServerConfig {
   @WithDefault("local")
   String cluster();
 
-  /// Name of this node, one of the members.
+  /// The name of this node, which must be unique in its cluster.
   @WithDefault("node-0")
   String node();
 
   /// The directory for all of the node's data. It has no default outside of dev mode.
   Optional<String> dataDir();
 
-  /// `name=grpcHost:port/raftHost:port`, comma separated: the nodes that found the cluster, the
-  /// first one deciding. The same list on every node, for ever. A node that it does not name joins
-  /// the cluster through these.
+  /// The nodes that found the cluster, as comma-separated `name=grpcHost:port/raftHost:port`. The
+  /// first one creates the cluster, so all founders need the same list in the same order. A node
+  /// that is not listed joins the cluster through the listed ones.
   Optional<List<String>> members();
 
-  /// `grpcHost:port/raftHost:port` at which the others reach a node that joins.
+  /// This node's address, `grpcHost:port/raftHost:port`. It is used only if [#members] omits it.
   Optional<String> advertise();
 
   /// The node's failure domain, such as a rack or an availability zone.
@@ -42,7 +42,7 @@ public interface ServerConfig {
   /// The deprecated name of [#clusterInfoDir].
   Optional<String> factsDir();
 
-  /// The machine that the node runs on. Without a zone, its zone is read from [#clusterInfoDir].
+  /// The name of this node's machine. If [#zone] is unset, it is looked up in [#clusterInfoDir].
   Optional<String> machine();
 
   /// The number of shards that a new cluster is founded with. It may be left out, also later: see
@@ -85,8 +85,7 @@ public interface ServerConfig {
   @WithDefault("256")
   long diskFreeMibMin();
 
-  /// How many entries all Raft logs of the node may hold. By default they take an eighth of the
-  /// heap.
+  /// The most entries in all Raft logs of the node. By default, what fits in an eighth of the heap.
   OptionalLong logEntriesMax();
 
   /// The MiB per second that flushes and compactions may write together; 0 means no limit.
@@ -108,7 +107,7 @@ public interface ServerConfig {
   /// The URL of an OTLP collector. Without one, tracing is off.
   Optional<String> tracingEndpoint();
 
-  /// The share of the calls without a `traceparent` that begin a trace.
+  /// The fraction of requests that are traced, among those without a `traceparent` header.
   @WithDefault("0.01")
   double tracingSampleRatio();
 

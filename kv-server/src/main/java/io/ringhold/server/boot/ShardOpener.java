@@ -36,7 +36,7 @@ final class ShardOpener implements AutoCloseable {
     return IntStream.range(0, state.shards()).anyMatch(shard -> state.nodesOf(shard).size() < 3);
   }
 
-  /// Blocks until each replica is open or quarantined, and tells the probes which one it waits for.
+  /// Blocks until each replica is open or quarantined, and names the awaited shard in the status.
   void await(NodeHolder holder) throws IOException, InterruptedException {
     for (var opening : openings.entrySet()) {
       holder.starting("the node opens shard " + opening.getKey());

@@ -28,8 +28,8 @@ public final class AccessCommands {
   private static final AccessPolicy.User NEW_USER =
       new AccessPolicy.User(List.of(), List.of(), Quota.NONE);
 
-  /// The most characters that users and roles may take in the cluster document, which must fit in
-  /// one value. The limit ignores the rest of the document, so that they also fit after a restore.
+  /// The most characters that users and roles may take in the cluster document, which is stored as
+  /// one value. The rest of the document is not counted, so they also fit in a restored cluster.
   private static final int ACCESS_CHARS_MAX = 768 * 1024;
 
   private final ClusterState state;

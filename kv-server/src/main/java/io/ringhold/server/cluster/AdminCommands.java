@@ -159,7 +159,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
                 : refused("NOT_IN_MAINTENANCE", "node %s is not in maintenance", node));
   }
 
-  /// Returns `from` with the selected moves cancelled, except those that already change the voters.
+  /// Returns `from` with the selected moves cancelled, except those past the COPYING phase.
   ClusterState cancelled(ClusterState from, Predicate<Move> which) {
     MoveQueue moves = from.moves();
     for (Move move : moves.open()) {
@@ -231,7 +231,7 @@ public record AdminCommands(ClusterState state, long nowMs) {
         });
   }
 
-  /// @param with the node that takes over; empty for the new disk that waits under the same name
+  /// @param with the node that takes over; if empty, a new disk that awaits admission as `node`
   public ClusterDecision replace(String node, String with, Facts facts) {
     ClusterDecision decision = replaceByForce(node, with, facts);
     if (decision instanceof ClusterDecision.Refused) {
@@ -310,8 +310,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
         move -> move.touches(lost.storeId()));
   }
 
-  /// Returns the document with moves to the disk `next`: of each shard that `lost` holds or is
-  /// certain to get, and in place of each move to `lost` that the replacement has cancelled.
+  /// Returns the document with moves planned to the disk `next`: one for each shard that `lost`
+  /// holds or is certain to get, and one for each move to `lost` that was just cancelled.
   private ClusterState replaced(ClusterState freed, Member lost, Member next) {
     List<Move> more = new ArrayList<>();
     String reason = "replace " + lost.name();
@@ -330,7 +330,8 @@ public record AdminCommands(ClusterState state, long nowMs) {
     return freed.withPlanned(more).asOneChangeOf(state);
   }
 
-  /// Plans the moves that even out the replicas, or first splits shards if there are too few.
+  /// Plans the moves that spread the replicas evenly. If the cluster has too few shards for its
+  /// nodes, and no move or split is open, it begins a split instead.
   public ClusterDecision rebalance() {
     boolean splits =
         Split.missing(state) > 0 && state.split() == null && state.moves().open().isEmpty();

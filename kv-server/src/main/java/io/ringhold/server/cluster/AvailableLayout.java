@@ -29,7 +29,7 @@ public record AvailableLayout(
     return shards.stream().anyMatch(set -> set.actorOn(storeId).isPresent());
   }
 
-  /// Whether this disk has some shard's only complete replica, not counting disks that are down.
+  /// Whether this disk has a complete replica of a shard of which no other answering disk has one.
   boolean dependsOn(String storeId, Predicate<String> answers) {
     return shards.stream()
         .map(set -> set.from().stream().map(Actor::store).toList())

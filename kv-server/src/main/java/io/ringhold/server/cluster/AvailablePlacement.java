@@ -125,8 +125,8 @@ public final class AvailablePlacement {
         next.equals(state.keyspaces()) ? state : state.withKeyspaces(next, state.nextId()));
   }
 
-  /// Whether a lost replica is removed from its set. The last complete replica never is, because
-  /// the shard would come back empty and nobody would notice.
+  /// Whether the disk has lost its replica, which must then leave the set. The last complete
+  /// replica always stays, because the shard would come back empty and nobody would notice.
   private static boolean isToGiveUp(ReplicaSet set, String storeId, long lostThrough) {
     return set.actorOn(storeId)
         .filter(actor -> actor.incarnation() <= lostThrough && !set.from().equals(List.of(actor)))

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// A split cannot be undone and makes log entries smaller. So it must give work to a node that led
 /// nothing, which also limits the number of these splits to the number of nodes.
 public final class BusyLeaderSplitPolicy {
-  /// The share of its processor time from which a node counts as busy.
+  /// A node counts as busy if it uses at least this fraction of all its processors.
   private static final double BUSY = 0.7;
 
-  /// The minimum of writes per log entry for a split. With fewer, the entries themselves cost the
-  /// most, and two shards would write twice as many.
+  /// The fewest writes per log entry at which a shard is split for its write load. With fewer, the
+  /// overhead of each entry costs the most, and two shards would write twice as many entries.
   private static final int WRITES_PER_ENTRY = 48;
 
-  /// The minimum request rate for a split. A lower rate does not keep even a small node busy.
+  /// The fewest reads, or writes, per second for a split. Fewer do not keep even a small node busy.
   private static final int REQUESTS_PER_SECOND = 2_000;
 
   private record Leadership(String store, int shard, Arc arc) {}
@@ -81,7 +81,7 @@ public final class BusyLeaderSplitPolicy {
     lastAtNanos = nowNanos;
   }
 
-  /// Whether the shard had enough requests to be why its leader is busy, rather than a compaction.
+  /// Whether the shard had enough requests to explain a CPU load, which a compaction can cause too.
   private static boolean isLoaded(
       NodeLoad.@Nullable Shard before, NodeLoad.Shard now, long elapsedNanos) {
     if (before == null) {

@@ -208,8 +208,9 @@ public record ClusterState(
     return next(draft -> draft.access = next);
   }
 
-  /// Returns the next document at this feature level. A new cluster also switches to the automatic
-  /// limit of concurrent moves, which its first document may not name. An upgraded one does not.
+  /// Returns the next document, at this feature level. A cluster that leaves level 1, as a new one
+  /// does, also switches from the default to the automatic limit of concurrent moves if the level
+  /// allows it. Its first document could not contain that limit. Other clusters keep their limit.
   public ClusterState withFeatureLevel(int next) {
     boolean becomesAutomatic =
         featureLevel == Feature.CLUSTER_DOCUMENT.level()

@@ -7,8 +7,8 @@ import java.util.Optional;
 public final class Drains {
   private Drains() {}
 
-  /// Returns the document with new moves for a draining node that holds replicas although no move
-  /// is open. Usually the last move plans them when it ends, but a cancelled move does not.
+  /// Returns the document with new moves if a draining or removed node holds replicas and no move
+  /// is open. Usually they are planned when the last move ends, but not if it was cancelled.
   public static Optional<ClusterState> resumed(ClusterState state, long nowMs) {
     return Optional.of(state)
         .filter(now -> now.moves().open().isEmpty())

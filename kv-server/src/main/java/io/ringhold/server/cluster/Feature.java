@@ -26,9 +26,9 @@ public enum Feature {
   /// Increments and other edits of a value. Older builds cannot read their log entries, and do not
   /// tell which keys of a batch existed.
   EDITS(9),
-  /// Restores that install tables, digests of incremental backups, and dropped keyspaces that leave
-  /// the document. Older builds cannot read the log entries of the first two, and would not delete
-  /// the keys of such a keyspace.
+  /// Restores that install tables, digests of incremental backups, and removing dropped keyspaces
+  /// from the cluster document. Older builds cannot read the log entries of the first two, and
+  /// would not delete the keys of a removed keyspace.
   LARGE_DATA(10),
 
   /// Transactions and snapshots. Older builds cannot read their log entries, would read past their
@@ -45,11 +45,11 @@ public enum Feature {
   /// marks, and ignore the file that forbids such a disk to vote.
   DISK_MARKS(12),
 
-  /// The values that transactions check count towards what one log entry may read. Older builds
-  /// would apply what newer ones refuse.
+  /// The values that a transaction's conditions read count towards the read limit of a log entry.
+  /// Older builds would apply transactions that newer ones refuse.
   COUNTED_CHECKS(12),
-  /// A watch or a snapshot of one key or tag uses one shard. Older builds could not go on from its
-  /// position or its text.
+  /// A watch or a snapshot of one key or tag uses only that key's shard. Older builds could not
+  /// resume such a watch from its position, or read from such a snapshot.
   SINGLE_SHARD_READS(12),
   /// A shard records the history of only those keyspaces that are watched. Older builds cannot read
   /// the log entry that asks for it.

@@ -21,7 +21,7 @@ public final class HotShardSplitPolicy {
   /// docs/reference/performance.md.
   private static final long HOT = 5_000;
 
-  /// A node counts as idle if the hot shard's leader has this many times its load.
+  /// A node counts as idle if a hot shard puts at least this many times its load on the leader.
   private static final int IDLE = 3;
 
   /// @param words a description for people, which completes "shard 2 is" or "it is"
@@ -80,7 +80,7 @@ public final class HotShardSplitPolicy {
     return new Split(shard, loads.shards().get(shard).demand().border().orElseThrow(), false);
   }
 
-  /// Returns the document with the split begun, and behind it the moves that take one half away.
+  /// Returns the document with the split begun, and the moves of one half queued to follow it.
   private ClusterState splitting(Split split, List<Move> moves) {
     return state.splitting(split).withPlanned(moves).asOneChangeOf(state);
   }
@@ -166,7 +166,8 @@ public final class HotShardSplitPolicy {
     return moves;
   }
 
-  /// Returns the nodes without this shard that have at most a third of its load, emptiest first.
+  /// Returns the nodes without this shard whose load is at most a third of what the shard puts on
+  /// its leader. Those with the fewest replicas come first.
   private List<Node> idle(int shard) {
     return disks.stream()
         .filter(disk -> !state.isPlaced(shard, disk.node().name()))

@@ -21,7 +21,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([-_a-z0-9]{0,61}[a-z0-9])?");
   private static final int KEYSPACES_MAX = 1_000;
 
-  /// A restore keeps its progress in a keyspace with such a name until it has finished.
+  /// Matches the names of the temporary keyspaces in which restores record their progress.
   private static final Pattern RESTORE_MARKER =
       Pattern.compile("restoring-\\d{8}-.*-\\p{XDigit}{8}");
 
@@ -77,7 +77,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
     return within(created, next, state.nextId() + 1);
   }
 
-  /// Returns the limit on the number of keyspaces, plus those that track a restore's progress.
+  /// Returns the limit on keyspaces, raised by one for each that records a restore (at most 8).
   private int placesWith(String name) {
     Stream<String> existing =
         state.keyspaces().stream().filter(one -> !one.dropped()).map(Keyspace::name);
@@ -102,7 +102,7 @@ public record KeyspaceAdminCommands(ClusterState state, Ceiling ceiling) {
         .toList();
   }
 
-  /// Whether the name was a dropped AVAILABLE keyspace's, which a stale node could still serve.
+  /// Whether the name is free but was an AVAILABLE keyspace's, which a stale node may still serve.
   public static boolean wasAvailable(ClusterState state, String name) {
     return state.keyspace(name).isEmpty()
         && state.keyspaces().stream()

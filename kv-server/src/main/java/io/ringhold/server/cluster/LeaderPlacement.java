@@ -34,8 +34,8 @@ final class LeaderPlacement {
     return next;
   }
 
-  /// Makes a node that leads no shard the preferred leader of a split's new shard. Returns empty if
-  /// no replica is on one, or if moves are open. [#spread] can miss it, as it assumes moves too.
+  /// Chooses the preferred leader of a split's new shard among the nodes that lead no shard, which
+  /// [#spread] can fail to do. Returns empty if no such node holds the shard, or if moves are open.
   static Optional<ClusterState> withOwnLeader(ClusterState state, int shard) {
     if (!state.moves().open().isEmpty()) {
       return Optional.empty();

@@ -38,8 +38,8 @@ public final class MoveLimits {
         .orElse(null);
   }
 
-  /// Returns the disks that receive and send the copy. The shard's leader sends it, and that is
-  /// normally its first replica that is in service.
+  /// Returns the disks that receive and send a move's copy, or none if it has nothing to copy. The
+  /// sender is the shard's leader, which is assumed to be its first replica that is in service.
   private static Stream<String> ends(ClusterState state, Move move) {
     if (move.to() == null || move.phase() == Move.Phase.CLEANING) {
       return Stream.empty();

@@ -248,7 +248,7 @@ public sealed interface NextMoveStep {
         : pass(move.shard(), led, goal);
   }
 
-  /// Returns `stores` as the wanted voters, less the disks that have left both cluster and group.
+  /// Returns the wanted voters: `stores` without removed disks that are no longer voters.
   private static List<String> goal(ClusterState state, List<String> stores, Group.Led led) {
     return stores.stream()
         .filter(store -> led.voters().contains(store) || !isGone(state, store))
@@ -275,8 +275,8 @@ public sealed interface NextMoveStep {
         : removeLaggingFirst(state, move, led).orElse(order);
   }
 
-  /// Puts back a removal that would leave no up-to-date majority, and begins the planned removal of
-  /// a lagging voter instead, or each would wait for the other. Returns empty if there is none.
+  /// Resolves a deadlock: `move` cannot remove its replica while another voter lags, and that
+  /// voter's removal waits for `move`. Returns a step that swaps their order, or else empty.
   private static Optional<NextMoveStep> removeLaggingFirst(
       ClusterState state, Move move, Group.Led led) {
     if (move.to() != null || led.lags(move.from()) || state.moves().paused()) {
@@ -344,8 +344,8 @@ public sealed interface NextMoveStep {
         .orElseGet(() -> new Wait("a replica that should vote is not there"));
   }
 
-  /// Returns the next voters on the way to adding one, with a single change (ADR 7). Only a disk
-  /// that is lost for good is removed before the new one is added.
+  /// Returns the voters after one change (ADR 7): normally with `comes` added. But an unwanted,
+  /// lagging voter whose disk was removed from the cluster is dropped first.
   private static List<String> stepTowardsAdding(
       ClusterState state, List<String> goal, Group.Led led, String comes) {
     return led.voters().stream()
@@ -372,8 +372,8 @@ public sealed interface NextMoveStep {
         .asOneChangeOf(state);
   }
 
-  /// Waits for the source to delete its replica, which it does once it has proof that it is out of
-  /// the group. A silent node is not waited for: it deletes the replica when it is back.
+  /// Ends the move once the source node has deleted its replica, which it does when the leader
+  /// confirms that it has no vote. A node that is down is not waited for: it deletes it later.
   private static NextMoveStep clean(ClusterState state, Move move, Observed observed, long nowMs) {
     return switch (observed.from()) {
       case Replica.Absent(), Replica.Unknown _ ->

@@ -65,7 +65,7 @@ public final class NodeRegistration {
   }
 
   /// Returns the new disks that await admission at the address where the member `self` runs again.
-  /// They cannot be running any more, so `kv node replace` must not give them its place.
+  /// They cannot be running any more, so `kv node replace` must not replace the member with them.
   public static List<Member> displacedBy(ClusterState state, Member self) {
     return state.members().stream()
         .filter(other ->

@@ -99,8 +99,9 @@ final class RebalancePlanner {
     return Math.min(nodes, many ? META_VOTERS_OF_MANY : META_VOTERS);
   }
 
-  /// Chooses the voters of the meta group. It keeps the present ones, and adds the disks that hold
-  /// least, from unused zones first. If there are too many, holders in different zones stay.
+  /// Chooses the voters of the meta group. It keeps the present ones, and adds the disks with the
+  /// fewest shards, unused zones first. If there are too many, it drops those outside `holders`
+  /// first, and then those that share a zone.
   private static List<String> meta(ClusterState state, List<Member> holders, List<String> will) {
     List<Member> active = state.active();
     int wanted = metaVotersWanted(state);

@@ -43,8 +43,8 @@ public final class RebuildPlanner {
         inFront(planned, storeId, shard, nowMs).asOneChangeOf(state));
   }
 
-  /// Whether a disk may give up a sound replica that is far behind, to make room for its copy. The
-  /// current voters must be a majority without it.
+  /// Whether a disk may delete an intact replica that is far behind, to make room for a fresh copy.
+  /// The up-to-date voters must be a majority without it.
   public static boolean canSpare(String storeId, NextMoveStep.Group group) {
     return group instanceof NextMoveStep.Group.Led led
         && !led.changing()

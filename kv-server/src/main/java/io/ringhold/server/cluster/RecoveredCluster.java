@@ -8,7 +8,7 @@ import java.util.Set;
 /// The rules for the document of a cluster that was recovered from a lost majority (ADR 48).
 
 public final class RecoveredCluster {
-  /// What a recovery adds to the epoch and the next id, to pass any that lost documents have used.
+  /// A recovery adds this to the epoch and the next id, so that both exceed any in lost documents.
   private static final long GAP = 1_000_000;
 
   private static final String REASON = "restore replicas";
@@ -71,8 +71,8 @@ public final class RecoveredCluster {
     return state.nextId() > GAP;
   }
 
-  /// Whether `heard` was recovered from the cluster of `own`. Store ids are random, so only a
-  /// recovery puts one into the documents of two clusters.
+  /// Whether `heard` is the document of a cluster that was recovered from the cluster of `own`.
+  /// Store ids are random, so only a recovery makes two clusters share one.
   public static boolean supersedes(ClusterState heard, ClusterState own) {
     return !heard.clusterId().equals(own.clusterId())
         && heard.epoch() > own.epoch()

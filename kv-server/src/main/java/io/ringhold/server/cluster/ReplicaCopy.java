@@ -20,7 +20,6 @@ public record ReplicaCopy(
     @Nullable Duration eta,
     String failure) {
 
-  /// Describes the progress for a message, such as "copies the shard from n2 (1.0 of 8.0 MiB)".
   String describe() {
     String progress =
         bytesTotal == 0

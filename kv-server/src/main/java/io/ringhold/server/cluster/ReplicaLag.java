@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaLag(long entries, long bytes, @Nullable Duration time) {
   public static final ReplicaLag NONE = new ReplicaLag(0, 0, Duration.ZERO);
 
-  /// The most entries, bytes and time by which a replica may lag and still count as up to date. All
-  /// apply: an entry can have megabytes, a burst can be over at once, and a small copy can stall.
+  /// The most entries by which a replica may lag and still be up to date. Bytes and time are
+  /// limited too: an entry can have megabytes, a burst can be over at once, and a copy can stall.
   private static final long ENTRIES_MAX = 4_096;
 
   private static final long BYTES_MAX = 128L << 20;
@@ -39,7 +39,6 @@ public record ReplicaLag(long entries, long bytes, @Nullable Duration time) {
         time == null || other.time == null ? null : Collections.max(List.of(time, other.time)));
   }
 
-  /// Describes the lag for a message, such as "is 5000 entries and 9 s behind".
   String describe() {
     List<String> over = new ArrayList<>();
     if (entries > ENTRIES_MAX) {

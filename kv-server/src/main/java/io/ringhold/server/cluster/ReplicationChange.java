@@ -17,7 +17,7 @@ record ReplicationChange(
   private static final Set<Integer> ALLOWED = Set.of(1, 3, 5, 7);
   private static final String REASON = "replication";
 
-  /// The fewest zones with which no zone must hold a majority, so that shards survive its loss.
+  /// The fewest zones over which a shard can be spread so that it survives the loss of any one.
   private static final int ZONES_TO_SURVIVE_ONE = 3;
 
   ClusterDecision decide(long nowMs) {
@@ -57,7 +57,7 @@ record ReplicationChange(
         && groups.stream().skip(1).allMatch(stores -> stores.size() == replicas);
   }
 
-  /// Returns the members that may hold replicas. If replicas are removed, only serving members may.
+  /// Returns the members that may hold replicas: if the count is lowered, only those that serve.
   private List<Member> holders(ClusterState next) {
     boolean lowers =
         RebalancePlanner.projected(next).stream()

@@ -35,8 +35,8 @@ public record ShardLoads(
     }
   }
 
-  /// Whether a rebalance should go by size and request load: only if there are several shards, no
-  /// split or move is open or needed, and so the replica counts are even already.
+  /// Whether a rebalance should compare sizes and request loads. It does if there are several
+  /// shards, no split or move is open or needed, and the replica counts are even already.
   public static boolean matter(ClusterState state) {
     return state.shards() > 1
         && !isChanging(state)

@@ -20,12 +20,12 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
   /// The size in bytes above which a shard is split if all disks are large (ADR 14).
   public static final long MAX = 64L << 30;
 
-  /// A disk should have room for this many times a shard: for the shard, for a copy of it, for a
-  /// split, and for the log and the compactions meanwhile.
+  /// The smallest disk should hold this many times the size limit of a shard: room for the shard,
+  /// for a copy of it, for a split, and for the log and the compactions meanwhile.
   private static final int DISK_PER_SHARD = 4;
 
-  /// Returns the lowest that [#onDisks] makes the limit. A split cannot be undone and slows the
-  /// writes, so small disks do not lead to ever more shards.
+  /// Returns the lowest size limit that [#onDisks] can choose. A split cannot be undone and slows
+  /// the writes, so small disks must not lead to ever more shards.
   public static long lowest(long max) {
     return max / 4;
   }
@@ -47,12 +47,12 @@ public record SizeSplitPolicy(List<OptionalLong> bytes, long max) {
     return new SizeSplitPolicy(bytes, Math.clamp(smallest / DISK_PER_SHARD, lowest(max), max));
   }
 
-  /// Returns the nodes whose disks limit the size. One that is being drained gets no more shards.
+  /// Returns the nodes whose disks limit the shard size: not draining ones, which get no shards.
   public static List<Member> nodesThatCount(ClusterState state) {
     return state.belonging().filter(member -> member.state() != Member.State.DRAINING).toList();
   }
 
-  /// Whether a shard is so large that the sizes of the disks matter.
+  /// Whether some shard exceeds the lowest size limit, so that disk sizes decide on its split.
   public boolean dependsOnDisks() {
     return IntStream.range(0, bytes.size()).anyMatch(shard -> bytesOf(shard) > lowest(max));
   }

@@ -43,7 +43,7 @@ public record Split(int shard, long border, boolean spreads) {
   }
 
   /// Returns how many shards a rebalance must add by splits, until none has a wider hash range than
-  /// in a new cluster of this size, or there is one for each node. The widest limits the capacity.
+  /// in a new cluster of this size, or there is one per node. The widest shard limits the capacity.
   public static int missing(ClusterState state) {
     if (!state.allows(Feature.SPLITS)) {
       return 0;
@@ -86,8 +86,8 @@ public record Split(int shard, long border, boolean spreads) {
     return state.shards();
   }
 
-  /// Returns why the split must wait, or empty if the leader can be told to split. It waits for a
-  /// running move, because each would fence the other's requests. No other move begins meanwhile.
+  /// Returns why the split must wait, or empty if it can go ahead. It waits for a running move of
+  /// the shard, because the shard would refuse the requests of whichever has the older epoch.
   public Optional<String> obstacle(ClusterState state, Group group) {
     if (state.moves().of(shard).anyMatch(Move::isRunning)) {
       return Optional.of("a move of the shard runs");

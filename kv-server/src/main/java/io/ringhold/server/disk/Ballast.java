@@ -8,8 +8,8 @@ import java.nio.file.StandardCopyOption;
 
 /// A file that reserves disk space, and is deleted to free that space when the disk is nearly full.
 final class Ballast {
-  /// The size of the start ballast: room for the Raft logs, and for a segment of the write-ahead
-  /// log of AVAILABLE keyspaces.
+  /// The size of the file that a node deletes to start on a full disk: room for the Raft logs, and
+  /// for a segment of the write-ahead log of AVAILABLE keyspaces.
   static final long START_BYTES = 24L << 20;
 
   private static final int PIECE_BYTES = 1 << 20;
@@ -19,7 +19,7 @@ final class Ballast {
   private final long bytes;
   private volatile boolean there;
 
-  /// Stands for the file that a running node deletes when its disk is nearly full.
+  /// Refers to the file `ballast`, which a running node deletes when its disk is nearly full.
   Ballast(Path root, long bytes) {
     this(root, "ballast", bytes);
   }
@@ -31,8 +31,8 @@ final class Ballast {
     poll();
   }
 
-  /// Returns a second space-reserving file, which only a starting node deletes. What fills the disk
-  /// also takes the room of the first, and a replica must write before it can serve a read.
+  /// Returns a second ballast, which only a starting node deletes. Whatever fills the disk also
+  /// takes the space that the first one freed, and a replica must write before it can serve a read.
   static Ballast forStart(Path root) {
     return new Ballast(root, "ballast-start", START_BYTES);
   }

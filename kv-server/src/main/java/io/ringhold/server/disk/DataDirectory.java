@@ -171,7 +171,8 @@ public final class DataDirectory implements AutoCloseable {
     finishErasing();
   }
 
-  /// Deletes the old identity's data. The marker goes last, so a start after a crash continues.
+  /// Erases the old data if the disk has taken a new store id after a rollback. The rollback's
+  /// marker file is deleted last, so that the next start continues after a crash.
   private void finishErasing() throws IOException, StartRefused {
     var marker = DiskRollbackMarker.read(root);
     if (marker.isEmpty() || !marker.get().nextStoreId().equals(storeId)) {
@@ -190,8 +191,8 @@ public final class DataDirectory implements AutoCloseable {
     DiskRollbackMarker.delete(root);
   }
 
-  /// Returns why the node must exit, if the directory no longer has its identity. Files that are
-  /// open can still be written and synced after they were deleted, so nothing else would tell.
+  /// Returns why the node must exit if its identity file is gone or names another store id. Open
+  /// files can still be written and synced after they were deleted, so no I/O error would show it.
   public synchronized Optional<String> loss() {
     try {
       if (ChecksummedFile.read(root.resolve(IDENTITY)).contains("store=" + storeId)) {

@@ -26,8 +26,8 @@ public final class DiskGuard {
 
   private static final long DELETES_FLOOR_BYTES_MIN = 24L << 20;
 
-  /// The ballast frees this much more than deletes need, so that they also work on a disk that
-  /// something else has filled.
+  /// The ballast file is this much larger than the free space that deletes require, so that they
+  /// also work on a disk that something else has filled.
   private static final long BALLAST_MARGIN_BYTES = 8L << 20;
 
   /// The level of free disk space, relative to the low and critical watermarks.
@@ -112,7 +112,7 @@ public final class DiskGuard {
     return freeBytes >= floorBytes(use);
   }
 
-  /// Returns the free space above the reserve at the last poll, which is negative below it.
+  /// Returns the free bytes at the last poll minus [#criticalBytes]. The result can be negative.
   public long spareBytes() {
     return freeBytes - criticalBytes();
   }

@@ -21,7 +21,7 @@ public final class DiskMarks {
   private static final String HEADER = "ringhold marks 1";
   private static final String FILE = "marks";
 
-  /// The bound of the random part of a node start's number, which tells two copies of a disk apart.
+  /// Bounds the random part of a node start's id, which makes two copies of a disk differ.
   private static final long RUN_JITTER = 1_000_000;
 
   private final Path file;
@@ -85,7 +85,7 @@ public final class DiskMarks {
     write(history.advancedIn(run));
   }
 
-  /// Accepts a rollback: all progress marks up to the lost start of the node count as reached.
+  /// Accepts a rollback: the marks of all node starts up to `lostRun` then count as reached.
   public synchronized void forgetUpTo(long lostRun) throws IOException {
     long horizon = Math.max(run, lostRun);
     run = horizon + 1;

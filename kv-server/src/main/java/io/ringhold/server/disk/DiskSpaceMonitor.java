@@ -13,14 +13,13 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskSpaceMonitor.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /// How many polls of a critically full disk pass between two transfers of leaderships.
   private static final int CRITICAL_POLLS_PER_TRANSFER = 30;
 
   private final DiskGuard guard;
   private final Runnable transferLeaderships;
   private final PeriodicRunner timer = new PeriodicRunner(Thread.ofVirtual().name("disk-watch"));
 
-  /// Polls free space on its own thread: the timer may spend seconds on transfers or the ballast.
+  /// Polls the free space on a thread of its own, because `timer` can be busy for seconds.
   private final PeriodicRunner gauge =
       new PeriodicRunner(Thread.ofPlatform().daemon().name("disk-gauge"));
 

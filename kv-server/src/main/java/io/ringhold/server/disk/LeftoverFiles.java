@@ -27,8 +27,8 @@ final class LeftoverFiles {
 
   private LeftoverFiles() {}
 
-  /// Whether a node wrote this file after its directory was emptied. The first bytes must fit too,
-  /// as another program's file may have the same name. A ballast or unfinished file may be blank.
+  /// Whether a node may have written this file after its directory was emptied. The first bytes
+  /// count too, as another program may use the same name. A ballast or `.new` file may be blank.
   static boolean includes(Path file) throws IOException {
     String name = file.getFileName().toString();
     if (DIRECTORY.matcher(name).matches()) {

@@ -98,7 +98,7 @@ public final class ClusterController implements AutoCloseable {
     return Thread.ofVirtual().name(name).unstarted(() -> run(round, period, due));
   }
 
-  /// @param due tests the local document for work, so that an idle cluster makes no calls
+  /// @param due whether the local document needs a round, so that an idle cluster makes no RPCs
   private void run(Round round, Duration period, Predicate<ClusterState> due) {
     try {
       while (!closed) {

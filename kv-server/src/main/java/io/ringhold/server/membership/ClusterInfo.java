@@ -33,7 +33,7 @@ public record ClusterInfo(@Nullable Path directory) {
     return new ClusterInfo(directory);
   }
 
-  /// Returns the cluster's id, or empty if the cluster has not been founded.
+  /// Returns the id in the file `cluster-id`, or empty if that file is missing or blank.
   public Optional<String> clusterId() throws IOException {
     return read("cluster-id").map(String::strip).filter(id -> !id.isEmpty());
   }

@@ -44,7 +44,7 @@ public final class ClusterStateDiscovery {
     }
   }
 
-  /// Asks the next seed address for a newer document, even a known one: it may have a new disk.
+  /// Asks the next seed for a newer cluster document, even a known node, as its disk may be new.
   public void askNextSeed() {
     if (!seeds.isEmpty()) {
       take(() -> calls.fromSeed(seeds.get(nextSeed), view.state()));

@@ -54,8 +54,8 @@ public interface ControlPlaneClient {
   record Count(
       int keyspaceId, int shard, Arc arc, KeyspaceSize size, boolean whole, Duration age) {}
 
-  /// Asks a node for its counts of these keyspaces in all shards that it leads. The list is empty
-  /// when it does not answer. An older node adds the counts of other keyspaces.
+  /// Asks a node for the sizes of these keyspaces in each shard that it leads. The list is empty if
+  /// it does not answer. A node of an older version also returns other keyspaces.
   List<Count> counts(Member at, List<Integer> keyspaceIds);
 
   /// Returns the free space on a node's disk, or 0 if the node does not answer.
@@ -84,7 +84,7 @@ public interface ControlPlaneClient {
 
   /// Asks the leader of a shard to transfer its leadership.
   ///
-  /// @param toFit transfer only to a replica that could serve at once, which may be another one
+  /// @param toFit if true, the target must be able to serve at once, and may differ from `toPeerId`
   /// @return why the leadership was not transferred; null if it was
   @Nullable String passLeadership(Member leader, int shard, String toPeerId, boolean toFit);
 }

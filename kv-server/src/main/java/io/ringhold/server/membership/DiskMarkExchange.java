@@ -35,7 +35,8 @@ public final class DiskMarkExchange implements AutoCloseable {
   private final PeriodicRunner advancing =
       new PeriodicRunner(Thread.ofPlatform().daemon().name("disk-marks"));
 
-  /// Retries the rollback check with peers on its own thread: elections must not wait for a sync.
+  /// Repeats the rollback check with peers that have not answered. It has a thread of its own,
+  /// because elections wait for that check, and must not wait for an fsync.
   private final PeriodicRunner retrying =
       new PeriodicRunner(Thread.ofVirtual().name("compare-marks"));
 
@@ -76,7 +77,8 @@ public final class DiskMarkExchange implements AutoCloseable {
     var _ = exchangeWith(peer -> shards.stream().anyMatch(shard -> state.isPlaced(shard, peer)));
   }
 
-  /// Writes a new progress mark, unless this disk was rolled back: its original would seem stale.
+  /// Writes a new progress mark, unless this disk was rolled back. Otherwise the original disk
+  /// would lack that mark, and seem rolled back too.
   private synchronized void advance() {
     if (isClosed || detector.finding().isDone() || !cluster.get().allows(Feature.DISK_MARKS)) {
       return;

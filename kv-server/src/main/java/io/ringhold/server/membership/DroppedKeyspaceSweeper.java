@@ -26,7 +26,7 @@ record DroppedKeyspaceSweeper(RaftNode raft) {
   private static final int BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// The time after which a sweep deletes only one page per range, as its thread also ends leases.
+  /// After this long a sweep deletes one page per range and shard, as its thread also ends leases.
   private static final Duration SWEEP_MAX = Duration.ofMillis(100);
 
   /// Deletes at least one page of each range of dropped keys in each shard that is led here.

@@ -35,8 +35,8 @@ record GroupSurvey(
     return new GroupSurvey(groups, loads, reports.containsValue(new LeaderReport.Unsupported()));
   }
 
-  /// Returns a shard's surveyed Raft group, or nothing if its voters may differ from the placement.
-  /// Its leader must then be asked again before a repair, because the survey may be seconds old.
+  /// Returns the surveyed state of a shard's Raft group, or empty if its voters may need a repair.
+  /// The caller must then ask the leader again, because the survey may be seconds old.
   Optional<Group> withoutRepair(ClusterState state, int shard) {
     Group.Led led = groups.get(shard);
     if (led == null) {

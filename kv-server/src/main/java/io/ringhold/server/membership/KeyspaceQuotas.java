@@ -34,10 +34,10 @@ public final class KeyspaceQuotas {
   private static final Logger LOG = System.getLogger(KeyspaceQuotas.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// After a longer pause between two measurements, the sizes counted before it are ignored.
+  /// If a keyspace was not measured for this long, the shards' earlier counts of it are ignored.
   private static final Duration GAP_MAX = Duration.ofMinutes(1);
 
-  /// Older nodes scan all keys to count them, so a pause this many times as long follows a count.
+  /// Older builds scan all keys to count them. The pause after that is this many times as long.
   private static final int PAUSE_FACTOR = 20;
 
   private final MetaGroup meta;

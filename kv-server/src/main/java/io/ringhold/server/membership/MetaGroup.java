@@ -61,7 +61,6 @@ public final class MetaGroup {
     record Indeterminate(String why) implements Result {}
   }
 
-  /// What a replica has under the document's key.
   private sealed interface Read {
     record Found(ClusterState state, long version) implements Read {}
 
@@ -188,7 +187,7 @@ public final class MetaGroup {
         new Command.Write(null, List.of(new Operation.Put(KEY, document, condition))), deadline);
   }
 
-  /// Reads the document from a replica, and also offers it to the node's [ClusterView].
+  /// Reads the document from a replica, and updates the node's [ClusterView] if it is newer.
   private Read read(Replica replica, ReadLevel level, Deadline deadline)
       throws InterruptedException {
     return switch (replica.read(new Query.Get(KEY), level, deadline)) {
@@ -211,7 +210,7 @@ public final class MetaGroup {
     };
   }
 
-  /// Writes the next document unless `state` is out of date, and returns whether it did.
+  /// Writes `next` unless `state` is out of date. Returns false if that failed or is uncertain.
   boolean replace(ClusterState state, ClusterState next) throws InterruptedException {
     Deadline deadline = Deadline.in(Duration.ofSeconds(5));
     return change(Optional.of(state.epoch()), _ -> new ClusterDecision.Accepted(next), deadline)

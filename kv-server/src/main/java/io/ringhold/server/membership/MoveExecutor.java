@@ -60,8 +60,8 @@ record MoveExecutor(
     }
   }
 
-  /// Returns the disks that do not answer, among the targets of running moves and the disks that
-  /// may have to take a damaged replica back.
+  /// Returns the disks that do not answer, among the targets of running moves and the disks whose
+  /// damaged replica is being rebuilt on another disk.
   private Set<String> silentTargets(ClusterState state) {
     Set<String> targets = new HashSet<>();
     for (Move move : state.moves().open()) {

@@ -152,8 +152,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Registers again whenever the document lists another build for this node, because the
-  /// registration of the previous process may have arrived late.
+  /// Registers the node again if the document lists another build or zone for it, as the previous
+  /// process's registration may have arrived late, or lists a waiting disk at its address.
   private void introduce(ClusterState state) {
     boolean isCurrent = state.store(self.storeId()).filter(me -> me.runsLike(self)).isPresent();
     if (isRefused || (isCurrent && NodeRegistration.displacedBy(state, self).isEmpty())) {
@@ -204,10 +204,9 @@ public final class NodeReconciler implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /// Adds to the manifest the replicas that a split has created here. A node that copied the old
-  /// shard after the split has no replica of the new one, so that is rebuilt like a damaged one. A
-  /// replica that has moved away meanwhile, or whose move was cancelled after the copy, is added
-  /// too, because only replicas in the manifest are deleted.
+  /// Adds to the manifest the replicas that are on this disk but not listed, as after a split or a
+  /// cancelled move; only listed replicas are ever deleted. It also requests the rebuild of a
+  /// replica that is missing here, as when this node copied the parent shard after the split.
   private void adoptWhatWasSplitOff(ClusterState state, Set<Integer> shards) {
     for (int shard : shards) {
       if (manifest.held().containsKey(shard) || comes(state, shard)) {
@@ -231,8 +230,8 @@ public final class NodeReconciler implements AutoCloseable {
         && (now - since > raft.timing().missingShard().toNanos() || !mayBeSplitOff(state, shard));
   }
 
-  /// Whether a local split may create or have created this shard. A new shard has a higher number
-  /// than its parent, and exists before the parent gives up the keys, so the loop misses no split.
+  /// Whether a split on this node may create, or has created, this shard. A new shard has a higher
+  /// number than its parent and exists before the parent gives up the keys, so no split is missed.
   private boolean mayBeSplitOff(ClusterState state, int shard) {
     long hash = state.sharding().arcOf(shard).start();
     for (int older = 0; older <= shard; older++) {
@@ -312,7 +311,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Whether the replica exists, even damaged. One damaged before it has a vote is copied again.
+  /// Whether this node has the replica, even a damaged one, and is not still copying it. A replica
+  /// that is damaged before it becomes a voter is copied again.
   private static boolean isHere(ReplicaState state) {
     return !(state instanceof ReplicaState.Absent || state instanceof ReplicaState.Copying);
   }
@@ -345,7 +345,7 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Deletes partial copies, except those that a move may still resume.
+  /// Deletes the unfinished downloads of these shards, unless a move may still resume them.
   private void dropPartialCopies(ClusterState state, Set<Integer> shards) {
     Set<Integer> coming = plannedHere(state);
     for (int shard : shards) {
@@ -400,7 +400,6 @@ public final class NodeReconciler implements AutoCloseable {
     return state.moves().of(shard).anyMatch(this::brings);
   }
 
-  /// Whether the move is bringing a replica to this disk.
   private boolean brings(Move move) {
     return self.storeId().equals(move.to()) && move.brings();
   }

@@ -23,7 +23,7 @@ public final class RaftIds {
     return line.replace("shard=" + ShardGroup.META + " ", "shard=meta ");
   }
 
-  /// Returns a shard's Raft group without members, for a replica that joins and is told the voters.
+  /// Returns a shard's Raft group without members, for a replica that learns them from the leader.
   public static ShardGroup joined(String clusterId, int shard) {
     return new ShardGroup(shard, idOf(clusterId, shard), List.of());
   }

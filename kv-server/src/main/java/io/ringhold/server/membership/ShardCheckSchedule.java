@@ -11,15 +11,15 @@ import java.util.stream.IntStream;
 /// reconciler. Checking all of them would cost thousands of file operations a second in a large
 /// cluster.
 final class ShardCheckSchedule {
-  /// How many shards each round checks in rotation besides the node's own, to repeat failed checks.
+  /// How many extra shards each round checks, in rotation, so that a failed check is repeated.
   private static final int IN_TURN = 4;
 
   private Set<Integer> involvedBefore = Set.of();
   private int firstUnchecked = ClusterState.META;
   private long turn;
 
-  /// Returns the shards to check for stray or missing files in this round: new ones, those that
-  /// this node holds or is to get, or did in the last round, and a few others in rotation.
+  /// Returns the shards to check for stray or missing files: new shards, those that this node holds
+  /// or is to get, those for which that was true in the last round, and a few others in rotation.
   Set<Integer> next(int shards, IntPredicate isInvolved) {
     Set<Integer> involved =
         IntStream.range(ClusterState.META, shards)

@@ -31,7 +31,7 @@ final class VoterReconciler {
     this.prober = prober;
   }
 
-  /// Steers each Raft group's voters towards the placement. Returns the groups' states, meta first.
+  /// Corrects the voters that differ from the placement. Returns each group's state, meta first.
   List<Group> repair(ClusterState state, GroupSurvey survey) {
     List<Group> groups = new ArrayList<>();
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {

@@ -30,7 +30,6 @@ final class WaitReasonLog {
     }
   }
 
-  /// Returns why the work is waiting, or an empty text if no reason is known.
   synchronized String reason(String work) {
     return reasons.getOrDefault(work, "");
   }

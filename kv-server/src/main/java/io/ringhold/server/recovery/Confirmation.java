@@ -45,8 +45,8 @@ record Confirmation(
     return !survivors.isEmpty() && !survivors.contains(storeId);
   }
 
-  /// Returns the store ids of the other disks that may have committed a recovery with this disk's
-  /// report as its vote. That is the plan's first survivor or, if unknown, any earlier member.
+  /// Returns the store ids of other disks that may have committed this or an earlier plan with this
+  /// disk's vote. A plan's first survivor commits it; if unknown, any member before `self` may.
   ///
   /// @param members the store ids of all members, in their order
   List<String> possibleDeciders(String self, List<String> members) {
@@ -56,7 +56,7 @@ record Confirmation(
     return Stream.concat(replaced.deciders().stream(), ofThisPlan).distinct().toList();
   }
 
-  /// Returns which nodes may still commit which plans, so that the next confirmation keeps that.
+  /// Returns the plans that other nodes may still commit, and those nodes, for the next consent.
   Replaced asReplaced(String self, List<String> members) {
     List<String> deciders = possibleDeciders(self, members);
     return deciders.isEmpty()

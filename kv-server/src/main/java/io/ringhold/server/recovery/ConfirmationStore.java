@@ -38,7 +38,7 @@ final class ConfirmationStore {
     return files.confirmation();
   }
 
-  /// Returns, by plan id, why consent to a recovery plan was ended. It first ends an expired one.
+  /// Returns why each cancelled or expired plan has ended, by plan id. It first checks for expiry.
   synchronized Map<String, String> endedPlans() throws IOException {
     if (stored().orElse(null) instanceof Confirmation held && held.isExpiredAt(clock.instant())) {
       end(
@@ -126,8 +126,8 @@ final class ConfirmationStore {
     }
   }
 
-  /// Deletes the marker that keeps the replicas closed, after the recovery plan was called off
-  /// without a decision. Returns false if another plan has been confirmed meanwhile.
+  /// Deletes the file `stop`, so that the replicas may open again after the recovery plan was
+  /// called off without a decision. Returns false if another plan has been confirmed meanwhile.
   synchronized boolean release(String planId) throws IOException {
     if (holds(planId)) {
       files.deleteStop();

@@ -156,7 +156,8 @@ public final class DiskRewrite {
     files.logStep("moved " + root.relativize(from));
   }
 
-  /// Deletes the replicas from before a recovery, once each shard has all of its replicas again.
+  /// Deletes the replicas from before a recovery once each shard is fully replicated again, unless
+  /// this disk had a replica that the recovery could not use.
   public static void deleteOldReplicas(Path root, ClusterState state) {
     if (state.placement().stream().allMatch(stores -> stores.size() >= state.replication())) {
       try {

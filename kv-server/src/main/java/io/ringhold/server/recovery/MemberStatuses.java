@@ -55,8 +55,8 @@ record MemberStatuses(ClusterState state, Map<String, RecoveryStatus> byStore) {
         .toList();
   }
 
-  /// Returns the names of the nodes that may have committed a cancelled recovery plan. That needs
-  /// the vote of every survivor, so the survivor with the fewest such nodes gives the answer.
+  /// Returns the names of the nodes that may have committed a cancelled recovery plan. A commit
+  /// needs every survivor's vote, so the shortest list of any survivor is returned.
   List<String> inDoubt(String planId) {
     return byStore.values().stream()
         .filter(status -> status.endedPlans().containsKey(planId))

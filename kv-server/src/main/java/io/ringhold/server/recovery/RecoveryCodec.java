@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// Encodes reports and decisions as lines of tab-separated fields, and decodes them.
 public final class RecoveryCodec {
-  /// A report's first line. Raise its number when [RecoveryPlanner] plans otherwise from reports.
+  /// A report's first line. Raise its number if [RecoveryPlanner] changes how it uses reports.
   private static final String HEADER = "ringhold recovery report 1\n";
 
   /// The first line of a report that lists cancelled or expired plans. They change the next plan's

@@ -125,7 +125,7 @@ public final class RecoveryCoordinator {
     return statuses.inDoubt(planId);
   }
 
-  /// Tells the other survivors to stop. A node that misses the call gets it from [#awaitOutcome].
+  /// Tells the other survivors to stop. [#awaitOutcome] repeats the call if a node misses it.
   private void stopOthers(RecoveryPlan plan) throws InterruptedException {
     var _ =
         ParallelCalls.ask(
@@ -280,7 +280,7 @@ public final class RecoveryCoordinator {
     return new MemberStatuses(state, statuses);
   }
 
-  /// Collects disk reports from all members, also from those that only others' documents name.
+  /// Asks all members for their disk reports, also members listed only in other nodes' documents.
   ///
   /// @param spared the store ids of members that are not asked
   private Collection<Answer> survey(Set<String> spared) throws IOException, InterruptedException {

@@ -91,7 +91,7 @@ record RecoveryFiles(Path directory) {
     return read("decision").map(lines -> RecoveryCodec.decision(String.join("\n", lines)));
   }
 
-  /// Returns the id of the cluster that was recovered without this disk.
+  /// Returns the new cluster's id if the cluster was recovered without this disk, or else empty.
   Optional<String> supersededBy() throws IOException {
     return read("superseded").map(List::getFirst);
   }

@@ -21,7 +21,7 @@ public interface RecoveryPeers {
 
   Answer ask(String clusterId, Member member);
 
-  /// Tells a member to stop for a recovery plan. Returns whether it has stored that, or a decision.
+  /// Tells a member to stop for a recovery. Returns whether it has stored the plan or a decision.
   boolean stop(String clusterId, Member member, String planId, List<String> survivors);
 
   /// Returns the member's recovery status, or empty if the member's disk does not answer.

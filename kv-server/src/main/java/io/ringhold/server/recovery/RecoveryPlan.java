@@ -38,7 +38,7 @@ public record RecoveryPlan(
     }
   }
 
-  /// Derives the recovered cluster's id from the plan's, so any node can tell that it was applied.
+  /// Derives the new cluster's id from the plan's id, so any node can tell if the plan was applied.
   public static String clusterIdAfter(String planId) {
     return UUID.nameUUIDFromBytes(planId.getBytes(StandardCharsets.UTF_8)).toString();
   }
@@ -52,8 +52,7 @@ public record RecoveryPlan(
     return before.belonging().filter(member -> after.member(member.storeId()).isEmpty()).toList();
   }
 
-  /// Returns the transactions of which one shard may have lost its part while another keeps its
-  /// own.
+  /// Returns the transactions whose writes may be lost in one shard but kept in another.
   public List<TransactionTrace> possiblyTorn() {
     List<Source> shards = sources.subList(1, sources.size());
     List<Source> incomplete = shards.stream().filter(source -> !source.hasMajority()).toList();

@@ -119,7 +119,7 @@ final class RecoveryPlanner {
         warnings(sources));
   }
 
-  /// Returns the shards' hash ranges, with the splits that surviving copies know but no document.
+  /// Returns the shards' hash ranges, including splits that the copies show but the document lacks.
   private Sharding sharding() {
     Set<Long> starts = new LinkedHashSet<>(before.sharding().starts());
     candidates.stream()
@@ -140,8 +140,8 @@ final class RecoveryPlanner {
         .orElseGet(() -> new Source(shard, survivors.first(), null, false));
   }
 
-  /// Whether a surviving copy has the keys of a hash. A replica does not know the first borders of
-  /// shards, so an open-ended range counts beyond its shard only up to its highest stored hash.
+  /// Whether a surviving copy holds the keys with this hash. A replica stores only the borders made
+  /// by splits. If it has no upper border, it covers its shard, and hashes up to its highest one.
   private boolean covers(ShardCopy copy, long hash) {
     if (copy.shard() == ClusterState.META) {
       return false;
@@ -155,7 +155,8 @@ final class RecoveryPlanner {
             || Long.compareUnsigned(hash, copy.highestHash()) <= 0);
   }
 
-  /// Whether a majority of a shard's voters survive, by its newest log: the document may be behind.
+  /// Whether a majority of a shard's voters survive. The voters come from its newest log, because
+  /// the cluster document may be behind.
   private boolean hasMajority(ShardCopy newest) {
     Set<String> holders =
         candidates.stream()

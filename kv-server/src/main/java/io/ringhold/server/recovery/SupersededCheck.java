@@ -34,7 +34,8 @@ public final class SupersededCheck {
     this.calls = calls;
   }
 
-  /// Asks all known addresses if the cluster was recovered without this disk; empty means no.
+  /// Asks all known nodes if the cluster was recovered without this disk. If so, it records that on
+  /// the disk, and the result says why this node must stop.
   public CompletableFuture<Optional<String>> askAll() {
     return addresses().stream()
         .map(address ->
@@ -44,7 +45,7 @@ public final class SupersededCheck {
             (all, next) -> all.thenCombine(next, (one, other) -> one.or(() -> other)));
   }
 
-  /// Asks the next address if the cluster was recovered without this disk; empty means no.
+  /// Like [#askAll], but blocks, and asks only one node, the next in rotation.
   public Optional<String> askNext() {
     List<String> addresses = addresses();
     return ask(addresses.get(Math.floorMod(turn++, addresses.size())));

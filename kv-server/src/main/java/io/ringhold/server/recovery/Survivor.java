@@ -146,8 +146,8 @@ public final class Survivor {
     return report(false);
   }
 
-  /// Reports this disk's shard copies to another node. If this node has stopped, that is its vote
-  /// for the recovery, and the disk must not change until that node is known to have no decision.
+  /// Reports this disk's shard copies to another node. After a stop for a recovery, the report is a
+  /// vote: the disk must not change until the deciding node is known to have made no decision.
   public DiskReport reportToPeer() throws IOException {
     return report(true);
   }

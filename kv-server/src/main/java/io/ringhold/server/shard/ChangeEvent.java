@@ -36,7 +36,6 @@ public record ChangeEvent(
         other, value, version, writtenAtMs, expiresAtMs, leased, knowsOld, old, transaction);
   }
 
-  /// Returns the change without its old value, for a reader that has not asked for old values.
   ChangeEvent withoutOld() {
     return new ChangeEvent(
         key, value, version, writtenAtMs, expiresAtMs, leased, true, null, transaction);

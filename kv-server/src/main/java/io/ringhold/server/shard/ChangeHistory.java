@@ -38,7 +38,7 @@ public final class ChangeHistory {
   /// The most old values, in bytes, that one entry records. A small entry can delete gigabytes.
   private static final int OLD_BYTES_PER_ENTRY = 8 << 20;
 
-  /// The history is dropped in about this many parts, and no more, because each costs a compaction.
+  /// A full history is dropped in about this many pieces. More would cost more compactions.
   private static final int SPANS = 8;
 
   private static final int SPAN_BYTES = 4 * Long.BYTES;
@@ -204,7 +204,7 @@ public final class ChangeHistory {
     var _ = store.write(new WriteBatch().delete(StorageKeys.TRANSACTIONS), notes);
   }
 
-  /// Encodes a change. If later changes may be dated earlier, it appends their earliest time.
+  /// Encodes a change, plus the earliest write time of later changes if that differs from its own.
   private static Bytes row(ChangeEvent change, Stamp stamp) {
     return stamp.completeAtMs() == change.writtenAtMs()
         ? change.encode()
@@ -282,7 +282,7 @@ public final class ChangeHistory {
         : Optional.of(new Page(afterVersion, changes, snapshot.sequence(), completeAtMs, false));
   }
 
-  /// Returns the version at which a recording of just this keyspace began, or `Long.MAX_VALUE`.
+  /// Returns the version at which the keyspace's own recording began, or `Long.MAX_VALUE` if none.
   private long recordedAfter(OptionalInt keyspace) {
     return keyspace.isPresent() && keyspaces.of(keyspace.getAsInt()) instanceof Recording recording
         ? recording.afterVersion()

@@ -40,14 +40,14 @@ final class ClientSessions {
   /// The heap that a stored answer takes besides its own bytes.
   private static final int BYTES_AROUND_ANSWER = 100;
 
-  /// A client whose clock is further ahead of the shard's time is refused.
+  /// A request is refused if it is dated more than this far after the shard's time.
   static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
-  /// How far a correct clock can be ahead of the shard's time.
+  /// A client whose requests are dated up to this far after the shard's time has a normal clock.
   static final long CLOCK_AHEAD_MS_USUAL = 1_000;
 
-  /// The most clients whose clocks may be over a second ahead. So there is always another client to
-  /// evict, whose request times do not make the shard refuse new clients as too old.
+  /// The most sessions whose client's clock may be over a second ahead. Evicting such a session
+  /// makes the shard refuse new clients as too old, so there must always be others to evict.
   static final int CLIENTS_AHEAD_MAX = CLIENTS_MAX / 4;
 
   private static final Comparator<Session> IDLEST_FIRST =
@@ -97,7 +97,7 @@ final class ClientSessions {
       answerBytes += answer.length + BYTES_AROUND_ANSWER;
     }
 
-    /// Forgets the oldest answer. Requests up to its id are then refused, answered or not.
+    /// Drops the stored result with the lowest request id. Requests up to that id are then refused.
     void forgetOldest() {
       Map.Entry<Long, byte[]> oldest = answers.pollFirstEntry();
       floor = Math.max(floor, oldest.getKey() + 1);
@@ -105,7 +105,6 @@ final class ClientSessions {
     }
   }
 
-  /// What to do with a request.
   sealed interface Verdict {
     record Apply() implements Verdict {}
 
@@ -197,8 +196,8 @@ final class ClientSessions {
     }
   }
 
-  /// If the stored write results exceed 4 MiB, drops the oldest of the clients that hold the most.
-  /// It halves the allowance per client until a quarter of the room is free, so it runs seldom.
+  /// If the stored write results exceed 4 MiB, drops the oldest results of the clients with the
+  /// most. It halves the allowance per client until they take at most 3 MiB, so it runs seldom.
   void limitAnswers() {
     if (answerBytes <= ANSWER_BYTES_MAX) {
       return;

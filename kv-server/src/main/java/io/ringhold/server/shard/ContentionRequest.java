@@ -7,9 +7,9 @@ import io.ringhold.bytes.Bytes;
 /// @param ticket the transaction's rank in the queue; the lowest goes first
 public record ContentionRequest(Bytes key, long ticket, Step step) {
   public enum Step {
-    /// The transaction has found a queue at the key.
+    /// The transaction joins the queue, because its read has found that others wait for the key.
     JOIN,
-    /// The transaction has lost a conflict at the key.
+    /// The transaction joins the queue, because it has lost a conflict over the key.
     JOIN_AFTER_CONFLICT,
     LEAVE,
     LEAVE_AFTER_WRITE

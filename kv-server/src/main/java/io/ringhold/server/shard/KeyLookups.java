@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
 /// keys, or a thousand large values. Other threads read those beforehand, so the thread that
 /// applies the log finds them cached. That changes no outcome.
 public final class KeyLookups {
-  /// The most cached keys that are looked up without a prefetch. Even with the largest values,
-  /// reading them takes only some tens of milliseconds.
+  /// The leader prefetches even cached keys if a command checks more than this many. Up to that,
+  /// reading them takes only some tens of milliseconds, even with the largest values.
   private static final int KEYS_WITHOUT_PREFETCH_MAX = 32;
 
-  /// A log entry reads about this many bytes of values at most, and refuses the commands beyond.
+  /// A prefetch stops reading values after this many bytes, as one log entry may not read more.
   private static final int PREFETCHED_VALUE_BYTES_MAX = 8 << 20;
 
   private final Shard store;
   private final ChangeHistory history;
   private final LiveKeyCache cache;
 
-  /// A second cache for counts at the latest possible time. While clocks differ, each range is
-  /// counted at two times, and in one cache the two counts would keep replacing each other.
+  /// A second cache, for counting keys at the upper bound of the true time. While clocks differ,
+  /// each range is counted at two times, and in one cache the counts would replace each other.
   private final LiveKeyCache cacheAtLatest;
 
   KeyLookups(Shard store, ChangeHistory history) {
@@ -66,7 +66,7 @@ public final class KeyLookups {
     return false;
   }
 
-  /// Returns what applying the commands will read, as far as the commands tell.
+  /// Returns the keys and ranges that applying the commands is expected to read.
   public List<Lookup> of(List<Command> commands) {
     List<Lookup> lookups = new ArrayList<>();
     for (Command command : commands) {
@@ -115,7 +115,7 @@ public final class KeyLookups {
     }
   }
 
-  /// Returns the lookups that would read a file. It never waits, but may take long for a range.
+  /// Returns the lookups that miss the caches. It reads no file, but may take long for a range.
   public List<Lookup> misses(List<Lookup> lookups, long nowMs) {
     List<Lookup> misses = new ArrayList<>();
     for (Lookup lookup : lookups) {
@@ -177,7 +177,7 @@ public final class KeyLookups {
     return cacheAtLatest.first(range, limit, time.latestMs());
   }
 
-  /// Returns the current value as an edit's input, or null. Its bytes are read only if used.
+  /// Returns the value that an edit starts from, or null. It is empty if the edit overwrites it.
   @Nullable Versioned inputOf(ReadModifyWrite rewrite, @Nullable LiveKey current) {
     if (current == null) {
       return null;

@@ -61,7 +61,7 @@ public final class Leases {
     return byKey.size();
   }
 
-  /// Moves the end of every lease, by as much as the shard's time has run faster than the real one.
+  /// Delays the end of every lease by `ms`, by which the shard's clock has outrun real time.
   void shift(long ms) {
     shiftMs += ms;
     noteNextEnd();
@@ -148,7 +148,7 @@ public final class Leases {
     }
   }
 
-  /// Detaches a key that a transaction writes from its lease, or ends the lease that the key is.
+  /// Updates the leases when a transaction writes a key: it detaches the key, or ends its lease.
   void free(Bytes key) {
     detach(key);
     var _ = end(key);
@@ -191,7 +191,6 @@ public final class Leases {
     return byKey.containsKey(key);
   }
 
-  /// Returns the keys that are attached to a lease, or an empty set if the key is not a lease.
   Set<Bytes> attachedTo(Bytes key) {
     return byKey.get(key) instanceof Lease lease ? lease.attached() : Set.of();
   }
@@ -205,7 +204,7 @@ public final class Leases {
     }
   }
 
-  /// Ends the lease of a key, if it has one, and returns the keys that were attached to it.
+  /// Ends the lease with this key, if there is one, and returns the keys that were attached to it.
   private List<Bytes> end(Bytes key) {
     Lease lease = byKey.get(key);
     if (lease == null) {

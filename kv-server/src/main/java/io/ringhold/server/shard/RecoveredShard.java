@@ -12,11 +12,11 @@ public final class RecoveredShard {
 
   private RecoveredShard() {}
 
-  /// Rewrites the store as a new shard. It ends all leases, because lost entries may have given
-  /// them to others. Sessions and transactions stay, because they describe exactly the writes that
-  /// the copy has.
+  /// Rewrites the store as a new shard. It ends all leases, because lost log entries may have
+  /// granted them to other clients. Sessions and transactions stay, because they describe exactly
+  /// the writes that the store has.
   ///
-  /// @param copyOf the shard that the flushed store has belonged to
+  /// @param copyOf the number of the shard that the store belonged to before the recovery
   /// @param versionFloor all new versions are higher
   public static void begin(Shard store, int copyOf, Arc arc, long versionFloor) {
     ShardMetadata old = ShardMetadata.decode(copyOf, store.attachment());

@@ -24,18 +24,17 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     DISK_FULL,
     /// The node is starting or stopping.
     NOT_READY,
-    /// The node has no replica of the shard: it has moved, and the sender's map is old.
+    /// The node has no replica of the shard, as when it has moved and the sender's map is old.
     SHARD_MOVED,
-    /// The key belongs to another shard since its own one was split.
+    /// The shard was split, and the key now belongs to another shard.
     SHARD_SPLIT,
     /// The node's replica of the shard is closed after a failure.
     SHARD_UNAVAILABLE,
-    /// The answer depends on the time, and the clocks that the leader has heard contradict each
-    /// other.
+    /// The result depends on a time to live, and the clocks of the shard's nodes disagree.
     CLOCKS_DIFFER,
     /// A transaction that has not ended yet holds a key.
     LOCKED,
-    /// The request's deadline passed before it was sent to the log.
+    /// The request's deadline passed before a write was proposed, or before a read was served.
     DEADLINE
   }
 

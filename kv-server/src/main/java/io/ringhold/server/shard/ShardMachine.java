@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The deterministic state machine of a shard. One thread applies log entries; any thread may read.
 public final class ShardMachine {
-  /// The most bytes that one entry's edits may write. A small entry could otherwise copy gigabytes.
+  /// Limits what one entry's large edits write, as a small entry could otherwise copy gigabytes.
   private static final int EDITED_BYTES_PER_ENTRY = 8 << 20;
 
   /// Edits that store at most this many bytes are exempt from the limit per entry, as counters are.
@@ -59,7 +59,7 @@ public final class ShardMachine {
         new ShardTransactions(shard, store, lookups, metadata, this::arc, deletedBytes::addAndGet);
   }
 
-  /// The leases in a checkpoint, and the keys that are attached to them.
+  /// Returns the keys of all leases and their attached keys, from a checkpoint's [ShardMetadata].
   public static List<Bytes> leasedKeys(int shard, Bytes attachment) {
     return ShardMetadata.decode(shard, attachment).leases().keys();
   }
@@ -94,7 +94,7 @@ public final class ShardMachine {
     return !history.isEmpty();
   }
 
-  /// When the next lease ends, if the shard's time goes on from the last entry without a jump.
+  /// Returns the shard's time at which the next lease ends, or [Long#MAX_VALUE] if there is none.
   public long nextLeaseEndMs() {
     return leases.nextEndMs();
   }

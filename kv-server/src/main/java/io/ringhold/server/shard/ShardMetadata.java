@@ -106,7 +106,7 @@ record ShardMetadata(
   }
 
   /// Returns the compaction filter that keeps the keys in a hash range, and the change history from
-  /// `historyFrom` on. Both halves of a split keep all of it, so that its versions have no gaps.
+  /// `historyFrom` on. History rows stay whatever their hash, so that a split leaves no gaps in it.
   static Predicate<Entry> kept(Arc arc, Bytes historyFrom) {
     if (arc.equals(Arc.ALL) && historyFrom.equals(StorageKeys.HISTORY)) {
       return _ -> true;

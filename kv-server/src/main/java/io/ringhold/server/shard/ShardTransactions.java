@@ -59,7 +59,7 @@ public final class ShardTransactions implements TxnStorage {
   private volatile long completeAtMs;
   private volatile boolean isAtRest;
 
-  /// @param onDelete is told the bytes of each key and value that a transaction deletes
+  /// @param onDelete is called with the size of each key that a transaction deletes, with its value
   ShardTransactions(
       int shard,
       Shard store,
@@ -142,8 +142,8 @@ public final class ShardTransactions implements TxnStorage {
     }
   }
 
-  /// Returns [#LOCKED] while the shard has locks, or else the index of the entry that removed the
-  /// last. A read has passed no lock if the index is the same before and after. It is thread-safe.
+  /// Returns [#LOCKED] while the shard has locks, or else the log index since which it has none. A
+  /// read that sees the same index before and after has met no lock. It is thread-safe.
   long freeSince() {
     return freeSince;
   }
@@ -175,7 +175,7 @@ public final class ShardTransactions implements TxnStorage {
         && participant.intents(new KeyRange(key, key.next())).findAny().isPresent();
   }
 
-  /// Whether no lock blocks a plain write. If one does, `place` queues the write for its keys.
+  /// Whether no lock blocks a plain write. A blocked write is queued as `place`, if that is given.
   boolean admit(Command.Write write, @Nullable Attempt place) {
     if (participant == null || !participant.hasLocks()) {
       return true;

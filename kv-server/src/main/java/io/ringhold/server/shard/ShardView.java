@@ -51,7 +51,7 @@ public final class ShardView implements AutoCloseable {
     return (long) leased.size() * BYTES_PER_LEASED_KEY + amendedBytes.get();
   }
 
-  /// Makes the snapshot show a transaction's write that committed before it, but was applied later.
+  /// Adds a transaction's write that committed before this snapshot, but was applied after it.
   public void amend(TxnWrite write, TxnWriteResult written) {
     Optional<Bytes> shown =
         Optional.ofNullable(write.value()).filter(_ -> written.expiresAtMs() > nowMs());
@@ -63,7 +63,6 @@ public final class ShardView implements AutoCloseable {
                 write.key(), value, written.version(), written.expiresAtMs(), false)));
   }
 
-  /// Makes the view show a value although it has expired.
   void showExpired(Bytes key, Versioned value) {
     amended.put(
         key,

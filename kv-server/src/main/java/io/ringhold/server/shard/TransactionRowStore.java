@@ -29,7 +29,7 @@ final class TransactionRowStore {
     this.store = store;
   }
 
-  /// Returns the key whose hash assigns an entry to a shard: for a transaction's row, its data key.
+  /// Returns the key whose hash picks a row's shard: its own, or a transaction row's data key.
   static Bytes home(Bytes stored) {
     return stored.length() > Integer.BYTES && stored.startsWith(StorageKeys.TRANSACTIONS)
         ? TxnCodec.keyIn(name(stored))
@@ -75,7 +75,6 @@ final class TransactionRowStore {
     }
   }
 
-  /// Returns the current entry's changes as a batch for the store, and forgets them.
   WriteBatch takeChanges() {
     var batch = new WriteBatch();
     changed.forEach((name, row) ->

@@ -30,7 +30,7 @@ public record TransactionTrace(
     WRITTEN
   }
 
-  /// Returns the newest transactions of a store that nobody writes to.
+  /// Returns the newest open and finished transactions of a store, which must not change meanwhile.
   public static List<TransactionTrace> in(Shard store, Arc arc) {
     var open = new LinkedHashSet<TransactionTrace>();
     var finished = new LinkedHashSet<TransactionTrace>();

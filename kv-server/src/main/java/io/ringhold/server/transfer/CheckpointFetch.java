@@ -79,7 +79,7 @@ public record CheckpointFetch(CheckpointSource source, CopySpace space, LongAdde
     return remote;
   }
 
-  /// Tells the source that a copy will not go on. Does not wait, because that node may be down.
+  /// Tells the source to drop an abandoned copy's checkpoint, without waiting: it may be down.
   public void release(CheckpointStaging.PartialCopy copy) {
     Thread.startVirtualThread(() -> source.close(copy.node(), copy.checkpoint()));
   }
@@ -110,7 +110,7 @@ public record CheckpointFetch(CheckpointSource source, CopySpace space, LongAdde
     }
   }
 
-  /// Returns the store's tables by id, from a checkpoint, because a compaction may delete its own.
+  /// Returns the store's tables by id, hard-linked into `checkpoint` so no compaction deletes them.
   private static Map<UUID, Path> tablesOf(Shard local, Path checkpoint) {
     local.checkpoint(checkpoint);
     Map<UUID, Path> tables = new HashMap<>();

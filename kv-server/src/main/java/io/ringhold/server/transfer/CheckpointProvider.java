@@ -42,7 +42,7 @@ public final class CheckpointProvider implements AutoCloseable {
   private static final Logger LOG = System.getLogger(CheckpointProvider.class.getName());
   private static final int PIECE_BYTES = 1 << 18;
 
-  /// A checkpoint that nobody has used for so long is idle, and stays only if it costs little.
+  /// A checkpoint unused for this long is deleted, unless another node may still resume its copy.
   private static final Duration IDLE_AFTER = Duration.ofSeconds(60);
 
   /// A checkpoint for another node is deleted at the latest when nobody has used it for this long.
@@ -163,9 +163,9 @@ public final class CheckpointProvider implements AutoCloseable {
     }
   }
 
-  /// Returns the id of the oldest checkpoint that reaches `indexMin`, or null, and adds the reader.
-  /// A resumed copy so finds the same files. One unused for a minute must have exactly that index,
-  /// because it would leave a new reader with a long way through the log.
+  /// Adds the reader to the oldest checkpoint that reaches `indexMin`, so a resumed copy finds the
+  /// same files, and returns its id or null. A checkpoint unused for a minute must have exactly
+  /// that index, because a new reader would have much of the log to replay after it.
   public synchronized @Nullable String existing(String store, long indexMin, String reader) {
     Kept found =
         kept.values().stream()
@@ -295,7 +295,7 @@ public final class CheckpointProvider implements AutoCloseable {
     T run() throws IOException;
   }
 
-  /// Runs a read, and deletes the checkpoint if that fails, or its reader would retry for ever.
+  /// Runs a file read. A failure deletes the checkpoint, because its reader would retry for ever.
   private <T> T reading(Kept one, FileRead<T> read) throws IOException {
     try {
       return read.run();

@@ -5,13 +5,13 @@ import java.util.UUID;
 
 /// Opens and reads checkpoints on other nodes. Tests replace it to break transfers.
 public interface CheckpointSource {
-  /// Opens a checkpoint that holds at least all up to log index `indexMin`.
+  /// Opens a checkpoint on a node, which must include the log entries up to `indexMin`.
   ///
   /// @param group the shard's Raft group id, so that a node of another cluster refuses
   CheckpointDescriptor open(String node, int shard, UUID group, long indexMin)
       throws IOException, InterruptedException;
 
-  /// Reads a file from its beginning; returns when all of it was handed over.
+  /// Streams a checkpoint's file from a node to `pieces`, and blocks until the file has ended.
   void read(String node, String checkpoint, String file, Pieces pieces)
       throws IOException, InterruptedException;
 

@@ -190,7 +190,7 @@ public final class CheckpointStaging {
     }
   }
 
-  /// Stages and commits the durable state of another shard on this disk, by linking its tables.
+  /// Stages and commits hard links to another local shard's flushed tables, as a split needs them.
   public void take(Shard other) throws IOException {
     DirectoryTrees.delete(store);
     // The parents are synced too, because the vote file, written next, says that the shard exists.
@@ -263,7 +263,7 @@ public final class CheckpointStaging {
     }
   }
 
-  /// Deletes a download's files, unless it is complete and awaits installation. `installed` stays.
+  /// Deletes a download's files, unless it awaits installation. The file `installed` always stays.
   public void clear() throws IOException {
     if (Files.exists(root) && !Files.exists(commit)) {
       for (Path child : DirectoryTrees.children(root)) {

@@ -47,7 +47,7 @@ public final class CopySpace {
     return freeBytes.getAsLong() < reserveBytes.getAsLong();
   }
 
-  /// Whether so many bytes fit on the disk above the space kept free, ignoring other downloads.
+  /// Whether `bytes` fit beside the disk space that must stay free, ignoring other downloads.
   public boolean fitsAlone(long bytes, boolean mayUseReserve) {
     return bytes <= freeBytes.getAsLong() - keptFree(mayUseReserve);
   }
@@ -70,8 +70,8 @@ public final class CopySpace {
     return claimedBytes > 0;
   }
 
-  /// Checks that a download fits on the disk beside the running ones. With `mayUseReserve` it
-  /// ignores them, as a shard waits for it; they stop at their next file if the disk fills up.
+  /// Throws unless a download fits on the disk beside the running ones. With `mayUseReserve`, for
+  /// an urgent copy, it ignores them and the disk's reserve; they stop if the disk fills up.
   public synchronized void require(Need need, boolean mayUseReserve) throws NoRoom {
     long free = freeBytes.getAsLong();
     long keptFree = keptFree(mayUseReserve);
@@ -116,7 +116,7 @@ public final class CopySpace {
       this.bytes = bytes;
     }
 
-    /// Checks before each file that other writers have not filled the disk meanwhile.
+    /// Throws if the next file no longer fits, because other writers have filled the disk.
     void requireRoomFor(CheckpointFile file) throws IOException {
       long free = freeBytes.getAsLong();
       if (free - FREE_BYTES_MIN < file.bytes()) {

@@ -92,7 +92,6 @@ final class SendProgress {
       }
     }
 
-    /// Whether the reader got a piece lately.
     private boolean isActive() {
       return nowMs() - latest.atMs() <= ACTIVE_MS;
     }

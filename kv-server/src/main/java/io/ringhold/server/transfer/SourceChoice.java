@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// goes back to its source, whoever leads now. If it makes no progress there, it waits in
 /// proportion to what a new start would cost.
 public final class SourceChoice {
-  /// The speed that is assumed for a copy without a limit.
+  /// The speed that is assumed for a copy whose rate limit is higher, absent or does not apply.
   private static final long FULL_BYTES_PER_SECOND = 128L << 20;
 
-  /// A stalled download waits for its source this many times as long as starting over would cost.
+  /// A stalled download waits for its source this many times as long as starting over would take.
   private static final int WAIT_FACTOR = 4;
 
   private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
-  /// The longest wait for a download's source if the shard takes no writes. It covers a restart.
+  /// The longest wait for a stalled source while the shard takes no writes. A restart takes less.
   private static final Duration URGENT_WAIT_MAX = Duration.ofSeconds(20);
 
   /// Since when the attempts have found a partial copy unchanged.
