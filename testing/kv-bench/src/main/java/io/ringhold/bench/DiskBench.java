@@ -48,7 +48,7 @@ record DiskBench(LargeOptions options, DiskModel disk) {
     return results;
   }
 
-  /// Each replica writes the same tables, so one node shows them at a third of the cost.
+  /// Returns a one-node data set. All replicas write the same tables, so more would only cost more.
   private Dataset onOneNode(int valueBytes) {
     return new Dataset(1, options.records(WRITTEN_MEGABYTES), valueBytes, 0);
   }
