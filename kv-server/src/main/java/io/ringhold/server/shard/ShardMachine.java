@@ -46,6 +46,8 @@ public final class ShardMachine {
   /// The part of the ring that the shard owns. After a split, its store may still hold other keys.
   private volatile Arc arc;
 
+  private volatile boolean isApplying;
+
   public ShardMachine(int shard, Shard store) {
     this.shard = shard;
     this.store = store;
@@ -120,6 +122,20 @@ public final class ShardMachine {
 
   /// Applies one log entry and answers its commands in their order.
   public synchronized List<Outcome> apply(LogEntry entry, long term, long index) {
+    isApplying = true;
+    try {
+      return applyCommands(entry, term, index);
+    } finally {
+      isApplying = false;
+    }
+  }
+
+  /// Whether a read would now wait for the entry that is being applied, to look for locks.
+  public boolean wouldReadsWait() {
+    return isApplying && transactions.freeSince() == ShardTransactions.LOCKED;
+  }
+
+  private List<Outcome> applyCommands(LogEntry entry, long term, long index) {
     long beforeMs = store.applied().timestampMs();
     EntryTime time = EntryTime.of(entry, beforeMs);
     long nowMs = time.nowMs();

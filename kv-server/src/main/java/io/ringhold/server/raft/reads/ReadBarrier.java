@@ -1,20 +1,23 @@
 package io.ringhold.server.raft.reads;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.group.RaftMemberView;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.log.AppliedIndex;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.CoarseTimeouts;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Blocks a read until the replica has applied enough of its log for the requested [ReadLevel].
+/// Holds a read back until the replica has applied enough of its log for the requested [ReadLevel].
 public final class ReadBarrier {
   /// How long a read waits for a slightly lagging follower, which then refuses and names the
   /// leader.
@@ -30,6 +33,9 @@ public final class ReadBarrier {
   /// A read index and when the round that confirmed it began, on the monotonic clock.
   private record ReadPoint(long index, long beganAtNanos) {}
 
+  /// Tells this replica's checks in a [ReadBatch] from those of other replicas and other levels.
+  private record CheckKey(ReadBarrier barrier, ReadLevel level) {}
+
   public ReadBarrier(
       RaftMemberView view,
       AppliedIndex applied,
@@ -44,37 +50,58 @@ public final class ReadBarrier {
   /// Waits until the replica may serve the read. Returns null then, or else the refusal.
   public @Nullable Refusal await(ReadLevel level, ReadBatch batch, Deadline deadline)
       throws InterruptedException {
+    CompletableFuture<@Nullable Refusal> fresh = whenFresh(level, batch, deadline);
+    // The end of this thread's BatchingScope would begin the round, but only after this wait.
+    confirmation.beginRoundIfIdle();
+    return BlockingTask.await(fresh);
+  }
+
+  /// Completes with null when the replica may serve the read, or else with the refusal. It does not
+  /// block, and neither may what depends on the result.
+  public CompletableFuture<@Nullable Refusal> whenFresh(
+      ReadLevel level, ReadBatch batch, Deadline deadline) {
     return switch (level) {
-      case ReadLevel.Linearizable() -> batch.once(this, deadline, () -> awaitConfirmed(deadline));
-      case ReadLevel.Session(var receipt) -> awaitApplied(receipt.index(), deadline);
-      case ReadLevel.Bounded(var age) -> awaitBounded(age, deadline);
+      case ReadLevel.Linearizable() ->
+          batch.once(new CheckKey(this, level), deadline, () -> whenConfirmed(deadline));
       case ReadLevel.Leader() ->
-          switch (view.leadership()) {
-            case LeadershipStatus.Claim claim -> awaitApplied(claim.readIndex(), deadline);
-            case LeadershipStatus.NotLeading(var refusal) -> refusal;
-          };
-      case ReadLevel.Stale() -> view.problem() == null ? null : view.unavailable();
+          batch.once(new CheckKey(this, level), deadline, () -> whenLeaderHasApplied(deadline));
+      case ReadLevel.Session(var receipt) -> whenApplied(receipt.index(), deadline);
+      case ReadLevel.Bounded(var age) -> whenWithin(age, deadline);
+      case ReadLevel.Stale() -> completedFuture(view.problem() == null ? null : view.unavailable());
     };
   }
 
-  /// Gets a read index from the voters or the leader, and waits until it is applied. Returns null
-  /// then, or else the refusal.
-  private @Nullable Refusal awaitConfirmed(Deadline deadline) throws InterruptedException {
+  private CompletableFuture<@Nullable Refusal> whenLeaderHasApplied(Deadline deadline) {
+    return switch (view.leadership()) {
+      case LeadershipStatus.Claim claim -> whenApplied(claim.readIndex(), deadline);
+      case LeadershipStatus.NotLeading(var refusal) -> completedFuture(refusal);
+    };
+  }
+
+  /// Gets a read index from the voters or the leader, and completes when it is applied.
+  private CompletableFuture<@Nullable Refusal> whenConfirmed(Deadline deadline) {
     if (!view.follows()) {
-      return awaitOwnConfirmation(deadline);
+      return whenConfirmedAsLeader(deadline);
     }
     long beganAtNanos = System.nanoTime();
-    try {
-      long index = CoarseTimeouts.SYSTEM.within(deadline, leaderIndex.ask()).get();
-      newestReadPoint = new ReadPoint(index, beganAtNanos);
-      // A follower that is behind refuses, and says who leads.
-      return isSoonApplied(index, deadline) ? null : awaitOwnConfirmation(deadline);
-    } catch (ExecutionException _) {
-      return Refusal.of(
-          Refusal.Reason.NO_LEADER,
-          "the leader of shard %d did not confirm to node %s in time that it leads; the read was not served"
-              .formatted(view.shard(), view.node()));
-    }
+    return CoarseTimeouts.SYSTEM
+        .within(deadline, leaderIndex.ask())
+        .handle((index, error) -> {
+          if (error != null) {
+            return CompletableFuture.<@Nullable Refusal>completedFuture(unconfirmedByLeader());
+          }
+          newestReadPoint = new ReadPoint(index, beganAtNanos);
+          // A follower that is behind refuses, and says who leads.
+          return ifSoonApplied(index, deadline, () -> whenConfirmedAsLeader(deadline));
+        })
+        .thenCompose(fresh -> fresh);
+  }
+
+  private Refusal unconfirmedByLeader() {
+    return Refusal.of(
+        Refusal.Reason.NO_LEADER,
+        "the leader of shard %d did not confirm to node %s in time that it leads; the read was not served"
+            .formatted(view.shard(), view.node()));
   }
 
   private CompletableFuture<Long> askLeader() {
@@ -84,45 +111,64 @@ public final class ReadBarrier {
         : peers.readIndex(leader, view.shard());
   }
 
-  private boolean isSoonApplied(long index, Deadline deadline) throws InterruptedException {
+  /// Completes with null if the index is applied within [#BEHIND_MAX], and else as `otherwise`
+  /// does.
+  private CompletableFuture<@Nullable Refusal> ifSoonApplied(
+      long index, Deadline deadline, ReadBatch.Check otherwise) {
+    if (view.problem() != null || index - applied.get() > RaftMemberView.NEAR) {
+      return otherwise.begin();
+    }
     long nanos = Math.min(BEHIND_MAX.toNanos(), deadline.remainingNanos());
-    return view.problem() == null
-        && index - applied.get() <= RaftMemberView.NEAR
-        && applied.await(index, Deadline.in(Duration.ofNanos(nanos)));
+    return ifApplied(index, Deadline.in(Duration.ofNanos(nanos)), otherwise);
   }
 
-  private @Nullable Refusal awaitOwnConfirmation(Deadline deadline) throws InterruptedException {
+  private CompletableFuture<@Nullable Refusal> whenConfirmedAsLeader(Deadline deadline) {
     long beganAtNanos = System.nanoTime();
-    return switch (confirmation.confirm(view, deadline)) {
-      case ReadIndexResult.Denied(var refusal) -> refusal;
-      case ReadIndexResult.Confirmed(var readIndex) -> {
-        newestReadPoint = new ReadPoint(readIndex, beganAtNanos);
-        yield awaitApplied(readIndex, deadline);
-      }
-    };
+    return confirmation
+        .ask(view, deadline)
+        .thenCompose(answer ->
+            switch (answer) {
+              case ReadIndexResult.Denied(var refusal) -> completedFuture(refusal);
+              case ReadIndexResult.Confirmed(var readIndex) -> {
+                newestReadPoint = new ReadPoint(readIndex, beganAtNanos);
+                yield whenApplied(readIndex, deadline);
+              }
+            });
   }
 
   /// Serves a bounded-staleness read from the last confirmed read index if that is at most `age`
-  /// old, and otherwise gets a new one. Returns null when the read may go on, or else the refusal.
-  private @Nullable Refusal awaitBounded(Duration age, Deadline deadline)
-      throws InterruptedException {
+  /// old, and otherwise gets a new one.
+  private CompletableFuture<@Nullable Refusal> whenWithin(Duration age, Deadline deadline) {
     ReadPoint point = newestReadPoint;
     boolean isYoung =
         point.index() >= 0
             && Duration.ofNanos(System.nanoTime() - point.beganAtNanos()).compareTo(age) <= 0;
-    return isYoung && isSoonApplied(point.index(), deadline) ? null : awaitConfirmed(deadline);
+    return isYoung
+        ? ifSoonApplied(point.index(), deadline, () -> whenConfirmed(deadline))
+        : whenConfirmed(deadline);
   }
 
-  private @Nullable Refusal awaitApplied(long index, Deadline deadline)
-      throws InterruptedException {
-    if (view.problem() != null) {
-      return view.unavailable();
-    }
-    return applied.await(index, deadline)
-        ? null
-        : Refusal.of(
-            Refusal.Reason.DEADLINE,
-            "the replica of shard %d on node %s has applied %d and did not reach %d in time; the read was not served"
-                .formatted(view.shard(), view.node(), applied.get(), index));
+  private CompletableFuture<@Nullable Refusal> whenApplied(long index, Deadline deadline) {
+    return view.problem() != null
+        ? completedFuture(view.unavailable())
+        : ifApplied(index, deadline, () -> completedFuture(notApplied(index)));
+  }
+
+  /// Completes with null if the index is applied by the deadline, and else as `otherwise` does. A
+  /// wait has a thread of its own, so a shard that is late holds up the reads of no other.
+  private CompletableFuture<@Nullable Refusal> ifApplied(
+      long index, Deadline deadline, ReadBatch.Check otherwise) {
+    return applied.get() >= index
+        ? completedFuture(null)
+        : BlockingTask.begin(
+            () -> applied.await(index, deadline) ? completedFuture(null) : otherwise.begin(),
+            wait -> Thread.startVirtualThread(() -> BatchingScope.of(wait)));
+  }
+
+  private Refusal notApplied(long index) {
+    return Refusal.of(
+        Refusal.Reason.DEADLINE,
+        "the replica of shard %d on node %s has applied %d and did not reach %d in time; the read was not served"
+            .formatted(view.shard(), view.node(), applied.get(), index));
   }
 }

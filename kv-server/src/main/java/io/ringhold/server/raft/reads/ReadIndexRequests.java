@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.reads;
 
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.CoarseTimeouts;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.PeerBatcher;
@@ -34,8 +35,9 @@ final class ReadIndexRequests {
     return CoarseTimeouts.SYSTEM
         .within(Deadline.in(TIMEOUT), call)
         .whenComplete((index, error) ->
-            reads.forEach(read -> {
-              var _ = error == null ? read.complete(index) : read.completeExceptionally(error);
-            }));
+            BatchingScope.of(() ->
+                reads.forEach(read -> {
+                  var _ = error == null ? read.complete(index) : read.completeExceptionally(error);
+                })));
   }
 }

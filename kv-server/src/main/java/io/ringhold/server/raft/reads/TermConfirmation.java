@@ -1,11 +1,13 @@
 package io.ringhold.server.raft.reads;
 
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.group.LeadershipView;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.raft.group.RaftVoters;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.CoarseTimeouts;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
@@ -16,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,28 +62,43 @@ public final class TermConfirmation {
   }
 
   /// Returns a read index once a majority, asked after this call, confirms the leader; or a denial.
+  /// The round begins when the caller's [BatchingScope] ends, so it serves all shards of a message.
   public CompletableFuture<ReadIndexResult> ask(LeadershipView leader) {
     Asked asked = new Asked(leader, new CompletableFuture<>());
     synchronized (waiting) {
       waiting.add(asked);
-      if (isUnderWay) {
-        return asked.answer();
-      }
-      isUnderWay = true;
     }
-    runRounds(nextRound());
+    BatchingScope.atEndOrNow(this::beginRoundIfIdle);
     return asked.answer();
+  }
+
+  /// Does the same as [#ask(LeadershipView)], but denies the read when the deadline passes.
+  CompletableFuture<ReadIndexResult> ask(LeadershipView leader, Deadline deadline) {
+    return CoarseTimeouts.SYSTEM
+        .within(deadline, ask(leader))
+        .exceptionally(_ ->
+            denied(
+                "no majority confirmed in time that this node leads shard %d"
+                    .formatted(leader.shard())));
   }
 
   /// Blocks until a majority, asked after this call, confirms the leader, or that has failed.
   public ReadIndexResult confirm(LeadershipView leader, Deadline deadline)
       throws InterruptedException {
-    try {
-      return CoarseTimeouts.SYSTEM.within(deadline, ask(leader)).get();
-    } catch (ExecutionException _) {
-      return denied(
-          "no majority confirmed in time that this node leads shard %d".formatted(leader.shard()));
+    CompletableFuture<ReadIndexResult> answer = ask(leader, deadline);
+    beginRoundIfIdle();
+    return BlockingTask.await(answer);
+  }
+
+  /// Begins a round for the waiting reads, unless one is under way, whose end begins the next.
+  void beginRoundIfIdle() {
+    synchronized (waiting) {
+      if (isUnderWay || waiting.isEmpty()) {
+        return;
+      }
+      isUnderWay = true;
     }
+    runRounds(nextRound());
   }
 
   private void runRounds(List<Asked> round) {
@@ -129,7 +145,7 @@ public final class TermConfirmation {
   private CompletableFuture<Void> start(List<Asked> round) {
     List<Ballot> ballots = ballots(round);
     rounds++;
-    ballots.forEach(ballot -> ballot.heard(self));
+    BatchingScope.of(() -> ballots.forEach(ballot -> ballot.heard(self)));
     CompletableFuture<?> first = ask(ballots, Ballot::isAskedFirst);
     var answers = ballots.stream().map(ballot -> ballot.answered).toArray(CompletableFuture[]::new);
     return CoarseTimeouts.SYSTEM
@@ -178,14 +194,16 @@ public final class TermConfirmation {
     return callsByVoter
         .computeIfAbsent(voter, _ -> new TermRequests(peers, voter))
         .terms(shards)
-        .thenAccept(terms -> {
-          for (int i = 0; i < shards.length; i++) {
-            // Nodes of older builds say 0 until they have read how they voted.
-            if (terms[i] > 0 && terms[i] <= ballots.get(i).claim.term()) {
-              ballots.get(i).heard(voter);
-            }
-          }
-        });
+        .thenAccept(terms -> BatchingScope.of(() -> count(voter, terms, ballots)));
+  }
+
+  private static void count(String voter, long[] terms, List<Ballot> ballots) {
+    for (int i = 0; i < ballots.size(); i++) {
+      // Nodes of older builds say 0 until they have read how they voted.
+      if (terms[i] > 0 && terms[i] <= ballots.get(i).claim.term()) {
+        ballots.get(i).heard(voter);
+      }
+    }
   }
 
   /// Collects the voters that have confirmed one shard's leader in one round.

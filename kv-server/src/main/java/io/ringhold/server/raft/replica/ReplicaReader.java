@@ -18,6 +18,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.QueryResult;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.CacheProbe;
 import io.ringhold.storage.StorageException;
@@ -57,26 +58,35 @@ public final class ReplicaReader {
     this.sampler = sampler;
   }
 
-  /// Starts a read. A batch's linearizable gets share a thread, so only the first one waits for a
-  /// majority to confirm the leader. A get that waits for the disk holds up no other.
+  /// Starts a read. A get takes no thread until the replica is fresh enough. The linearizable and
+  /// leader gets of a batch then run one after another on a shared thread, but one that waits for
+  /// the disk holds up no other. A query that is not a get blocks the calling thread.
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone) {
+    if (hasGone.getAsBoolean()) {
+      return completedFuture(new QueryResult.Refused(Refusal.ABANDONED));
+    }
+    if (!(query instanceof Query.Get)) {
+      return BlockingTask.begin(
+          () -> answerOrRefuse(barrier.await(level, batch, deadline), query, level, deadline),
+          Runnable::run);
+    }
     Executor thread =
-        query instanceof Query.Get
-            ? batch.executor(replica.shard(), level, deadline)
-            : Runnable::run;
-    BlockingTask<CompletableFuture<QueryResult>> read =
-        () ->
-            hasGone.getAsBoolean()
-                ? completedFuture(new QueryResult.Refused(Refusal.ABANDONED))
-                : readWhenFresh(query, level, batch, deadline);
-    return BlockingTask.begin(read, thread);
+        level instanceof ReadLevel.Linearizable || level instanceof ReadLevel.Leader
+            ? batch.executor()
+            : Thread::startVirtualThread;
+    return barrier
+        .whenFresh(level, batch, deadline)
+        .thenComposeAsync(
+            refusal ->
+                answerOrRefuse(
+                    hasGone.getAsBoolean() ? Refusal.ABANDONED : refusal, query, level, deadline),
+            thread);
   }
 
-  private CompletableFuture<QueryResult> readWhenFresh(
-      Query query, ReadLevel level, ReadBatch batch, Deadline deadline)
-      throws InterruptedException {
-    if (barrier.await(level, batch, deadline) instanceof Refusal refusal) {
+  private CompletableFuture<QueryResult> answerOrRefuse(
+      @Nullable Refusal refusal, Query query, ReadLevel level, Deadline deadline) {
+    if (refusal != null) {
       return completedFuture(new QueryResult.Refused(refusal));
     }
     sampler.count(query);
@@ -142,6 +152,9 @@ public final class ReplicaReader {
 
   /// Answers a read as of now. It moves to a new thread if it must wait for a lock or check expiry.
   private CompletableFuture<QueryResult> answerAsOfNow(Query query, Deadline deadline) {
+    if (replica.machine().wouldReadsWait()) {
+      BatchingScope.continueOnAnotherThread(); // The reads behind this one may be of other shards.
+    }
     QueryResult first;
     try {
       first = replica.machine().answerUnlessLocked(query, null);

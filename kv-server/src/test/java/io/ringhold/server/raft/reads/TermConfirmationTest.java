@@ -2,14 +2,17 @@ package io.ringhold.server.raft.reads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.failure.BlockingTask;
 import io.ringhold.server.raft.Caller;
 import io.ringhold.server.raft.group.LeadershipStatus;
 import io.ringhold.server.raft.group.LeadershipView;
 import io.ringhold.server.raft.group.RaftPeerClient;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.BatchingScope;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -121,6 +124,35 @@ class TermConfirmationTest {
     public boolean stillLeads(long term) {
       return !deposed && term == TERM;
     }
+  }
+
+  @Test
+  void theShardsOfOneMessageShareARoundAndAreConfirmedInOneScope() throws Exception {
+    var other = new FakeLeader(1, List.of(Set.of(SELF, "b", "c")));
+    var threads = new ArrayList<CompletableFuture<Thread>>();
+    BatchingScope.of(() -> {
+      for (FakeLeader shard : List.of(leader, other)) {
+        threads.add(
+            confirmation
+                .ask(shard)
+                .thenApplyAsync(_ -> Thread.currentThread(), BatchingScope.executor("reads")));
+      }
+    });
+
+    HeldPeers.Call call = peers.next("b");
+    assertThat(call.shards()).containsExactlyInAnyOrder(0, 1);
+    call.terms(TERM, TERM);
+    assertThat(threads.getFirst().get()).isSameAs(threads.getLast().get());
+  }
+
+  @Test
+  void aReadThatBlocksWithinAScopeDoesNotWaitForTheEndOfIt() {
+    var alone = new FakeLeader(0, List.of(Set.of(SELF)));
+    BatchingScope.of(() -> {
+      BlockingTask<ReadIndexResult> read =
+          () -> confirmation.confirm(alone, Deadline.in(Caller.TIMEOUT));
+      assertThat(read.runHere()).isCompletedWithValue(new ReadIndexResult.Confirmed(READ_INDEX));
+    });
   }
 
   @Test
