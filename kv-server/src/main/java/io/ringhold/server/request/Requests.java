@@ -157,7 +157,7 @@ public record Requests(
   }
 
   /// @param extent if the scan takes a new snapshot, the range of user keys that it must cover for
-  ///     this and later scans; null for only the range of this scan
+  ///   this and later scans; null for only the range of this scan
   public Result<PagedScan> scan(
       Caller caller, PagedScan.Options options, @Nullable KeyRange extent) {
     Result<PagedScan> scan =

@@ -70,7 +70,7 @@ public final class LeaderDispatcher {
   /// aborts a transaction is accepted even on a full disk.
   ///
   /// @param use the disk use of the whole transaction, so that no shard prepares a part that the
-  ///     other shards will refuse
+  ///   other shards will refuse
   public CompletableFuture<Outcome.Replied> transact(
       int shard, Command.Transact step, DiskUse use, DispatchContext context) {
     return switch (shards.routes().forWrite(shard, context.endsHere())) {

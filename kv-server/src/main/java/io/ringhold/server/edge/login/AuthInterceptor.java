@@ -99,7 +99,7 @@ public class AuthInterceptor implements ServerInterceptor, Prioritized {
   /// Checks the credentials of the current call again, before a stream sends more data.
   ///
   /// @throws Failure if they have expired or were revoked. The error is retryable, because the
-  ///     client may have newer credentials by now, with which it can resume the stream
+  ///   client may have newer credentials by now, with which it can resume the stream
   public static void recheckBeforeSending() {
     try {
       recheck();

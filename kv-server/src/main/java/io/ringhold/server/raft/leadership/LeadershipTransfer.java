@@ -142,6 +142,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
       replica.commitQueue().awaitRest();
       Deadline end = Deadline.in(timing.electionMin());
       replica.commitQueue().hold(this, timing.electionMin());
+      replica.stateMachine().appenders().hurry();
       while (lacksEntries(replica.view().division(), successor) && !end.isOver()) {
         Thread.sleep(POLL);
       }
@@ -181,6 +182,7 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
             CALL_IDS.incrementAndGet(),
             successor,
             timing.handover().toMillis());
+    replica.stateMachine().appenders().hurry();
     RaftClientReply reply;
     try {
       reply = server.transferLeadership(request);

@@ -46,10 +46,9 @@ final class BatchDelay {
     return meanStepShare > 0.5;
   }
 
-  /// Returns how long a busy shard can take from one commit to the next if most of its commands are
-  /// steps of transactions across shards, and otherwise 0.
-  long stepIntervalNanos() {
-    return isMostlySteps() && expected > 1 ? 2 * commitNanos : 0;
+  /// Whether an entry that has been in flight for this long takes much longer than the recent ones.
+  boolean isOverdue(long inFlightNanos) {
+    return inFlightNanos > 2 * commitNanos;
   }
 
   boolean isFull(int commands) {

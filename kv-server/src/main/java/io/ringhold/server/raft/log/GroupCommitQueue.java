@@ -78,6 +78,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   private final int shard;
   private final Function<List<Command>, CompletableFuture<List<Outcome>>> log;
   private final IntToLongFunction backpressure;
+  private final Runnable whileOverdue;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Condition idle = lock.newCondition();
@@ -103,7 +104,7 @@ public final class GroupCommitQueue implements AutoCloseable {
   private final BatchDelay delay = new BatchDelay();
   private long appliedAtNanos = System.nanoTime();
   private long polledAtNanos = System.nanoTime();
-  private volatile long stepIntervalNanos;
+  private long proposedAtNanos;
   private boolean closed;
 
   /// The time before which backpressure holds back the next entry.
@@ -114,13 +115,17 @@ public final class GroupCommitQueue implements AutoCloseable {
 
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
   /// @param backpressure returns the nanoseconds to wait after an entry of a given size in bytes
+  /// @param whileOverdue runs at each poll while an entry takes much longer than the recent ones.
+  ///   It must not block
   public GroupCommitQueue(
       int shard,
       Function<List<Command>, CompletableFuture<List<Outcome>>> log,
-      IntToLongFunction backpressure) {
+      IntToLongFunction backpressure,
+      Runnable whileOverdue) {
     this.shard = shard;
     this.log = log;
     this.backpressure = backpressure;
+    this.whileOverdue = whileOverdue;
     // A virtual thread would queue behind the threads of all the writes that wait for it.
     Thread.ofPlatform().daemon().name("group-commit-" + shard).start(this::run);
   }
@@ -232,12 +237,16 @@ public final class GroupCommitQueue implements AutoCloseable {
         if (nanos > 0) {
           changed.awaitNanos(nanos);
           endOverdue();
+          if (isBusy && delay.isOverdue(System.nanoTime() - proposedAtNanos)) {
+            whileOverdue.run();
+          }
         } else {
           fill(group);
         }
       }
       isBusy = true;
       underWay = group;
+      proposedAtNanos = System.nanoTime();
       return group;
     } finally {
       lock.unlock();
@@ -338,11 +347,10 @@ public final class GroupCommitQueue implements AutoCloseable {
 
   private void propose(List<Waiting> group) {
     RaftMeters.ENTRY_COMMANDS.record(group.size());
-    long proposedAtNanos = System.nanoTime();
     var _ =
         outcomes(group.stream().map(Waiting::command).toList())
             .whenComplete((outcomes, error) -> {
-              applied(group, proposedAtNanos);
+              applied(group);
               BatchingScope.of(() -> {
                 for (int i = 0; i < group.size(); i++) {
                   group.get(i).answer(error == null ? outcomes.get(i) : unknown(error));
@@ -366,7 +374,7 @@ public final class GroupCommitQueue implements AutoCloseable {
             .formatted(shard, RatisFailures.message(error)));
   }
 
-  private void applied(List<Waiting> group, long proposedAtNanos) {
+  private void applied(List<Waiting> group) {
     int commands = 0;
     double steps = 0;
     for (Waiting waiting : group) {
@@ -380,7 +388,6 @@ public final class GroupCommitQueue implements AutoCloseable {
       appliedAtNanos = System.nanoTime();
       int expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + awaited);
       delay.applied(expected, steps / Math.max(1, commands), proposedAtNanos, appliedAtNanos);
-      stepIntervalNanos = delay.stepIntervalNanos();
       idle.signalAll();
       if (!queue.isEmpty()) { // else the next command wakes the queue
         changed.signal();
@@ -388,11 +395,6 @@ public final class GroupCommitQueue implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-  }
-
-  /// Returns the expected time between commits under mostly cross-shard transactions, or else 0.
-  public long stepIntervalNanos() {
-    return stepIntervalNanos;
   }
 
   /// Waits out the cool-down that follows each pause of proposals, so that [#hold] need not wait.

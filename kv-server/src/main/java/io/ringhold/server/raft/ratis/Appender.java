@@ -42,12 +42,12 @@ public final class Appender extends GrpcLogAppender {
   /// How often the appender rechecks entries withheld during a voter change, as no event wakes it.
   private static final long HELD_BACK_POLL_MS = 5;
 
-  /// Batching of entries for a follower ends when commits have stalled for at least this long.
-  private static final long STALL_NANOS_MIN = Duration.ofMillis(5).toNanos();
+  /// The longest time for which entries gather for a follower that the majority does not need.
+  private static final long GATHER_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
-  /// How long entries go to a follower unbatched after a follower read ([#tell]). It is short: the
-  /// Java client tries a follower a few times a second even if it reads from the leader.
-  private static final long READING_NANOS = Duration.ofMillis(50).toNanos();
+  /// How long after [#hurry] entries are sent without gathering. It is short, because the Java
+  /// client tries a follower a few times a second even if it reads from the leader.
+  private static final long HURRY_NANOS = Duration.ofMillis(50).toNanos();
 
   /// The Raft configuration when this leader was elected. The appender uses it until the leader's
   /// first entry commits, because that entry ends any voter change, even an uncommitted one.
@@ -63,7 +63,7 @@ public final class Appender extends GrpcLogAppender {
   private volatile boolean isCatchingUp;
   private volatile long nextRequestAtNanos = System.nanoTime();
   private volatile boolean isGathering;
-  private volatile long readAtNanos = System.nanoTime() - READING_NANOS;
+  private volatile long hurriedAtNanos = System.nanoTime() - HURRY_NANOS;
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
@@ -126,13 +126,11 @@ public final class Appender extends GrpcLogAppender {
   private void gather() {
     isGathering = true;
     try {
-      while (canWait() && getHeartbeatWaitTimeMs() > 0) {
-        long committed = getRaftLog().getLastCommittedIndex();
-        long stallNanos =
-            Math.max(STALL_NANOS_MIN, Appenders.of(getServer()).commitIntervalNanos());
+      long endNanos = System.nanoTime() + GATHER_NANOS_MAX;
+      while (canWait()) {
         long heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
-        if (!wakeup.await(Math.min(stallNanos, heartbeatNanos), TimeUnit.NANOSECONDS)
-            && getRaftLog().getLastCommittedIndex() == committed) {
+        long nanos = Math.min(endNanos - System.nanoTime(), heartbeatNanos);
+        if (nanos <= 0 || !wakeup.await(nanos, TimeUnit.NANOSECONDS)) {
           return;
         }
       }
@@ -147,7 +145,7 @@ public final class Appender extends GrpcLogAppender {
     RaftConfiguration conf = getServer().getRaftConf();
     long unsent = getRaftLog().getNextIndex() - getFollower().getNextIndex();
     if (unsent >= RaftSettings.ENTRIES_PER_SYNC_MAX
-        || System.nanoTime() - readAtNanos < READING_NANOS
+        || System.nanoTime() - hurriedAtNanos < HURRY_NANOS
         || isJoining()
         || RaftVoters.isJoint(conf)) {
       return false;
@@ -169,9 +167,17 @@ public final class Appender extends GrpcLogAppender {
   /// would send it with the next entry or heartbeat, up to half a second later. Batching of entries
   /// for this follower then pauses for a while.
   void tell(long committed) {
-    readAtNanos = System.nanoTime();
+    hurry();
     if (getFollower().getCommitIndex() < committed) {
       triggerHeartbeat();
+    }
+  }
+
+  /// Sends the entries that have gathered for this follower, and lets none gather for a while.
+  void hurry() {
+    hurriedAtNanos = System.nanoTime();
+    if (isGathering) {
+      wakeup.signal();
     }
   }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -23,7 +22,6 @@ public final class Appenders {
   private final Map<RaftPeerId, Appender> byFollower = new ConcurrentHashMap<>();
   private final AtomicLong termOfFailure = new AtomicLong(-1);
 
-  private volatile LongSupplier commitIntervalNanos = () -> 0;
   private volatile Map<String, Long> bytesPerSecond = Map.of();
   private volatile long limitedAtNanos;
 
@@ -45,13 +43,9 @@ public final class Appenders {
         : Long.MAX_VALUE;
   }
 
-  /// Sets how long a pause between two commits may be without counting as a stall.
-  public void expectCommitsEvery(LongSupplier nanos) {
-    commitIntervalNanos = nanos;
-  }
-
-  long commitIntervalNanos() {
-    return commitIntervalNanos.getAsLong();
+  /// Sends all gathered entries at once, because a commit or a handover may need a spare follower.
+  public void hurry() {
+    byFollower.values().forEach(Appender::hurry);
   }
 
   static Appenders of(RaftServer.Division replica) {

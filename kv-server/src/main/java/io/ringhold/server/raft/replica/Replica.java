@@ -145,8 +145,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
             bytes ->
                 Math.max(
                     WriteBackpressure.nanos(store.pressure(), bytes),
-                    flowControl.pauseNanos(bytes)));
-    stateMachine.appenders().expectCommitsEvery(commitQueue::stepIntervalNanos);
+                    flowControl.pauseNanos(bytes)),
+            stateMachine.appenders()::hurry);
   }
 
   public int shard() {

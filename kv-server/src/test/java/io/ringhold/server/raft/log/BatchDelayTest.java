@@ -49,10 +49,15 @@ class BatchDelayTest {
     assertThat(delay.remainingNanos(7, now, now, now + 7 * MS)).isPositive();
     assertThat(delay.remainingNanos(14, now, now + 8 * MS, now + 8 * MS)).isZero();
     assertThat(delay.remainingNanos(15, now, now, now)).isZero();
-    assertThat(delay.stepIntervalNanos()).isBetween(15 * MS, 16 * MS);
     commit(1, 1, 8 * MS);
-    assertThat(delay.stepIntervalNanos()).isZero();
     assertThat(delay.remainingNanos(1, now, now, now)).as("a lone transaction").isZero();
+  }
+
+  @Test
+  void anEntryIsOverdueAfterTwiceTheTimeOfRecentCommits() {
+    commit(50, 20, 8 * MS);
+    assertThat(delay.isOverdue(15 * MS)).isFalse();
+    assertThat(delay.isOverdue(17 * MS)).isTrue();
   }
 
   private void commit(int entries, int commands, long nanos) {

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +37,14 @@ class GroupCommitQueueTest {
 
   private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);
 
+  private final Semaphore overdue = new Semaphore(0);
   private final HeldLog log = new HeldLog();
   private final GroupCommitQueue queue =
       new GroupCommitQueue(
           7,
           commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)),
-          bytes -> bytes > PAUSING_BYTES ? TimeUnit.HOURS.toNanos(1) : 0);
+          bytes -> bytes > PAUSING_BYTES ? TimeUnit.HOURS.toNanos(1) : 0,
+          overdue::release);
 
   /// A log that answers an entry when it is told to.
   private static final class HeldLog implements GroupCommitQueue.Proposer {
@@ -86,6 +89,15 @@ class GroupCommitQueueTest {
     Proposed entry = log.next();
     assertThat(entry.numbers()).containsExactly(1);
     assertThat(entry.entry().timestampMs()).isEqualTo(NOW.toEpochMilli());
+    entry.apply();
+    assertThat(caller.get()).isEqualTo(applied(1));
+  }
+
+  @Test
+  void anEntryThatIsNotCommittedIsReportedAgainAndAgain() throws Exception {
+    Caller<Outcome> caller = submit(1, 0);
+    Proposed entry = log.next();
+    assertThat(overdue.tryAcquire(2, Caller.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
     entry.apply();
     assertThat(caller.get()).isEqualTo(applied(1));
   }
