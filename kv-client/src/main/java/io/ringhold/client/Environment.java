@@ -72,8 +72,7 @@ public final class Environment {
   /// Parses `RINGHOLD_CONNECT_TO`, which maps node addresses to the addresses to dial instead.
   private Map<String, String> connectTo() {
     var connectTo = new HashMap<String, String>();
-    String deprecated = variables.getOrDefault("RINGHOLD_DETOURS", "");
-    String pairs = variables.getOrDefault("RINGHOLD_CONNECT_TO", deprecated);
+    String pairs = variable("RINGHOLD_CONNECT_TO").or(() -> variable("RINGHOLD_DETOURS")).orElse("");
     for (String pair : pairs.isBlank() ? new String[0] : pairs.strip().split(",", -1)) {
       String[] fromAndTo = pair.split("=", -1);
       if (fromAndTo.length != 2

@@ -29,6 +29,11 @@ class EnvironmentTest {
   }
 
   @Test
+  void anEmptyVariableDoesNotHideItsDeprecatedName() {
+    assertThat(options("CONNECT_TO= DETOURS=a:1=b:2").connectTo()).containsEntry("a:1", "b:2");
+  }
+
+  @Test
   void withoutVariablesItIsTheLocalCluster() {
     assertThat(options("ENDPOINTS=")).isEqualTo(KvClientOptions.to("127.0.0.1:7400"));
   }

@@ -149,7 +149,7 @@ final class Servers {
           throw Failure.unavailable(node.name() + " did not start: " + exitReason(node));
         }
       }
-      if (System.nanoTime() > deadline) {
+      if (!waiting.isEmpty() && System.nanoTime() > deadline) {
         throw Failure.unavailable(
             "node-%d is not ready after %d s; its log: %s"
                 .formatted(

@@ -44,7 +44,7 @@ public record ClusterJoin(Member self, List<String> seeds, ControlPlaneClient pe
         case ControlPlaneClient.Welcome.Refused(var reason) -> throw new StartRefused(reason);
         case ControlPlaneClient.Welcome.Silent(var reason) -> why = reason;
       }
-      if (asked % ASKS_PER_REPORT == seeds.size() - 1) {
+      if (asked % ASKS_PER_REPORT == (seeds.size() - 1) % ASKS_PER_REPORT) {
         LOG.log(Level.INFO, "waiting to be let into the cluster: {0}", why);
       }
       Thread.sleep(ASK_AGAIN);

@@ -30,7 +30,7 @@ public final class PeriodicRunner implements AutoCloseable {
   private void run(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       if (!timer.isShutdown()) {
         LOG.log(System.Logger.Level.ERROR, "a background task failed, and will run again", e);
       }

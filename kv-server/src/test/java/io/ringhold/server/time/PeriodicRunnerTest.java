@@ -17,8 +17,11 @@ class PeriodicRunnerTest {
             if (runs.incrementAndGet() == 1) {
               throw new IllegalStateException("the store is closed");
             }
+            if (runs.get() == 2) {
+              throw new StackOverflowError();
+            }
           });
-      await().atMost(Duration.ofMinutes(1)).until(() -> runs.get() > 1);
+      await().atMost(Duration.ofMinutes(1)).until(() -> runs.get() > 2);
     }
   }
 }

@@ -130,6 +130,9 @@ public final class Engine implements AutoCloseable {
     } catch (IOException e) {
       names.remove(name);
       throw StorageException.of(e, "opening shard " + name);
+    } catch (RuntimeException | Error e) {
+      names.remove(name);
+      throw e;
     }
   }
 

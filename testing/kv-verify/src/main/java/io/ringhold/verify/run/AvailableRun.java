@@ -166,7 +166,7 @@ final class AvailableRun {
       Duration convergence = awaitEqualReplicas(admin);
       readEverything(clients, client.available(KEYSPACE));
       cluster
-          .nodes()
+          .servers()
           .forEach(
               node -> node.deaths().forEach(death -> violations.add(node.name() + ": " + death)));
       return judge(faults.events(), convergence);

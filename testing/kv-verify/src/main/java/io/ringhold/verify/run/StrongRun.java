@@ -190,7 +190,7 @@ final class StrongRun {
 
   /// Returns a violation for each exit of a current node that no kill or stop has caused.
   private static List<Violation> deaths(ProcessCluster cluster) {
-    return cluster.nodes().stream()
+    return cluster.servers().stream()
         .flatMap(node ->
             node.deaths().stream()
                 .map(death -> new Violation("servers", node.name(), death, List.of())))
