@@ -112,6 +112,7 @@ public final class Engine implements AutoCloseable {
 
   /// Opens a shard from its manifest, or creates it. Several shards may be opened in parallel.
   ///
+  /// @param kept tells the shard's compactions which keys to keep
   /// @throws IllegalStateException when it is open already
   /// @throws StorageException.Corruption when its manifest is damaged or a table is missing
   public Shard openShard(String name, CompactionFilter kept) {
@@ -263,9 +264,9 @@ public final class Engine implements AutoCloseable {
     return shards.values().stream().mapToLong(Shard::memtableBytes).sum();
   }
 
-  /// Whether a shard should flush its active memtable of this size, because the active memtables of
-  /// all shards exceed 3/4 of their budget. Then the largest is flushed, and so is any that has
-  /// reached an equal share of that, because the shard with the largest may be idle and never call.
+  /// Whether a shard should flush its active memtable of this size. That requires all active
+  /// memtables together to exceed 3/4 of the budget. This one must also be the largest or, as the
+  /// largest may be idle, have at least that threshold divided by the number of shards.
   boolean wantsRotation(long activeBytes) {
     long near = options.memtableBudgetBytes() / 4 * 3;
     long fairShare = near / Math.max(1, shards.size());

@@ -34,7 +34,7 @@ public record EngineOptions(
   /// The heap size above which the block cache grows, by a quarter of the additional heap.
   private static final long SMALL_HEAP_BYTES = 512 * MIB;
 
-  /// The caps on one memtable's size and on the budget for all memtables. More would make a restart
+  /// The cap on one memtable's size; the next constant caps all together. More would make a restart
   /// slow, and a flush would need too much of the space that is reserved for a full disk.
   private static final long MEMTABLE_BYTES_LIMIT = 64 * MIB;
 
@@ -80,8 +80,8 @@ public record EngineOptions(
         0);
   }
 
-  /// Returns the defaults, with threads, memtables and cache scaled to the node's processors and
-  /// heap.
+  /// Returns the defaults, with threads, memtables and cache scaled to the processors and heap.
+  /// `bytesPerSecond` limits the writes of flushes and compactions together; 0 is no limit.
   public static EngineOptions forNode(int processors, long heapBytes, long bytesPerSecond) {
     var small = defaults();
     long budget = Math.clamp(heapBytes / 8, small.memtableBudgetBytes, MEMTABLE_BUDGET_LIMIT);

@@ -31,7 +31,7 @@ public final class LiveKeyCache {
   /// A long scan is done in parts that read about this many small entries, in a few milliseconds.
   private static final long COST_PER_SCAN = 16_384;
 
-  /// One part of a scan ends at this many bytes of keys, which the budget counts only afterwards.
+  /// One part of a scan ends at this many bytes of keys, as the memory budget sees them only then.
   private static final int KEY_BYTES_PER_SCAN = 32 << 10;
 
   /// [#get] caches a lookup only if its read cost is at least this, which takes a 16 KiB entry.
@@ -128,7 +128,7 @@ public final class LiveKeyCache {
     return readAndCache(from, to, () -> scan(from, to, limit, nowMs));
   }
 
-  /// Reads a key range and caches the result, except for the keys that are written meanwhile.
+  /// Returns what `reader` reads of the key range, and caches it except for keys written meanwhile.
   private List<Span> readAndCache(Bytes from, Bytes to, Supplier<List<Span>> reader) {
     var read = new Read(from, to, new ArrayList<>());
     synchronized (this) {

@@ -318,7 +318,7 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
-  /// The value of a key that has not expired, or null.
+  /// Returns the key's value, or null if it is absent or has expired.
   public @Nullable Versioned get(Bytes key) {
     return Versioned.living(shard.get(key), clock.millis());
   }

@@ -76,7 +76,8 @@ public final class RangeEstimator {
     }
   }
 
-  /// Estimates the live data in the tables from one random block in each of `blocks` equal parts.
+  /// Estimates the live keys and bytes in the tables. It divides the range's table entries into
+  /// `blocks` equal parts, and samples one random block of each.
   private Sum sampleTables(Predicate<Entry> hasValue, int blocks) throws IOException {
     // The seed is fixed, so that the estimate changes only when the data does.
     var random = new SplittableRandom(0);

@@ -25,7 +25,8 @@ record ReadView(Memtable active, List<Memtable> sealed, Version version) {
     version.release();
   }
 
-  /// Looks for the newest version of a key that is not newer than `sequenceMax`, deletes included.
+  /// Points `found` at the key's newest version, which may be a delete, and returns whether there
+  /// is one. Memtable entries with a sequence above `sequenceMax` are ignored.
   boolean get(byte[] key, long sequenceMax, Entry found) throws IOException {
     if (active.get(key, sequenceMax, found)) {
       return true;

@@ -59,7 +59,8 @@ final class ScannedSpans {
   private final AtomicLong bytes = new AtomicLong();
   private volatile long lowestRank = Long.MAX_VALUE;
 
-  /// @param evictedRank the highest eviction priority evicted so far, shared by an engine's caches
+  /// @param evictedRank the highest rank that the engine's caches have evicted. A cached key
+  ///   range's rank is this plus its read cost, and the lowest rank is evicted first
   ScannedSpans(AtomicLong evictedRank) {
     this.evictedRank = evictedRank;
   }
@@ -68,7 +69,7 @@ final class ScannedSpans {
     return bytes.get();
   }
 
-  /// Returns the lowest eviction priority of any cached key range, or [Long#MAX_VALUE] if empty.
+  /// Returns the rank of the cached key range to evict next, the lowest; [Long#MAX_VALUE] if empty.
   long lowestRank() {
     return lowestRank;
   }

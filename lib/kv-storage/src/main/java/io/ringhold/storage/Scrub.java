@@ -58,7 +58,8 @@ final class Scrub {
     }
   }
 
-  /// Verifies a table and returns its size, or 0 if the table is gone or damaged.
+  /// Verifies a table and returns its size. Returns 0 if the table is gone, its shard is not open,
+  /// or the check fails, which also fails the shard.
   private long read(Unread next) {
     var shard = next.shard();
     var table = next.table();

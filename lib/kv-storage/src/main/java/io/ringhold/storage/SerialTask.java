@@ -20,7 +20,7 @@ final class SerialTask {
     this.work = work;
   }
 
-  /// Requests a run that begins after this call. If one is pending already, no other is added.
+  /// Requests a run, `delay` after any current run ends. Does nothing if one is waiting to begin.
   synchronized void ask(Duration delay) {
     if (asked == null) {
       asked = delay;

@@ -117,7 +117,7 @@ public final class Shard implements AutoCloseable {
     return write(batch, NO_NOTES);
   }
 
-  /// Applies a batch atomically with extra entries, which share the sequence of its last operation.
+  /// Like [#write(WriteBatch)], with extra entries that share the sequence of the last operation.
   ///
   /// @param notes the extra entries, whose keys must differ from each other and from the batch's
   public long write(WriteBatch batch, WriteBatch notes) {
@@ -266,9 +266,9 @@ public final class Shard implements AutoCloseable {
     }
   }
 
-  /// Starts background rewrites of the tables whose entries flushed writes have deleted or
-  /// replaced, or that have expired. That needs little room but much work, so it is meant for a
-  /// full disk. It skips tables that a [#checkpoint] links, because their files would stay.
+  /// Starts background rewrites of tables, to drop entries that have expired or that flushed writes
+  /// have deleted or replaced. That needs little room but much work, so it is meant for a full
+  /// disk. It skips tables that a [#checkpoint] links, because their files would stay.
   public void reclaim() {
     upkeep.reclaim();
   }

@@ -50,7 +50,7 @@ final class ShardUpkeep {
   /// Whether the last compaction found too little disk space. Only the compaction task uses it.
   private boolean waitsForRoom;
 
-  /// Whether the last run of the compaction task deferred to a shard with more tables in level 0.
+  /// Whether the compaction task skipped its last run, for a shard with more tables in level 0.
   private boolean hasYielded;
 
   private final AtomicBoolean isPassAsked = new AtomicBoolean();

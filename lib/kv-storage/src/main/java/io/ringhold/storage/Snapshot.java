@@ -103,7 +103,7 @@ public final class Snapshot implements AutoCloseable {
     return sequence;
   }
 
-  /// Returns a log position up to which the snapshot includes the writes of all entries.
+  /// Returns a Raft log position such that the snapshot has all writes up to it, and perhaps more.
   public LogPosition position() {
     return position;
   }

@@ -14,7 +14,6 @@ public record Versioned(Bytes value, long version, long expiresAtMs) {
     this(value, version, NEVER);
   }
 
-  /// Returns a copy of the entry's value, or null if the entry is a delete.
   static @Nullable Versioned of(Entry found) {
     return found.tombstone()
         ? null

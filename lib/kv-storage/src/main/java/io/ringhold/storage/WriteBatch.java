@@ -126,7 +126,7 @@ public final class WriteBatch {
     return batch;
   }
 
-  /// Returns a decoded expiry time. It throws for "never", which is always stored as a plain put.
+  /// Returns its argument, but throws for [Versioned#NEVER], which the log stores as a plain put.
   private static long expiry(long expiresAtMs) {
     if (expiresAtMs == Versioned.NEVER) {
       throw new IndexOutOfBoundsException("a put that expires, and never does");

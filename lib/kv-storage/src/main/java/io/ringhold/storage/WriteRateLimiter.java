@@ -42,7 +42,8 @@ final class WriteRateLimiter {
     owedBytes = Math.min(owedBytes + bytes, bytesPerSecond);
   }
 
-  /// Charges bytes that a compaction wrote, and sleeps until the rate allows them or `cancelled`.
+  /// Counts bytes that a compaction wrote, plus at most as many that flushes wrote, against the
+  /// rate limit. Sleeps until the limit allows them or `cancelled` returns true.
   void compacted(long bytes, BooleanSupplier cancelled) {
     long until = charge(bytes);
     for (long left = until - clock.getAsLong();

@@ -55,8 +55,9 @@ public record Compaction(
     return slices;
   }
 
-  /// Returns the keys at which the compaction may be divided among threads. Each part ends with a
-  /// table that is not full, so parts end at strict borders or span two or more base tables.
+  /// Returns the keys at which the compaction may be divided among threads. Each part ends in a
+  /// partly filled table, so they are few: if all inputs are in level 0, the borders where a table
+  /// must end anyway; otherwise the start of every second input table of the deepest level.
   private List<byte[]> sliceStarts() {
     if (baseLevel == 0) {
       return borders.stream().filter(Border::isStrict).map(Border::key).toList();

@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
 /// merged when a partition has no free level left, or when old versions take too much space. The
 /// picker reads no table, and its time is linear in their number. One thread at a time may use it.
 public final class CompactionPicker {
-  /// Compactions to free space run while the tables below level 0 exceed live data by this factor.
+  /// Merges to free space are due if tables below level 0 exceed this multiple of their live data.
   private static final double SPACE_AMPLIFICATION_MAX = 1.4;
 
-  /// For each byte compacted out of level 0, compactions that free space may read this many before
-  /// level 0 gets priority again. That keeps up with steady writes; a large delete cannot stall it.
+  /// After a level 0 compaction, those that free space go before the next one until they have read
+  /// this multiple of its input. That keeps up with writes, yet no large delete stalls level 0.
   private static final int SPACE_CREDIT_PER_BYTE = 3;
 
-  /// A large shard has about this many partitions, so that new runs are not cut into tiny tables.
+  /// A large shard is compacted in about this many key ranges. More would give tiny tables.
   private static final int PARTITIONS = 128;
 
-  /// A partition is split before it is merged if it has grown to this multiple of the usual size.
+  /// A partition (a separately compacted key range) over this many times the usual size is split.
   private static final int OVERSIZE = 4;
 
-  /// Level 0 is merged with all older tables of a small shard only if those are at most this many
-  /// times its size. Shards of up to two full tables, and level 0 with dead entries, are exempt.
+  /// A small shard merges level 0 with all deeper tables only if those are at most this many times
+  /// its size, or at most two full tables, or if level 0 is due because of its dead entries.
   private static final int WHOLE_MERGE_RATIO = 16;
 
   private final int levelZeroTablesMax;
@@ -43,7 +43,8 @@ public final class CompactionPicker {
   private final DeadEntryPicker deadEntries = new DeadEntryPicker();
   private long spaceCreditBytes;
 
-  /// The highest sequence in the last merge of small partitions. The next one needs a higher one.
+  /// The highest write sequence in the last merge of small adjacent key ranges. The next such merge
+  /// must include a newer write, so that the same data is not merged for ever.
   private long smallMergedSequence;
 
   /// @param levelZeroTablesMax level 0 is merged when it has so many tables
@@ -64,7 +65,7 @@ public final class CompactionPicker {
   /// Returns the most urgent compaction, or null if none is due.
   ///
   /// @param kept accepts the keys that may still be read
-  /// @param roomBytes the disk space for the result. With little of it, partitions are smaller
+  /// @param roomBytes the disk space for the result. With little, smaller key ranges are compacted
   public @Nullable Compaction pick(
       Version version, Predicate<Entry> kept, long nowMs, long roomBytes) {
     var partitions = Partition.allOf(version);
@@ -105,8 +106,8 @@ public final class CompactionPicker {
                     .toList()));
   }
 
-  /// Plans to split an oversized partition or, if the shard has too much obsolete data, to merge
-  /// the partition with the largest share of it. The rest wait, so their merges will free more.
+  /// Plans to split an oversized partition (key range) or else, if the shard has too much obsolete
+  /// data, to merge the one with the largest share of it. The rest wait, to free more later.
   private Optional<Compaction> freeSpace(List<Partition> partitions, long partitionBytes) {
     long liveBytes = partitions.stream().mapToLong(Partition::liveBytesEstimate).sum();
     var picked =
@@ -145,7 +146,9 @@ public final class CompactionPicker {
     return table.covers(border.key()) && !Arrays.equals(table.firstKey(), border.key());
   }
 
-  /// Plans to compact the oldest tables of level 0, or first to free a level in a full partition.
+  /// Plans to compact the oldest tables of level 0. They only move if they overlap nothing and not
+  /// `hasDead` (level 0 is due because of dead entries). A small shard is merged whole. Otherwise,
+  /// if a partition (key range) has no free level, the plan makes room there instead.
   private Compaction ofLevelZero(
       Version version, List<Partition> partitions, long partitionBytes, boolean hasDead) {
     var movable = oldest(version.level(0), Long.MAX_VALUE);
@@ -197,8 +200,9 @@ public final class CompactionPicker {
     return true;
   }
 
-  /// Returns the keys at which the output of a level 0 compaction begins a new table. A table that
-  /// spans two partitions joins them, so only a small table may, and only up to `partitionBytes`.
+  /// Returns the first key of each partition (key range), where a level 0 compaction begins a new
+  /// table. A table that went on would join two partitions, so only a small one may, and only if
+  /// the joined partition stays within `partitionBytes`.
   private List<Border> bordersBetween(List<Partition> partitions, long partitionBytes) {
     var borders = new ArrayList<Border>();
     long joinedBytes = 0;

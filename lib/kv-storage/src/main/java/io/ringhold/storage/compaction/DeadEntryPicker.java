@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class DeadEntryPicker {
   private static final long COSTLY_EVERY_MS = Duration.ofMinutes(10).toMillis();
 
-  /// Merging a partition to drop one table's dead entries is costly, and so is done rarely, if the
-  /// partition has over this many times the table's bytes and entries.
+  /// Merging a key range to drop one table's dead entries is costly, and so done rarely, only if
+  /// the range has over this many times both the table's bytes and its entries.
   private static final int COSTLY_RATIO = 8;
 
   private long nextCostlyAtMs;
@@ -59,8 +59,8 @@ final class DeadEntryPicker {
     return Optional.of(Compaction.merge(costly.runs()));
   }
 
-  /// Whether the partition is too large to merge at once just for the dead entries of `due`. It
-  /// never is if `due` has enough tombstones for a deleted range, because that slows scans.
+  /// Whether the key range with these totals is so much larger than its table `due` that a merge
+  /// just for that table's dead entries can wait. Never with 1,000 tombstones, as they slow scans.
   private static boolean isCostly(Table due, long partitionBytes, long partitionEntries) {
     var properties = due.info().properties();
     return properties.tombstones() < TableWriter.TOMBSTONE_RUN_MAX

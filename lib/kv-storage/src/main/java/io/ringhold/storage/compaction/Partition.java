@@ -119,9 +119,9 @@ record Partition(List<Run> runs) {
 
   /// Returns how many of the newest runs to merge, to free levels for the fewest written bytes.
   ///
-  /// Each further freed level postpones the next large merge by more than the one before, so the
-  /// bytes are divided by a power of the number of freed levels. The exponent varies by partition,
-  /// or evenly spread writes would make the large merges of all partitions due at once.
+  /// It minimizes the merged bytes divided by a power of the number of freed levels, as each
+  /// further level postpones the next large merge by more than the one before. The exponent varies
+  /// by partition, or evenly spread writes would make all large merges due at once.
   int runsWorthMerging() {
     long random = runs.getLast().tables().getFirst().info().number() * 0x9e3779b97f4a7c15L;
     double power = 1.5 + (random >>> 56) / 256.0;

@@ -58,7 +58,8 @@ public final class Reclaimer {
   private boolean wasPassCostly;
   private int backoffPasses;
 
-  /// @param enoughDeadBytes a pass that can free this much rewrites even mostly live tables
+  /// @param enoughDeadBytes once a pass over all tables has found this many dead bytes, it stops
+  ///   sparing tables that are nearly all live, as it does after a pass that freed little
   public Reclaimer(TableOutput output, long enoughDeadBytes, Predicate<Table> isInCheckpoint) {
     this.enoughDeadBytes = enoughDeadBytes;
     this.output = output;
@@ -90,7 +91,7 @@ public final class Reclaimer {
   }
 
   /// Reads the next table (or all of level 0) that may have deleted, replaced or expired entries,
-  /// and plans its rewrite. Returns null if that is not worthwhile, or no table is left to check.
+  /// and plans its rewrite. Returns null if it has too few, or if no table is left to check.
   public @Nullable Rewrite next(Version version, Predicate<Entry> kept, long nowMs)
       throws IOException {
     while (pass.poll() instanceof Step(var level, var wanted)) {

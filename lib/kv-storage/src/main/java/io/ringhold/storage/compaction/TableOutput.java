@@ -89,7 +89,8 @@ public record TableOutput(
     }
   }
 
-  /// Removes the borders up to the entry's key, and returns whether one ends a table of this size.
+  /// Removes the borders (keys at which output tables may end) up to the entry's key from `ahead`.
+  /// Returns whether the current table, of `tableBytes`, must end at one of them.
   private static boolean passBorders(EntryCursor entry, Deque<Border> ahead, long tableBytes) {
     boolean endsTable = false;
     while (!ahead.isEmpty() && entry.compareKey(ahead.getFirst().key()) >= 0) {

@@ -48,7 +48,7 @@ public class Entry {
     return stored;
   }
 
-  /// Whether a stored entry is valid: its kind is known, and an expiring put has room for its time.
+  /// Whether the kind in `tag` is known and, for an expiring put, `storedLength` holds the time.
   public static boolean isStored(long tag, int storedLength) {
     return switch ((int) (tag & KIND_MASK)) {
       case DELETE, PUT -> true;

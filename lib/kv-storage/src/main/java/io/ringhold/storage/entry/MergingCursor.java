@@ -11,8 +11,8 @@ import java.util.List;
 public final class MergingCursor extends EntryCursor {
   private static final byte[] NONE = new byte[0];
 
-  /// The shortest shared key prefix that comparisons skip. Keys are first compared by eight bytes,
-  /// their head, and a shorter prefix leaves enough of those bytes to tell most keys apart.
+  /// Keys are first compared by the eight bytes after their shared prefix. A prefix shorter than
+  /// this is not skipped, because the first eight bytes then still tell most keys apart.
   private static final int PREFIX_MIN = 4;
 
   private final EntryCursor[] sources;

@@ -7,10 +7,10 @@ import java.util.zip.CRC32C;
 public final class Checksum {
   private Checksum() {}
 
-  /// Returns the checksum of a part of an array.
+  /// Returns the checksum of a part of an array, seeded with where on disk those bytes belong.
   ///
-  /// @param idHigh, idLow the identity of the file
-  /// @param at the offset of the piece in that file
+  /// @param idHigh, idLow the two halves of the file's id
+  /// @param at the offset of the bytes in that file
   public static int of(long idHigh, long idLow, long at, byte[] bytes, int from, int length) {
     var seed = new byte[3 * Long.BYTES];
     LittleEndian.putLong(seed, 0, idHigh);

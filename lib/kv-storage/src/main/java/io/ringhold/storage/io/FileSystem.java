@@ -26,7 +26,7 @@ public interface FileSystem {
 
   ReadFile open(Path file) throws IOException;
 
-  /// Returns how reads have waited for the disk. Only a file system with a [ReadPool] counts that.
+  /// Returns the counters of slow, pending and refused reads. All are 0 without a [ReadPool].
   default ReadStats readStats() {
     return ReadStats.NONE;
   }

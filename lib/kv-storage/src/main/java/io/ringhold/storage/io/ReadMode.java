@@ -3,9 +3,9 @@ package io.ringhold.storage.io;
 /// Says what a thread's reads of tables do when the block cache lacks their data. A thread that has
 /// chosen no mode reads in [#WAITING].
 public enum ReadMode {
-  /// The read is refused, and touches no file. An event loop can use this mode.
+  /// A read that misses the block cache is refused, and touches no file. It suits an event loop.
   CACHE_ONLY,
-  /// The read waits for the disk, but is refused if the queue of the [ReadPool] is full.
+  /// A read that misses the cache waits for the disk, or is refused if the [ReadPool] is full.
   REFUSABLE,
   /// The read is never refused, and does not queue behind refusable ones. It is for work that must
   /// not fail and whose amount is bounded, such as the prefetch for a log entry.

@@ -33,8 +33,8 @@ public final class ReadPool {
   /// A read that takes this long has waited for the disk. One from the page cache takes a few µs.
   private static final long SLOW_NANOS = Duration.ofMillis(1).toNanos() / 4;
 
-  /// After a slow read, virtual threads use the pool for this many times its duration, up to 1 s.
-  /// So slow reads block carrier threads for about 1/50 of the time, however many reads are quick.
+  /// Each slow read extends the time in which virtual threads use the pool by this many times its
+  /// duration, to at most 1 s from now. So slow reads block carriers about 1/50 of the time.
   private static final int POOLED_TIME_FACTOR = 50;
 
   private static final long POOLED_NANOS_MAX = Duration.ofSeconds(1).toNanos();

@@ -63,7 +63,8 @@ public final class LiveTables {
     return new LiveTables(nextState == null ? state : nextState, next, keyOrder);
   }
 
-  /// Returns the tables of a level that stay, and takes the numbers of the others out of `removed`.
+  /// Returns the level's tables whose numbers are not in `removed`, and takes the others' numbers
+  /// out of that set. Throws if a returned table's number is in `added`.
   private static List<TableInfo> kept(List<TableInfo> level, Set<Long> removed, Set<Long> added) {
     var kept = new ArrayList<TableInfo>(level.size());
     for (var table : level) {
@@ -112,12 +113,12 @@ public final class LiveTables {
     return state;
   }
 
-  /// Returns the tables of a level: by number for level 0, and by key for the others.
+  /// Returns the tables of a level, sorted by file number for level 0 and by key for the others.
   public List<TableInfo> level(int level) {
     return levels.get(level);
   }
 
-  /// Returns the tables of all levels, by number.
+  /// Returns the tables of all levels, each with its level, sorted by file number.
   public List<VersionEdit.Added> tables() {
     return IntStream.range(0, Version.LEVELS)
         .boxed()
@@ -126,7 +127,6 @@ public final class LiveTables {
         .toList();
   }
 
-  /// Returns a single edit that produces this state when applied to an empty one.
   VersionEdit asEdit() {
     return new VersionEdit(state, List.of(), tables());
   }

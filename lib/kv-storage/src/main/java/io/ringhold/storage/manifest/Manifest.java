@@ -27,8 +27,8 @@ public final class Manifest implements Closeable {
   static final int FRAME_HEADER_BYTES = 8;
   static final int SEAL_BYTES = 12;
 
-  /// The magic numbers of the file header and of the mark after each synced edit: "RHMANIF" and
-  /// "RHSEALED", read as little-endian numbers.
+  /// The magic number of the file header, "RHMANIF" read as a little-endian number. The next
+  /// constant, "RHSEALED", marks the end of each synced edit.
   static final long MAGIC = 0x0046494e414d4852L;
 
   static final long SEAL = 0x44454c4145534852L;

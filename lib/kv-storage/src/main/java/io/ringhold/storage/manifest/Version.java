@@ -111,7 +111,7 @@ public final class Version {
     return false;
   }
 
-  /// Whether a level from `from` up to, but without, `to` has a value or a delete of the key.
+  /// Whether any level from `from` (inclusive) to `to` (exclusive) has a put or delete of the key.
   public boolean holds(int from, int to, byte[] key) throws IOException {
     long hash = Keys.hash(key, 0, key.length);
     var found = new Entry();
@@ -178,7 +178,7 @@ public final class Version {
     return LEVELS - 1;
   }
 
-  /// Returns the tables of a sorted, disjoint level that overlap a key range, which is not empty.
+  /// Returns the tables of a sorted, disjoint level that overlap `span`, which must not be empty.
   private static List<Table> touched(Table[] level, Span span) {
     int from = firstNotEndingBefore(level, span.from());
     byte[] to = span.to();

@@ -70,7 +70,6 @@ final class Arena {
     return chunks[reference >>> OFFSET_BITS];
   }
 
-  /// Returns the offset of a record within its chunk.
   static int at(int reference) {
     return (reference & OFFSET_MASK) << UNIT_SHIFT;
   }

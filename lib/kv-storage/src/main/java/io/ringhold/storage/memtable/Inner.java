@@ -78,7 +78,7 @@ final class Inner extends Node {
     return low;
   }
 
-  /// Returns a copy of this node in which `left` and `right` replace child `i`.
+  /// Returns a copy of this node with child `i` split at `separator` into `left` and `right`.
   Inner with(int i, Node left, byte[] separator, Node right) {
     var moreSeparators = new byte[separators.length + 1][];
     System.arraycopy(separators, 0, moreSeparators, 0, i);
@@ -96,7 +96,7 @@ final class Inner extends Node {
     return separators[separators.length / 2];
   }
 
-  /// Returns the left half of a split: a node with the children before the middle separator.
+  /// Returns a node of the children before the middle separator. `low` is this node's lower bound.
   Inner left(byte @Nullable [] low) {
     int middle = separators.length / 2;
     return new Inner(
@@ -105,7 +105,7 @@ final class Inner extends Node {
         Arrays.copyOf(children, middle + 1));
   }
 
-  /// Returns the right half of a split: a node with the children after the middle separator.
+  /// Returns a node of the children after the middle separator. `high` is this node's upper bound.
   Inner right(byte @Nullable [] high) {
     int middle = separators.length / 2;
     return new Inner(

@@ -98,7 +98,8 @@ final class Leaf extends Node {
     order = (before | (long) slot << shift | behind) + 1;
   }
 
-  /// Returns a new leaf with the keys at the positions from `from` up to, not including, `to`.
+  /// Returns a new leaf with the keys at the sorted positions from `from` to `to` (exclusive).
+  /// `prefix` is the number of leading bytes that all keys in the new leaf's range share.
   Leaf part(Arena arena, int from, int to, int prefix) {
     var part = new Leaf(prefix);
     for (int place = from; place < to; place++) {
