@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinator implements TxnStateMachine {
   /// How a transaction of several shards is committed. Each retry may choose a different plan.
   public enum Plan {
-    /// All shards prepare, and then one records the decision. It allows no range conditions.
+    /// All shards prepare, and then one records the decision. This plan allows no range conditions.
     PREPARE_ALL,
     /// All shards but the one that records the decision prepare. That one then applies its part and
     /// commits in one log entry.
@@ -116,7 +116,8 @@ public final class Coordinator implements TxnStateMachine {
     return prepares(heldKeys).<TxnAction>map(TxnAction.Send::new).toList();
   }
 
-  /// Returns the keys in the shard that records the decision, and always the starts of all ranges.
+  /// Returns the transaction's keys that belong to the shard that records the decision. The start
+  /// keys of range conditions are always included, whichever shard the routes give for them.
   private List<Bytes> keysAtTheAnchor() {
     Set<Bytes> bound = new HashSet<>(List.of(attempt.anchor()));
     txn.ranges().forEach(range -> bound.add(range.key()));
@@ -153,8 +154,9 @@ public final class Coordinator implements TxnStateMachine {
     };
   }
 
-  /// Gives up on the transaction because its deadline is near, and aborts it unless it has
-  /// committed. The outcome is reported after at most one more reply.
+  /// Gives up because the deadline is near, and returns the actions that follow. A known commit is
+  /// reported as "unknown" at once, as its writes are unconfirmed. Otherwise an abort is requested,
+  /// and the outcome, which may still be a commit, is reported after the reply.
   public List<TxnAction> expire() {
     if (phase == Phase.RESOLVING) {
       phase = Phase.DONE;
@@ -315,7 +317,8 @@ public final class Coordinator implements TxnStateMachine {
     return send(new TxnLogCommand.Abort(attempt));
   }
 
-  /// Ends after an unconfirmed abort: "unknown" if a commit was sent, and otherwise "not applied".
+  /// Ends after an unconfirmed abort. Reports "unknown" if the attempt has sent a command that
+  /// could commit it, and otherwise "not applied".
   private List<TxnAction> endUnconfirmed(TxnFailureReason reason) {
     return mayCommit
         ? end(new TxnOutcome.Unknown(reason), null)

@@ -81,7 +81,7 @@ final class LockTable {
     return bytes < bytesMax;
   }
 
-  /// Whether a new lock must wait because its key's lease has expired, and locks delay its removal.
+  /// Whether the request is for a new lock on a key of an expired lease, whose end it would delay.
   private boolean awaitsALease(TxnRow.Claim claim) {
     return rows.isDue(claim.key()) && !hasIntent(claim);
   }
@@ -145,7 +145,6 @@ final class LockTable {
     return of(attempt).values().stream().anyMatch(lock -> hasExpired(lock, nowMs));
   }
 
-  /// Removes and returns the attempt's lock on a key, or returns null if it has none.
   TxnRow.@Nullable Lock release(Attempt attempt, Bytes key) {
     TxnRow.Lock lock = at(key).get(attempt);
     if (lock != null) {
@@ -182,7 +181,8 @@ final class LockTable {
     return staged.isEmpty() ? Long.MAX_VALUE : staged.firstKey();
   }
 
-  /// Returns the attempts with a lock taken by `sinceMs`, and those that block an older attempt.
+  /// Returns the attempts that have held or awaited a lock since `sinceMs` or earlier, and those
+  /// that block an older attempt. `sinceMs` is monotonic time, and `nowMs` is wall-clock time.
   Stream<LockHolder> inTheWay(long sinceMs, long nowMs) {
     var abandoned =
         attempts().stream()

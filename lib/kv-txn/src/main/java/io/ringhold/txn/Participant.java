@@ -63,8 +63,8 @@ public final class Participant {
     elapsedMs += sinceLastEntryMs;
   }
 
-  /// Sets whether queued lock requests also block plain writes and one-step commits, as below
-  /// feature level 12. Otherwise they block only prepares, since only those go on to hold locks.
+  /// Sets whether queued lock requests also block plain writes and commits without a prepare, as
+  /// before feature level 12. Otherwise they block only prepares, which alone go on to hold locks.
   public void letClaimsStopAll(boolean stopAll) {
     claimsStopAll = stopAll;
   }
@@ -106,8 +106,9 @@ public final class Participant {
     };
   }
 
-  /// Runs `step` unless the transaction is decided or too old, or the attempt has ended at a key. A
-  /// decision is checked first: a commit leaves end markers too, and can outlive the age limit.
+  /// Drops the attempt's queued lock requests. Replies with the decision if it is recorded here,
+  /// else refuses a transaction that is too old, else replies "aborted" if a key has the attempt's
+  /// end marker, else runs `step`. A commit can be too old and leaves markers, hence that order.
   private TxnReply unlessOver(Attempt attempt, List<Bytes> keys, Supplier<TxnReply> step) {
     // An attempt that still has to wait claims its keys again.
     locks.dropClaims(attempt);
@@ -329,7 +330,8 @@ public final class Participant {
     return written;
   }
 
-  /// Returns lock requests for the keys, and read requests for locked keys in the checked ranges.
+  /// Returns a lock request for each key, and for each key in the transaction's range conditions
+  /// that is locked now. A request is for a write lock if the transaction writes the key.
   private List<TxnRow.Claim> claims(Attempt attempt, Txn txn, List<Bytes> keys) {
     Set<Bytes> used = new TreeSet<>(keys);
     txn.disjointRanges().forEach(range -> locks.intents(range).map(TxnRow::key).forEach(used::add));
@@ -362,6 +364,7 @@ public final class Participant {
 
   /// Whether a blocked attempt should retry now: its queued lock requests can be granted, or it has
   /// none although the lock table has room, which means that it was aborted and should learn that.
+  /// `prepares` says that the blocked command is a prepare, which also waits for older requests.
   public boolean isTurnOf(Attempt attempt, boolean prepares) {
     List<TxnRow.Claim> claims = locks.claimsOf(attempt);
     return claims.isEmpty()
@@ -385,8 +388,8 @@ public final class Participant {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the staged writes that may extend the life of a value that appears expired. Reads must
-  /// take them into account, because a value that was once found expired must never reappear.
+  /// Returns the prepared, unresolved edits in the range whose old value has since expired, but
+  /// whose result has not. Reads must heed them, as a value seen expired must never reappear.
   public List<TxnRow.Intent> prolonging(KeyRange range) {
     return locks
         .intents(range)
@@ -423,8 +426,8 @@ public final class Participant {
     return !locks.attempts().isEmpty();
   }
 
-  /// Whether no key is locked and all commits recorded here are applied everywhere. Until then an
-  /// idle leader writes empty log entries, so that time advances and abandoned ones time out.
+  /// Whether no lock is held or awaited, and all commits recorded here are applied everywhere.
+  /// Until then an idle leader writes empty log entries, so that abandoned transactions time out.
   public boolean isAtRest() {
     return !hasLocks() && open.attempts().isEmpty();
   }

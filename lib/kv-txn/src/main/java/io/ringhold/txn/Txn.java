@@ -36,9 +36,9 @@ public record Txn(List<TxnCondition> conditions, List<Bytes> reads, List<TxnWrit
 
   /// Returns the anchor: the key whose shard records the decision. It depends only on the
   /// transaction, so each retry finds the same decision. That shard usually commits without locks,
-  /// so the start of a range is preferred, as ranges cannot be locked, and next an incremented key
-  /// among several writes, which is likely contended. The shortest candidate wins, because each
-  /// stored lock repeats it.
+  /// so the candidates are the starts of ranges, which cannot be locked; else, if there are several
+  /// writes, the incremented keys, which are likely contended; else all keys. The shortest
+  /// candidate wins, because each stored lock repeats it.
   public Bytes anchor() {
     List<Bytes> preferred = ranges().stream().map(TxnCondition::key).sorted().toList();
     if (preferred.isEmpty() && writes.size() > 1) {

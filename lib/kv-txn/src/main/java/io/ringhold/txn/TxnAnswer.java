@@ -39,11 +39,11 @@ public sealed interface TxnAnswer {
   /// @param place the index of the condition among those of the key, or one of the constants
   /// @param version the version of the key's value, 0 if it had none
   record Failed(Bytes key, int place, long version) implements TxnAnswer {
-    /// The failure code of a write that would end a lease, and so delete keys it has not locked.
+    /// The `place` of a failed write to a lease with attached keys: it would delete them unlocked.
     public static final int ENDS_A_LEASE = -1;
 
-    /// The failure code of an edit, such as an increment, that cannot be applied to the key's
-    /// value. The `version` field then holds the cause.
+    /// The `place` of a failed edit, such as an increment, that cannot be applied to the key's
+    /// value. The `version` field then holds the shard's code for the cause.
     public static final int CANNOT_EDIT = -2;
   }
 

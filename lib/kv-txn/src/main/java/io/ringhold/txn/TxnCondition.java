@@ -29,7 +29,8 @@ public sealed interface TxnCondition {
     }
   }
 
-  /// Returns false if the key's value alone (null if absent) shows that the condition fails.
+  /// Whether the key's value (null if absent) meets the condition, as far as a value can show. It
+  /// is always true for a range condition, and does not check that a key is a lease.
   default boolean fits(@Nullable Value current) {
     return switch (this) {
       case IfVersion(var _, var version) -> current != null && current.version() == version;

@@ -30,7 +30,7 @@ public sealed interface TxnRow {
   sealed interface Lock extends TxnRow {
     boolean writes();
 
-    /// Returns when the lock was taken, in ms of the shard's monotonic time, summed over its log.
+    /// Returns when the lock was taken or queued, in ms of the shard's monotonic elapsed time.
     long sinceMs();
   }
 

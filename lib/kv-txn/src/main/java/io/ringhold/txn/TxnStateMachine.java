@@ -6,6 +6,6 @@ import java.util.List;
 public sealed interface TxnStateMachine permits Coordinator, TxnResolver {
   List<TxnAction> start();
 
-  /// Handles the reply to a command that this machine sent. Call it once for each command.
+  /// Takes the reply to a command of this machine, once per command, and returns what to do next.
   List<TxnAction> on(TxnLogCommand sent, TxnReply reply);
 }

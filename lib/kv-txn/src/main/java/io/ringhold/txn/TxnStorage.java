@@ -16,7 +16,7 @@ public interface TxnStorage {
   /// Returns the key's value, or null if it is absent or has expired by the shard's time.
   @Nullable Value value(Bytes key);
 
-  /// Returns the key's version and expiry like [#value], but without reading the value's bytes.
+  /// Returns what [#value] does, but with empty bytes, so that a large value need not be read.
   @Nullable Value withoutBytes(Bytes key);
 
   /// Counts the keys of the range that have an unexpired value, but stops at `atMost`.

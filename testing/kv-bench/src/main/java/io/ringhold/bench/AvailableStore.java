@@ -29,7 +29,7 @@ final class AvailableStore implements Store {
     create(client.admin());
   }
 
-  /// Creates the keyspace, and retries while a new cluster's feature level is still too low.
+  /// Creates the keyspace. Retries any failure, as a new cluster's feature level starts too low.
   private static void create(KvAdmin admin) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {

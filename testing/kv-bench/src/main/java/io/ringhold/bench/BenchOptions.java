@@ -203,7 +203,7 @@ final class BenchOptions {
     return duration(prime == null ? usual : prime);
   }
 
-  /// Returns the warm-up limit for new workloads on warm servers: `--prime`, but at most 24 s.
+  /// Returns the time limit for warming up a new workload on warm servers: `--prime`, at most 24 s.
   Duration shortPrime() {
     return Collections.min(List.of(prime(), duration(SHORT_PRIME_SECONDS)));
   }

@@ -18,7 +18,7 @@ record Cell(Requests workload, int outstanding, int goClients) {
     return all(workloads, outstanding, List.of(JAVA));
   }
 
-  /// Returns each distinct combination of the three lists, except workloads that Go cannot run.
+  /// Returns each distinct combination of the lists, but no Go clients with a workload they lack.
   static List<Cell> all(
       List<? extends Requests> workloads, List<Integer> outstanding, List<Integer> goClients) {
     var cells = new LinkedHashSet<Cell>();

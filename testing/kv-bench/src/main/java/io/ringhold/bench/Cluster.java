@@ -16,7 +16,7 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
   /// Connects a new client for the lock benchmark. `client` is its number, from 0.
   Locker locker(int client);
 
-  /// Returns the leader's number if all nodes are healthy and one of them leads.
+  /// Returns the leader's node number if all nodes are healthy and one leads, and otherwise empty.
   OptionalInt leaderIfWhole();
 
   /// Kills a node with SIGKILL, without waiting for it to exit.

@@ -64,8 +64,8 @@ public final class Memtable {
     bytes = arena.bytes() + treeBytes;
   }
 
-  /// Splits a full leaf in the middle and inserts the key. A key that sorts last gets a new leaf of
-  /// its own instead, so that ascending inserts leave full leaves.
+  /// Splits a full leaf in the middle and inserts the key, whose sorted position in it is `place`.
+  /// A key that sorts last gets a new leaf instead, so that ascending inserts leave full leaves.
   private void split(Leaf leaf, int depth, int place, byte[] key, int reference) {
     int at = place == Leaf.SLOTS ? Leaf.SLOTS : (Leaf.SLOTS + 1) / 2;
     byte[] first = at == Leaf.SLOTS ? key : arena.key(leaf.reference(leaf.order(), at));

@@ -118,7 +118,7 @@ final class Block {
     return low;
   }
 
-  /// Returns 0 if `key` has the block's prefix; else below 0 if the block's keys are less than it.
+  /// Returns 0 if `key` has the block's prefix, else below 0 if it sorts after the block, else > 0.
   private int comparePrefix(byte[] key) {
     int end = HEADER_BYTES + prefixLength;
     int differ =
@@ -199,7 +199,6 @@ final class Block {
     return LittleEndian.getLong(bytes, row);
   }
 
-  /// Returns the eight key bytes after the block's shared prefix, as a number for fast comparisons.
   private long headOf(byte[] key) {
     return Keys.head(key, prefixLength, key.length);
   }

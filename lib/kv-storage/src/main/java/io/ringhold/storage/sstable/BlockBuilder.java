@@ -123,7 +123,7 @@ final class BlockBuilder {
     count = 0;
   }
 
-  /// Returns the length of the prefix that all keys share, which is that of the first and the last.
+  /// Returns the length of the prefix that all keys share, found by comparing the first and last.
   private int prefix() {
     int last = keyFrom(count - 1);
     int differ =

@@ -65,7 +65,7 @@ public final class BlockCache {
     }
   }
 
-  /// Whether the cache is less than 15/16 full, so that blocks can be added without evictions.
+  /// Whether the cache is less than 15/16 full, so that a block is unlikely to cause an eviction.
   synchronized boolean hasRoom() {
     return smallBytes + largeBytes < bytesMax / 16 * 15;
   }

@@ -68,7 +68,6 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     }
   }
 
-  /// Returns the memory that the index takes outside of the block cache.
   long heapBytes() {
     return slotBytes() + prefix.length + pageKeys.bytes() + heads.heapBytes() + rows.heapBytes();
   }

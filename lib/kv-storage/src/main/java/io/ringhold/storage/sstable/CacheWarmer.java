@@ -11,7 +11,7 @@ public final class CacheWarmer implements Closeable {
   private final Table table;
   private final BlockCache cache;
 
-  /// The new table's blocks that replace cached ones, but did not fit into the cache at first.
+  /// The numbers of the new table's blocks that [#prepare] chose to cache, but had no room for.
   private final BitSet wanted = new BitSet();
 
   public CacheWarmer(Table table, BlockCache cache) {

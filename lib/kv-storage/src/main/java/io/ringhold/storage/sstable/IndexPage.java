@@ -14,7 +14,8 @@ final class IndexPage extends SortedKeys {
   private final int number;
   private final long[] offsets;
 
-  /// @param suffixes see [SortedKeys]; each key is greater than all keys of the earlier blocks
+  /// @param suffixes the index key of each block without `prefix`, concatenated. An index key is
+  ///   above all keys of earlier blocks, and at most the first key of its own
   /// @param offsets where each block begins in the file, and where the last one ends
   IndexPage(
       int number,

@@ -38,7 +38,6 @@ final class KeyBuffer {
     return halves;
   }
 
-  /// Returns the offset of the current key in [#bytes].
   int at() {
     return at;
   }

@@ -14,7 +14,7 @@ import java.util.Arrays;
 final class Lz4 {
   private static final int MATCH_MIN = 4;
 
-  /// The format requires five literals at the end, and no match to begin in the last twelve bytes.
+  /// The LZ4 format requires a block to end with at least this many literal bytes.
   private static final int LITERALS_LAST = 5;
 
   private static final int NO_MATCH_LAST = 12;
@@ -78,7 +78,8 @@ final class Lz4 {
     return matched < 0 ? end - at : matched;
   }
 
-  /// Writes one LZ4 sequence of literals and a match. Returns false if it may not fit the output.
+  /// Writes one LZ4 sequence: `literals` bytes at `from`, then a match of `matched` + 4 bytes from
+  /// `distance` back. Returns false, and writes nothing, if that might exceed the output limit.
   private boolean sequence(byte[] in, int from, int literals, int distance, int matched) {
     if (length + 8L + literals + literals / 255 + matched / 255 > limit) {
       return false;
@@ -173,8 +174,8 @@ final class Lz4 {
     return false;
   }
 
-  /// Copies between ranges that do not overlap. A short copy may overwrite up to 16 bytes, whose
-  /// surplus lands in output that is not filled yet.
+  /// Copies between ranges that do not overlap. A copy of under 16 bytes may still write 16, so
+  /// `into` must hold nothing of value after the target range.
   private static void copy(byte[] from, int first, byte[] into, int at, int length) {
     if (length <= SHORT_MAX && first <= from.length - SHORT_MAX && at <= into.length - SHORT_MAX) {
       LittleEndian.putLong(into, at, LittleEndian.getLong(from, first));

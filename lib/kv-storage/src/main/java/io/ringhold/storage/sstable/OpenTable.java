@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads keys and blocks from an open SSTable file. Opening checks its filter and index as a whole;
 /// from then on they are read in pages, through the cache.
 final class OpenTable implements Closeable {
-  /// After this many uncached gets in a row found their key, a get reads the data block without
-  /// first loading the table's filter, which saves reads only for absent keys.
+  /// Once this many gets in a row that missed the cache have found their key, such gets skip the
+  /// table's filter and read the data block at once. The filter saves reads only for absent keys.
   private static final int FOUND_IN_A_ROW_MAX = 4;
 
   /// The estimated memory of the objects of an open table, and of its entries in the table cache.
@@ -27,8 +27,8 @@ final class OpenTable implements Closeable {
   private final BlockIndex index;
   private final BlockCache cache;
 
-  /// How many gets in a row, of those that missed the cache, have found their key. It only decides
-  /// whether the filter is read first, so threads may overwrite each other's updates.
+  /// How many gets in a row found their key, of those for which neither the filter nor the key was
+  /// cached. It only decides whether the filter is read first, so lost updates are harmless.
   private int foundInARow;
 
   private OpenTable(

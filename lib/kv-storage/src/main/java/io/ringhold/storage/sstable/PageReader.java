@@ -13,9 +13,10 @@ final class PageReader {
   private final int[] starts;
   private final int[] checksums;
 
+  /// @param partAt the file offset of the index or filter
   /// @param checked the verified bytes of the whole index or filter
   /// @param start maps a page number to its offset in those bytes
-  /// @param end the offset at which the last page ends
+  /// @param end the offset in those bytes at which the last page ends
   PageReader(
       PartReader parts, long partAt, byte[] checked, int count, IntUnaryOperator start, int end) {
     this.parts = parts;

@@ -8,7 +8,7 @@ import java.util.List;
 /// Ascending keys, searched by the eight bytes behind what all of them share. So keys with long
 /// prefixes are told apart by numbers that lie side by side, and a search touches few cache lines.
 sealed class SortedKeys permits IndexPage {
-  /// The number of 8-byte key fragments, which a search compares, in one processor cache line.
+  /// How many longs fit a processor cache line. A search compares one long, 8 key bytes, per key.
   private static final int LINE = 8;
 
   private static final int FEW = 8 * LINE;
@@ -17,10 +17,10 @@ sealed class SortedKeys permits IndexPage {
   private final byte[] suffixes;
   private final int[] starts;
 
-  /// The bytes that all keys begin with: the prefix, and what all suffixes have in common.
+  /// The longest prefix that all keys share, which may be longer than the constructor's `prefix`.
   private final byte[] shared;
 
-  /// The first eight bytes of the prefix of all keys, as a number, which often saves an array read.
+  /// The first eight bytes of [#shared] as a number, so that a short prefix needs no array read.
   private final long sharedHead;
 
   private final int sharedLength;

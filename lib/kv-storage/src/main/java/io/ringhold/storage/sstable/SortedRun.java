@@ -14,7 +14,7 @@ public final class SortedRun {
         SortedKeys.of(new byte[0], tables.stream().map(table -> table.info().firstKey()).toList());
   }
 
-  /// Returns the only table of the run that can have the key.
+  /// Returns the only table of the run that could have the key. The key may lie outside its range.
   public Table tableOf(byte[] key) {
     return tables[firstKeys.floor(key)];
   }

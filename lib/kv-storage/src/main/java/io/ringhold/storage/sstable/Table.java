@@ -78,7 +78,7 @@ public final class Table extends ClockCache.Member {
     return new TableCursor(opened(), CachePolicy.ONCE, span);
   }
 
-  /// Whether the block where the key is or would be is in the cache.
+  /// Whether the key is within the table's key range, and the block that would hold it is cached.
   boolean isCached(byte[] key) {
     var table = open;
     return table != null && info.covers(key) && table.isCached(key);
@@ -134,7 +134,7 @@ public final class Table extends ClockCache.Member {
     return table;
   }
 
-  /// Opens the table by reading its metadata, index and filter. It holds no monitor, or the thread
+  /// Builds a reader from the file's metadata, index and filter. It holds no monitor, or the thread
   /// that applies the log could wait for a request that is queued for the disk.
   private OpenTable read() throws IOException {
     ReadMode.requireDiskAccess();

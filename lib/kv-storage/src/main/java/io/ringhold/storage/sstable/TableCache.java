@@ -9,8 +9,8 @@ public final class TableCache {
   private final ClockCache files;
   private final ClockCache tables;
 
-  /// @param filesMax the number of table files that stay open between reads
-  /// @param heapBytesMax the heap for locating the pages of the tables' indexes and filters
+  /// @param filesMax the most table files that stay open between reads
+  /// @param heapBytesMax the most heap for the metadata of open tables, outside of the block cache
   public TableCache(long filesMax, long heapBytesMax) {
     files = new ClockCache(filesMax);
     tables = new ClockCache(heapBytesMax);

@@ -19,8 +19,8 @@ public record TableSlice(Table table, double start, double end) {
   ///   the whole table. Entries of a block with many get more, because they are chosen less often
   public record Sample(Entry entry, double weight) {}
 
-  /// Returns the slice of a table that touches the span. It opens the table only if an end of the
-  /// span lies inside of it.
+  /// Returns the part of the table, in whole blocks, that may hold keys of the span. It opens the
+  /// table only if an end of the span lies within the table's key range.
   public static TableSlice of(Table table, Span span) throws IOException {
     var info = table.info();
     double start = span.startsBehind(info.firstKey()) ? shareUpTo(table, span.from(), 0) : 0;

@@ -182,8 +182,9 @@ public final class TableWriter implements Closeable {
     sequenceMax = Math.max(sequenceMax, entry.sequence());
   }
 
-  /// Returns when the table is due for compaction: when half of its entries are deleted or expired,
-  /// or one has been for a week. It is 0 if half are tombstones, or 1,000 in a row are.
+  /// Returns when the table is due for compaction: when half of its entries are dead (deleted or
+  /// expired), or a week after its first expiry or, if it has tombstones, after `nowMs`, whichever
+  /// comes first. Returns 0, for at once, if half are tombstones or 1,000 in a row are.
   private long mergeAtMs(long nowMs) {
     int expired = (entries + 1) / 2 - tombstones;
     if (expired <= 0 || hasDeletedRange) {
@@ -203,8 +204,8 @@ public final class TableWriter implements Closeable {
     index.add(blockFrom, new ByteWriter().u64(at).u32(length).toArray());
   }
 
-  /// Whether to try compressing the current block. A failed try costs as much as all other work on
-  /// a block, so values that are compressed or encrypted already are only sampled.
+  /// Whether to try compressing the current block, which it counts. After 16 failures in a row only
+  /// every 16th is tried, because a failed try costs as much as all other work on a block.
   private boolean isWorthATry() {
     return compress && (rawInARow++ < TRY_EVERY || rawInARow % TRY_EVERY == 0);
   }

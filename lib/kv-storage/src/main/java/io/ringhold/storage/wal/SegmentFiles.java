@@ -82,7 +82,6 @@ record SegmentFiles(FileSystem files, Path directory) {
     return null;
   }
 
-  /// Returns the obsolete segment files that are kept for reuse, oldest first.
   private List<Path> spares() throws IOException {
     return files.list(directory).stream()
         .filter(name -> SPARE.matcher(name).matches())

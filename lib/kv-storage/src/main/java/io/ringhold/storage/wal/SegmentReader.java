@@ -37,9 +37,11 @@ final class SegmentReader {
     return header;
   }
 
-  /// Whether the file was created for this segment number, but has neither its header nor frames.
+  /// Whether the file lacks the header of segment `number`, as after a crash just after its
+  /// creation.
   ///
   /// @param before the header of the previous segment; null if this is the first
+  /// @throws CorruptFileException if it lacks that header, but has frames
   boolean hasNotBegun(long number, @Nullable SegmentHeader before) throws IOException {
     if (header != null && header.number() == number) {
       return false;

@@ -145,7 +145,7 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
-  /// Recycles or deletes the finished segments with no write after `sequence`, the last flushed.
+  /// Recycles or deletes the finished segments whose writes all have a sequence up to this one.
   public void release(long sequence) throws IOException {
     while (!whole.isEmpty() && whole.getFirst().lastSequence() <= sequence) {
       long released = whole.getFirst().number();
@@ -215,8 +215,8 @@ public final class WriteAheadLog implements Closeable {
     return new IOException("the write-ahead log has failed before");
   }
 
-  /// Marks the log as failed, and returns the exception to throw. That never reports a full disk,
-  /// because segments are preallocated.
+  /// Marks the log as failed, and returns the exception to throw. It is never a [NoSpaceException],
+  /// which would invite a retry: segments are preallocated, so writes to them need no space.
   private IOException failed(Throwable e) {
     failed = true;
     return new IOException("the write-ahead log has failed: " + e.getMessage(), e);

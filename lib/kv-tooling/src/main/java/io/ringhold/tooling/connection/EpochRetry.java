@@ -13,7 +13,8 @@ public final class EpochRetry {
 
   private EpochRetry() {}
 
-  /// Reads the cluster's epoch and makes the change with it, retrying if the epoch is outdated.
+  /// Calls `change` with the cluster's current epoch, the version of its metadata, and returns the
+  /// result. If that epoch is refused as outdated, it reads it anew, for up to 10 tries in all.
   public static <R> R change(KvAdmin admin, LongFunction<R> change) {
     for (int attempt = 1; ; attempt++) {
       long epoch = admin.cluster().known().epoch();

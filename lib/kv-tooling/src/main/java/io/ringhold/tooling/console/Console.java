@@ -30,7 +30,7 @@ public record Console(
     Path home,
     Map<String, String> environment) {
 
-  /// Returns this process's console. The launcher script passes terminal flags as properties.
+  /// Returns this process's console. System properties say whether stdout and stderr are terminals.
   public static Console ofProcess() {
     return new Console(
         new FileInputStream(FileDescriptor.in),

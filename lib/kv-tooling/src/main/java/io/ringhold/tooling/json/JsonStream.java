@@ -38,7 +38,8 @@ public final class JsonStream {
     }
   }
 
-  /// Moves to the next value, entering the current array or object unless [#value] consumed it.
+  /// Moves to the next value and returns its kind, or `END` at the end of an array, object or text.
+  /// It enters the current array or object, unless [#value] has consumed that.
   public At next() throws Json.SyntaxException {
     return checked(() -> {
       JsonToken token = parser.nextValue();

@@ -139,7 +139,8 @@ final class JsonText {
     return object;
   }
 
-  /// Adds a member, and rejects a duplicate name. Jackson's check would keep all streamed names.
+  /// Adds a member, and throws on a duplicate name. Jackson's own check is not used, because it
+  /// would keep all names of a streamed object in memory.
   static void add(Struct object, String name, Json value) throws SyntaxException {
     if (object.members().put(name, value) != null) {
       throw new SyntaxException("an object has the name " + new Text(name) + " twice");
