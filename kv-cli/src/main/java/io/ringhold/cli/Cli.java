@@ -159,10 +159,8 @@ public final class Cli {
     CommandGroups.install(commands);
   }
 
-  /// Sets up picocli. A frequent command, such as `get` or `put`, is registered alone, because
-  /// registering all commands takes longer than a get.
-  ///
-  /// @return the arguments in the order that picocli needs
+  /// Sets up picocli, and returns the arguments in the order that it needs. If they call a frequent
+  /// command, such as `get`, no other is registered: registering all takes longer than a get.
   private String[] prepareFor(List<String> arguments) {
     String verb = LeadingOptions.verb(arguments);
     if (EVERYDAY.contains(verb)) {

@@ -33,7 +33,7 @@ public final class Main {
     System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
   }
 
-  /// Loads classes for the AOT cache, which holds only what its one training run has loaded.
+  /// Runs a `get` and a `scan`, so that the AOT cache, which this run creates, has their classes.
   private static void warmUp(Console console) {
     Console silent = console.with(console.in(), OutputStream.nullOutputStream());
     new Cli(silent).run("get", "greeting");

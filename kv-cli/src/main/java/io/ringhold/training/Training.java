@@ -89,8 +89,8 @@ final class Training {
     repeat(32, 30, () -> get(led));
   }
 
-  /// Sends transactions and other rarer requests, because a restarted node replays such writes
-  /// before it serves, and their code must be linked. They come last, to keep put and get profiles.
+  /// Sends transactions and other rare requests to get their code into the AOT cache, as a node
+  /// replays such writes at startup. They come last, so as not to skew the JIT's other profiles.
   private void rareRequests() throws InterruptedException, ExecutionException {
     repeat(
         8,

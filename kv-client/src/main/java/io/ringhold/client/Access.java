@@ -17,7 +17,7 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
     READ,
     /// Permits puts. A delete, or a write with a condition, needs [#READ] as well.
     WRITE,
-    /// Permits nothing: the user's reads and writes of these keys go to the audit log.
+    /// Grants no access, but sends the user's reads and writes of these keys to the audit log.
     AUDIT,
     /// Permits reading the state of the cluster.
     OBSERVE,

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 final class AdaptiveTimeout {
   private static final int TIMES_AS_LONG = 3;
 
-  /// Timeouts go back to normal once none has occurred for this many times the usual timeout.
+  /// A raised timeout ends once no attempt has timed out for this multiple of the usual timeout.
   private static final int ATTEMPTS_REMEMBERED = 10;
 
   private final Duration usual;
@@ -39,11 +39,11 @@ final class AdaptiveTimeout {
     }
   }
 
-  /// Returns the next attempt's timeout. A raised timeout leaves time to retry past a dead node.
+  /// Returns the next attempt's timeout: the usual one, or up to three times that after a recent
+  /// timeout. It is raised only as far as `left`, the call's remaining time, still allows a retry.
   ///
-  /// @param left the time until the call's deadline
-  /// @param hasTimedOut whether this call has timed out. It then keeps waiting longer, because
-  ///   quick answers to other calls may be from another shard
+  /// @param hasTimedOut whether an attempt of this call has timed out. The timeout then stays
+  ///   raised, because quick answers to other calls may be from another shard
   Duration next(Duration left, boolean hasTimedOut) {
     Duration spare = left.minus(usual);
     return (hasTimedOut || wasSlowLately()) && spare.compareTo(usual) > 0

@@ -84,7 +84,7 @@ record AttemptFailure(
             && Status.fromThrowable(cause).getCode() == Status.Code.DEADLINE_EXCEEDED);
   }
 
-  /// Whether it is certain that no node is at the address, so that waiting is useless.
+  /// Whether the connection was refused, the host is unknown, or a non-Ringhold program answered.
   boolean isNobodyThere() {
     return (verdict == Verdict.STRANGER && !reason.equals(WRONG_CLUSTER))
         || (verdict == Verdict.UNREACHABLE

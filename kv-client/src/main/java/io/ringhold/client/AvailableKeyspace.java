@@ -45,7 +45,7 @@ public final class AvailableKeyspace {
     return send(update(key).setPut(ProtoMapper.bytes(value)).setContext(context));
   }
 
-  /// Reads the key first, and supersedes all values that it finds.
+  /// Writes a value that supersedes all values that the node finds when it reads the key first.
   public Siblings replace(byte[] key, byte[] value) {
     return send(update(key).setPut(ProtoMapper.bytes(value)).setReplace(true));
   }

@@ -10,7 +10,7 @@ final class Backoff {
 
   private Duration next = Duration.ofMillis(10);
 
-  /// Returns the next delay, which is never shorter than the server has asked for.
+  /// Returns the next delay, which is at least `asked`, the delay that the server has requested.
   Duration next(Duration asked) {
     Duration own = jittered(next.dividedBy(2), next);
     next = Deadline.shorter(next.multipliedBy(2), MOST);

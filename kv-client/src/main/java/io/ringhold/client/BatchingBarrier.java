@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class BatchingBarrier {
   private final Set<Object> awaited = new HashSet<>();
 
-  /// Batches wait on this latch from the first node's response until all nodes have responded.
+  /// Blocks batches from the time that one awaited node has responded until all of them have.
   private volatile CountDownLatch latch = new CountDownLatch(0);
 
   synchronized void enter(Object node) {

@@ -19,10 +19,9 @@ final class CallerContext {
     }
   }
 
-  /// Classifies the failure of an attempt that the current thread has waited for.
-  ///
-  /// A node that was silent until the context's deadline has timed out like any other. Otherwise a
-  /// program whose deadlines are all short would never leave a frozen node.
+  /// Classifies the failure of an attempt that the current thread has waited for. If the thread's
+  /// gRPC context was cancelled, the node is not blamed. If its deadline passed, that counts as a
+  /// timeout, or a program with only short deadlines would never leave a frozen node.
   static AttemptFailure failureOf(Exception thrown, boolean sent, String address) {
     Context context = Context.current();
     if (!context.isCancelled() || ServerError.of(thrown) != null) {

@@ -51,7 +51,7 @@ public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseab
     return watch.position();
   }
 
-  /// The changes that have not been read yet.
+  /// Returns an iterator over the unread changes, which blocks for more until the watch is closed.
   @Override
   public Iterator<Event<V>> iterator() {
     return new Iterator<>() {

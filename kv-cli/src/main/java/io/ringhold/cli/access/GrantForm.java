@@ -47,7 +47,6 @@ final class GrantForm {
         .with("grants", Json.array(role.grants(), GrantForm::json));
   }
 
-  /// Formats a grant as JSON, with a keyspace and keys only if its permission uses them.
   private static Json json(Grant grant) {
     Json.Struct json = Json.object().with("permission", permission(grant));
     if (grant.keyspace().isEmpty()) {

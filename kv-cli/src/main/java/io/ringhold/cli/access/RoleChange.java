@@ -20,9 +20,10 @@ abstract class RoleChange extends AccessChange {
     super(console);
   }
 
-  /// Returns the grants that the role has after the change.
+  /// Returns all grants that the role has after the change.
   ///
-  /// @param before empty if there is no such role
+  /// @param before the role as it is now; empty if it does not exist
+  /// @param asked the command-line options that name the permissions to grant or to revoke
   abstract List<Grant> grants(Optional<Role> before, GrantOptions asked);
 
   @Override

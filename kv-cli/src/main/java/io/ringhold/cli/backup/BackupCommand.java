@@ -52,8 +52,8 @@ public final class BackupCommand {
     return warning -> console.say("kv: " + warning);
   }
 
-  /// Warns if the replayed data may lack writes or keys. Only an unfinished restore makes the
-  /// returned exit code "incomplete"; otherwise it is 0.
+  /// Warns if the replayed data may lack writes or keys. Returns [BackupExitCodes#incomplete] if
+  /// the source cluster was itself being restored at the replayed time, and otherwise 0.
   static int warnOfMoment(Console console, Replay replay) {
     if (replay.lacksMisdatedWrites()) {
       console.say(
@@ -69,8 +69,8 @@ public final class BackupCommand {
     return warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
   }
 
-  /// Warns if restores were running in the backed-up cluster at `at`, and returns the exit code.
-  /// `markers` are the names of their `restoring-...` keyspaces.
+  /// Warns and returns [BackupExitCodes#incomplete] if there are `markers`, or else returns 0. They
+  /// name the `restoring-...` keyspaces of restores into the cluster that were unfinished at `at`.
   static int warnOfUnfinishedRestores(Console console, Instant at, List<String> markers) {
     if (markers.isEmpty()) {
       return ExitCode.OK;
@@ -81,7 +81,8 @@ public final class BackupCommand {
     return BackupExitCodes.of(console).incomplete();
   }
 
-  /// Warns of the AVAILABLE keyspaces that the backup lacks, and returns the exit code.
+  /// Warns of the AVAILABLE keyspaces that the backup lacks. Returns [BackupExitCodes#incomplete]
+  /// if one of them already existed when the backup was taken, and otherwise 0.
   static int warnOfLeftOut(Console console, Replay replay) {
     if (!replay.leftOut().isEmpty()) {
       console.say(

@@ -108,7 +108,7 @@ final class BackupCreateCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Writes the times of the oldest and the newest complete backup, as an interval of ISO 8601.
+  /// Writes the times of the oldest and the newest complete backup to `file`, as `OLDEST/NEWEST`.
   private void writePeriod(Repository repository, Path file) {
     try {
       List<Instant> times =

@@ -42,7 +42,7 @@ final class BackupFollowCommand extends ClientCommand {
     }
   }
 
-  /// Ships one round of changes to the repository, and returns whether more are waiting.
+  /// Uploads changes once. Returns whether more are waiting, or false after printing an I/O error.
   private boolean ship(LogShipper shipper) throws InterruptedException {
     try {
       LogShipper.Shipped shipped = shipper.ship();

@@ -113,8 +113,8 @@ public final class ExportCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Returns an upper bound on the number of keys, for the progress bar: the sum of the shards'
-  /// last sequence numbers, which also counts overwritten writes.
+  /// Estimates the number of keys for the progress bar, as the sum of the shard leaders' last
+  /// sequence numbers. That is usually too high, because it also counts overwritten writes.
   private static long entriesAtMost(KvClient client) throws InterruptedException {
     ClusterView view = ClusterView.ask(client);
     return view.map().shards().stream()

@@ -128,7 +128,7 @@ public final class LoadCommand extends ClientCommand {
     summarize(reader, stored);
   }
 
-  /// Estimates the share of the file that is stored: the share read, less the records still queued.
+  /// Estimates how much of the file is stored, from 0 to 1; negative if its length is unknown.
   private static double fractionStored(InputFile in, RecordReader reader, Meter stored) {
     return in.fractionRead() * stored.done() / Math.max(1, reader.records());
   }

@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class Loader {
   private static final int ATTEMPTS = 5;
 
-  /// The batch limits. With its framing, a batch stays below nginx's default limit of 1 MiB.
+  /// Limits each queue to 1 batch in flight and 2 waiting, of at most 250 records and 1 MB each.
+  /// With its framing, a batch then stays below nginx's default limit of 1 MiB.
   private static final BulkWriter.Limits LIMITS = new BulkWriter.Limits(1, 2, 250, 1_000_000);
 
-  /// The fewest parallel write queues. With fewer, shards idle between batches; more gain nothing.
+  /// The minimum number of write queues for all shards together. A cluster with fewer shards gets
+  /// several queues per shard, or they would idle between batches. A higher minimum gains nothing.
   private static final int QUEUES_MIN = 8;
 
   private record Numbered(long line, RecordForm.Parsed record) {}
@@ -70,7 +72,7 @@ final class Loader {
         && queues.add(queue, new Numbered(line, record), (long) key.length + record.value().length);
   }
 
-  /// Waits until each queued record is stored or has failed. Returns the load's error, or null.
+  /// Waits until each queued record is stored or has failed. Returns null unless a write failed.
   @Nullable LoadError finish() throws InterruptedException {
     queues.finish();
     return error;

@@ -47,7 +47,7 @@ final class OutputFile {
     }
   }
 
-  /// Follows symbolic links to the real path, even if the last link's target does not exist yet.
+  /// Follows symbolic links to the file to write, which need not exist. It stops at `/dev/fd/N`.
   private static Path behindLinks(String name) throws IOException {
     Path path = Path.of(name).toAbsolutePath();
     for (int links = 0; links < LINKS_MAX; links++) {
@@ -114,7 +114,7 @@ final class OutputFile {
     return Files.readAttributes(part, identity).equals(Files.readAttributes(target, identity));
   }
 
-  /// Deletes the temporary file and its directory. If that fails, the name explains the leftover.
+  /// Deletes the temporary file and its directory, or leaves them behind without an error.
   private static void discard(Path part) {
     var _ = part.toFile().delete();
     var _ = directoryOf(part).toFile().delete();

@@ -34,7 +34,8 @@ final class RecordReader {
     this.clock = clock;
   }
 
-  /// Passes all records to the sink. Returns the file's error if that ended the reading early.
+  /// Passes the unexpired records to the sink until it declines one or the file ends, and then
+  /// returns null. If the file is malformed or unreadable, it stops and returns that error.
   @Nullable Failure into(Sink sink) throws InterruptedException {
     Source source = null;
     try {
@@ -77,7 +78,6 @@ final class RecordReader {
         .with("notices", Json.texts(notices()));
   }
 
-  /// Returns the suffix of the summary line that counts the expired and leased records skipped.
   String skipped() {
     return (expired == 0 ? "" : "; expired and skipped: " + Units.count(expired))
         + (notices.leased() == 0

@@ -23,7 +23,7 @@ final class TableForm {
   private final List<String> members;
   private final Set<String> leftOut = new TreeSet<>();
 
-  /// @param columns the values' JSON fields that each get a column; if none, values stay whole
+  /// @param columns the JSON fields to export as columns; if empty, the whole value is one column
   TableForm(List<String> columns) {
     members =
         columns.stream().map(String::strip).filter(name -> !name.equals("key")).distinct().toList();

@@ -88,7 +88,8 @@ public final class InfoCommand extends ClientCommand {
     return statuses;
   }
 
-  /// Returns a node's gossip states as others see them, or its own view if it alone responded.
+  /// Returns the distinct gossip states, such as `ALIVE`, that the other nodes report for `node`.
+  /// What `node` says of itself counts only if it is the only node in `statuses`.
   private static List<String> gossipAbout(String node, Map<String, NodeStatus> statuses) {
     return statuses.values().stream()
         .filter(status -> statuses.size() == 1 || !status.node().equals(node))

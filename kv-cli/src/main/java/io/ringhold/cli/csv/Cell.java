@@ -25,8 +25,8 @@ public final class Cell {
     return typed(cell) instanceof Json typed && !isHash(cell) ? typed : new Json.Text(text(cell));
   }
 
-  /// Whether the cell is like `12e4567`. That is a valid number, but far more often hexadecimal
-  /// text: programs write such a number with a point or with a sign in its exponent.
+  /// Whether the cell is six or more characters of digits around one `e`, like `12e4567`. That is
+  /// far more often a hash than a number, which programs write with a point or a signed exponent.
   public static boolean isHash(String cell) {
     return HASH.matcher(cell).matches();
   }
@@ -35,7 +35,7 @@ public final class Cell {
     return isGuarded(cell) ? cell.substring(1) : cell;
   }
 
-  /// Converts a cell to the bytes of a key or of a whole value.
+  /// Returns the key or value that [#ofBytes] writes as this cell. Plain text becomes UTF-8.
   public static byte[] bytes(String cell) {
     return binary(cell) instanceof byte[] bytes ? bytes : Utf8.bytes(text(cell));
   }
@@ -48,7 +48,8 @@ public final class Cell {
     return isHash(json) ? json.replaceFirst("[eE]", "$0+") : json;
   }
 
-  /// Formats a key or a whole value as a cell. These have no type, so `12` needs no apostrophe.
+  /// Formats a key or a whole value as a cell: as text, or like `x'ff'` if it is not UTF-8. Text
+  /// that would be misread, such as a formula, gets an apostrophe first. `12` needs none here.
   public static String ofBytes(byte[] bytes) {
     String text = Utf8.text(bytes);
     if (text == null) {
@@ -69,8 +70,8 @@ public final class Cell {
         || binary(text) != null;
   }
 
-  /// Decodes a cell like `x'ff'`, or returns null. Only bytes that are not text are written that
-  /// way, so `x'41'` in another program's file stays text.
+  /// Decodes a hex cell like `x'ff'`. Returns null for any other cell, and also if the bytes are
+  /// valid UTF-8: `kv` never writes those in hex, so `x'41'` in another program's file stays text.
   private static byte @Nullable [] binary(String cell) {
     if (cell.length() % 2 == 0 || !BYTES.matcher(cell).matches()) {
       return null;

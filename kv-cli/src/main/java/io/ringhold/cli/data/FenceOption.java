@@ -46,7 +46,7 @@ final class FenceOption {
     }
   }
 
-  /// Returns the cluster id that `kv lock` put into the environment with this fence, or else "".
+  /// Returns `$RINGHOLD_FENCE_CLUSTER` if `given` is the fence that `kv lock` has set, or else "".
   private String clusterOf(String given) {
     return given.equals(environment.get(FENCE)) ? environment.getOrDefault(FENCE_CLUSTER, "") : "";
   }

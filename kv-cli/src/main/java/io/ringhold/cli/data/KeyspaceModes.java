@@ -15,7 +15,8 @@ import java.util.function.IntSupplier;
 final class KeyspaceModes {
   private KeyspaceModes() {}
 
-  /// Runs `strong`, or `available` if the keyspace is AVAILABLE, and returns the exit code.
+  /// Runs `strong` and, if that fails with `WRONG_MODE`, `available`. Returns the exit code. If one
+  /// of the flags is set, only its variant runs. Both together are a usage error.
   ///
   /// @param needsStrong the user has given an option that only STRONG keyspaces have
   /// @param needsAvailable the user has given an option that only AVAILABLE keyspaces have
@@ -37,7 +38,7 @@ final class KeyspaceModes {
     return available.getAsInt();
   }
 
-  /// Runs a STRONG-only command. In an AVAILABLE keyspace it fails, naming the feature `lacking`.
+  /// Runs `strong`, and rewords a `WRONG_MODE` error as "an AVAILABLE keyspace has no `lacking`".
   static int strongOnly(String lacking, IntSupplier strong) {
     try {
       return strong.getAsInt();

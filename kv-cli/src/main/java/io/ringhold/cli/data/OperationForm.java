@@ -55,7 +55,7 @@ final class OperationForm {
         "it must be {\"put\":{...}} or {\"delete\":{...}}, or the same with increment, expire or persist");
   }
 
-  /// Whether a JSON object is an operation of a batch, or the body of an HTTP batch request.
+  /// Whether an object looks like batch input: it has the field `operations`, or one such as `put`.
   static boolean isOfABatch(Json.Struct object) {
     return object.get("operations") != null
         || Stream.of(VERBS).anyMatch(object.members()::containsKey);

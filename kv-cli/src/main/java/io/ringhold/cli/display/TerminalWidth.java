@@ -16,7 +16,7 @@ public final class TerminalWidth {
 
   private TerminalWidth() {}
 
-  /// Returns the width of stdout. A pipe or a file has no limit.
+  /// Returns the width of stdout in columns, or [#UNLIMITED] if it is unknown or not a terminal.
   public static int of(Console console) {
     if (!console.outIsTerminal()) {
       return UNLIMITED;
@@ -26,7 +26,8 @@ public final class TerminalWidth {
     return columns.matches("[1-9]\\d{0,4}") ? Integer.parseInt(columns) : UNLIMITED;
   }
 
-  /// Returns the column count from `stty`. A second JLine terminal would take the shell's signals.
+  /// Returns the column count that `stty size` prints, or "" on a failure. JLine is not asked,
+  /// because a second JLine terminal would take over the signal handlers of `kv shell`.
   private static String askTerminal() {
     var stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
     try (var answer = stty.start().getInputStream()) {

@@ -31,6 +31,7 @@ final class ColumnTypes {
   private final @Nullable DecimalMark mark;
   private final boolean mayGroupWithPoints;
 
+  /// @param texts the columns that `--text` names, whose cells are always stored as strings
   /// @param mark the decimal mark; null if the user has not named it
   ColumnTypes(Header header, List<String> texts, @Nullable DecimalMark mark, Notices notices)
       throws MalformedException {

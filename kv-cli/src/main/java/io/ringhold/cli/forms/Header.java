@@ -62,7 +62,8 @@ record Header(char separator, long line, List<String> names) {
         .checked();
   }
 
-  /// Returns header candidates: the file's first non-empty rows, split by each possible separator.
+  /// Returns header candidates: the non-empty ones among the first 30 rows of `head`, the start of
+  /// the file. They are parsed once with each character of `separators`.
   private static List<Header> rows(String head, String separators) {
     var rows = new ArrayList<Header>();
     separators

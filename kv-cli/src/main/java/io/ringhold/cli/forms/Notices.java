@@ -26,7 +26,7 @@ public final class Notices {
     return List.copyOf(byTopic.values());
   }
 
-  /// How many keys were left out because a lease or a lock holds them.
+  /// Returns how many input records were skipped because they belonged to a lease or a lock.
   public long leased() {
     return leased;
   }

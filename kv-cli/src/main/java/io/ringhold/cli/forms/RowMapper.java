@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns a CSV row or JSON object with any field names into a record, by `--key` and `--value`.
 final class RowMapper {
-  /// Only this many bytes of keys are checked for duplicates, enough to notice a bad key column.
+  /// The duplicate check ends once the keys total this many bytes, enough to find a bad key column.
   private static final int KEYS_COMPARED_BYTES_MAX = 1 << 18;
 
   private static final Set<String> TIMES = Set.of("ttl", "ttl_ms", "expires_at", "expires_at_ms");
@@ -46,7 +46,6 @@ final class RowMapper {
     return key.columns();
   }
 
-  /// Whether a table can be read as plain records: no `--value`, and `--key` uses only `key`.
   boolean fitsRecords() {
     return key.usesOnlyKey() && value == null;
   }
@@ -63,7 +62,6 @@ final class RowMapper {
     return value == null && !isExpiry(name) && !(key.usesOnlyKey() && name.equalsIgnoreCase("key"));
   }
 
-  /// Whether a column is the expiry: `expires_at_ms`, in a table that is keyed by `key` alone.
   private boolean isExpiry(String name) {
     return key.usesOnlyKey() && name.equalsIgnoreCase("expires_at_ms");
   }

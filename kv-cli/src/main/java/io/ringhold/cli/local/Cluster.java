@@ -138,7 +138,6 @@ record Cluster(int basePort, int founders, List<Node> nodes) {
     return named.map(node -> node.name() + "=" + addresses(node)).collect(Collectors.joining(","));
   }
 
-  /// Returns the addresses at which other nodes reach a node, as `grpc/raft`.
   String addresses(Node node) {
     return "%s:%s/%s:%s".formatted(HOST, grpcPort(node), HOST, raftPort(node));
   }

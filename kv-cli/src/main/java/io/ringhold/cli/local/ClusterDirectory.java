@@ -43,8 +43,9 @@ record ClusterDirectory(Path path) {
     return dataOf(node).resolve("log").resolve("server.log");
   }
 
-  /// Whether a node starts with the bootstrap member list, as founding nodes normally do. One with
-  /// an empty disk does not once an added node has joined: it could found a second cluster.
+  /// Whether to start a node with the member list that bootstraps the cluster. That is so for a
+  /// founding node, unless its disk is empty and a non-founding node has joined: it could then
+  /// found a second cluster.
   boolean startsAsFounder(Cluster cluster, Cluster.Node node) {
     return cluster.isFounder(node)
         && (hasJoined(node)

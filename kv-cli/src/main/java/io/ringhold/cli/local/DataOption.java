@@ -17,7 +17,7 @@ final class DataOption {
     return ClusterDirectory.of(data, console);
   }
 
-  /// Returns the chosen directory, or a default one if this is the user's first cluster.
+  /// Returns the `--data` directory, else the one used last, else `local` in the state directory.
   ClusterDirectory orFirst(Console console) {
     return data.isEmpty() && LastCluster.directory(console.environment()).isEmpty()
         ? ClusterDirectory.of(StateDirectory.of(console.environment()) + "/local", console)

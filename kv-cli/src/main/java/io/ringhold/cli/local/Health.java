@@ -40,9 +40,8 @@ enum Health {
     return probe(base + "live").isUp() ? LIVE : SILENT;
   }
 
-  /// Whether to stop waiting for a started node: it is ready, or will not become ready soon.
-  ///
-  /// @param majority whether a majority of the nodes is running
+  /// Whether to stop waiting for a started node in this state. [#SILENT] is always waited for, and
+  /// [#LIVE] only if a `majority` of the nodes runs, because it cannot become ready without one.
   boolean endsStart(boolean majority) {
     return switch (this) {
       case READY, WAITING, COPYING, MAINTENANCE -> true;

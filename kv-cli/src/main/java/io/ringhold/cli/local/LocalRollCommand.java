@@ -133,8 +133,8 @@ final class LocalRollCommand extends LocalSubcommand {
     };
   }
 
-  /// Gives up to three reasons why shards are not whole. If no listed shard has one, it gives the
-  /// report's advice, which alone covers the shards of AVAILABLE keyspaces.
+  /// Joins up to three reasons why shards are not fully healthy. If all listed shards are, it uses
+  /// the report's advice instead, because the list omits the shards of AVAILABLE keyspaces.
   private static String why(ClusterHealth health) {
     List<String> reasons =
         health.shards().stream()

@@ -16,7 +16,6 @@ abstract class LocalSubcommand implements Callable<Integer> {
     this.console = console;
   }
 
-  /// Prints a line of progress at once, unless `--json` is given.
   final void say(String text) {
     if (!output.json()) {
       console.line(text);

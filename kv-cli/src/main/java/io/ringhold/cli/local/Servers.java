@@ -60,7 +60,7 @@ final class Servers {
     }
   }
 
-  /// Starts a node and records its process in `cluster.json`, unless it runs or [#stopAll] began.
+  /// Starts a node, and records its process. Does nothing if it runs already, or after [#stopAll].
   void start(int number) {
     directory.update(cluster -> {
       Cluster.Node node = cluster.node(number);
@@ -179,8 +179,8 @@ final class Servers {
         .formatted(child.log().exitReason(), child.process().exitValue(), child.log().file());
   }
 
-  /// Ends one node, by SIGTERM or by SIGKILL, and writes down that this was on purpose. Returns
-  /// false when it was not running.
+  /// Stops one node, and records that as intended. It sends SIGKILL if `kill` is set, or else
+  /// SIGTERM and, after 30 s, SIGKILL. Returns whether the node was running.
   boolean stop(int number, boolean kill) throws InterruptedException {
     Cluster cluster = markStopped(List.of(number));
     Cluster.Node node = cluster.node(number);

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 public final class CallerEnvironment {
   private CallerEnvironment() {}
 
-  /// Returns the caller's variables, with some added or replaced.
+  /// Returns the environment in which the user ran `kv`, plus `added`, as `NAME=value` entries.
   ///
-  /// @param own this process's variables, which are used if no launcher has saved the caller's
+  /// @param own this process's variables, which are used if no launcher has saved the user's
   public static List<byte[]> with(Map<String, String> added, Map<String, String> own)
       throws IOException {
     String saved = System.getProperty("ringhold.environment");

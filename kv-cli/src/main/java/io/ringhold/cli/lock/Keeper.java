@@ -26,7 +26,7 @@ public final class Keeper implements AutoCloseable {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(50);
   private static final int HEARTBEATS_PER_REFRESH = 20;
 
-  /// The longest path of the socket's directory. A socket's whole path has at most 104 bytes.
+  /// The longest usable path of a temporary directory, as a Unix socket's path has only 104 bytes.
   private static final int DIRECTORY_CHARACTERS_MAX = 60;
 
   /// How a command ended. All of its processes are gone, unless it was [Abandoned].
@@ -50,7 +50,7 @@ public final class Keeper implements AutoCloseable {
     this.channel = channel;
   }
 
-  /// Starts the supervisor JVM. Call this before taking the lock, so nobody waits for its start.
+  /// Starts the supervisor JVM, and waits for it. Call this before taking the lock, as it is slow.
   public static Keeper start() throws IOException {
     Path socket = Files.createTempDirectory(temporary(), "kv-lock-").resolve("socket");
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -105,9 +105,9 @@ public final class Keeper implements AutoCloseable {
     var _ = requireNonNull(socket.getParent()).toFile().delete();
   }
 
-  /// Runs the command, and returns when all of its processes are gone.
+  /// Runs the command until all its processes are gone. They are killed if the lock expires first.
   ///
-  /// @param held supplies the time for which the lock is still held
+  /// @param held is polled for the time that is left until the lock expires
   public Ending run(Launch launch, Supplier<Duration> held) throws InterruptedException {
     var tree = new ProcessTree(process.toHandle());
     Thread heartbeat = Thread.ofPlatform().daemon().start(() -> heartbeat(launch, held, tree));
@@ -146,7 +146,8 @@ public final class Keeper implements AutoCloseable {
     }
   }
 
-  /// Has the keeper send SIGTERM to the command's processes, without a time limit. Thread-safe.
+  /// Asks the keeper to send SIGTERM to the command's processes, and returns at once. They may then
+  /// take any time to exit while the lock is held. Any thread may call this.
   public void terminate() {
     terminating = true;
   }

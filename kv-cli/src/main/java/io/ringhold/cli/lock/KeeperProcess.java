@@ -97,8 +97,9 @@ final class KeeperProcess {
     }
   }
 
-  /// Waits until the command's processes are gone, and kills them if the lock expires or `kv` dies
-  /// first. Returns whether that happened.
+  /// Waits until the process with the pid `command` and its descendants are gone. Descendants that
+  /// outlive it get SIGTERM, and SIGKILL after `grace` unless `kv` has asked to terminate. Returns
+  /// true if all were killed because the lock expired or `kv` died.
   private boolean supervise(int command, Duration grace) throws InterruptedException {
     boolean lost = false;
     long startedAt = System.nanoTime();
@@ -120,7 +121,8 @@ final class KeeperProcess {
     return lost;
   }
 
-  /// Reaps exited children, and returns whether any are left. Adopted orphans count as children.
+  /// Reaps exited children, and saves the exit code of the one with the pid `command`. Returns
+  /// whether any child, including adopted orphans, still runs.
   private boolean reap(int command) {
     Children children = posix.reap();
     while (children instanceof Children.OneEnded(var pid, var code)) {

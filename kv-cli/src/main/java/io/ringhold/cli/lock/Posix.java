@@ -76,7 +76,7 @@ final class Posix {
         POSIX_SPAWN_SETSIGMASK);
   }
 
-  /// Makes this process the parent of its orphaned descendants. Returns false except on Linux.
+  /// Makes this process the parent of descendants that get orphaned. Returns true if so (on Linux).
   boolean adoptOrphans() {
     var signature = FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG);
     return LINKER.defaultLookup().find("prctl").isPresent()
@@ -128,7 +128,7 @@ final class Posix {
     call(setsid);
   }
 
-  /// Collects one child that has ended, without waiting.
+  /// Reaps one exited child, without blocking. Otherwise it tells whether any child still runs.
   Children reap() {
     int pid = call(waitpid, -1, status, WNOHANG);
     if (pid <= 0) {

@@ -31,7 +31,8 @@ public record Drain(Console console, KvAdmin admin, String node) {
     }
   }
 
-  /// Returns one line for each draining node, which tells the user what that drain waits for.
+  /// Returns a line for each draining node that says what it waits for. `command` is how the user
+  /// calls this program, such as `kv`.
   public static List<String> waits(ClusterState state, String command) {
     return state.members().stream()
         .filter(member -> member.state() == MemberState.DRAINING)

@@ -50,7 +50,6 @@ public final class MoveForm {
             Units.percent(fraction(move)));
   }
 
-  /// Returns the fraction of the move's bytes that is copied; 0 while their total is unknown.
   static double fraction(Move move) {
     return move.bytesTotal() <= 0 ? 0 : Math.min(1, (double) move.bytesDone() / move.bytesTotal());
   }

@@ -40,7 +40,7 @@ public final class MoveSpeed {
     }
   }
 
-  /// Estimates the time until a move has finished copying.
+  /// Estimates the time until a move has finished copying; empty unless it is seen to be copying.
   public Optional<Duration> left(Move move) {
     Sample first = firstSamples.get(move.id());
     if (first == null || move.phase() != Move.Phase.COPYING || move.bytesTotal() <= 0) {
@@ -52,7 +52,7 @@ public final class MoveSpeed {
         (double) (move.bytesTotal() - move.bytesDone()));
   }
 
-  /// Estimates the time until all tracked moves have ended.
+  /// Estimates the time until all tracked moves have ended; empty until they have made progress.
   public Optional<Duration> left(ClusterState state) {
     double fraction = fraction(state);
     return left(now - startedAt, fraction - fractionAtStart, 1 - fraction);

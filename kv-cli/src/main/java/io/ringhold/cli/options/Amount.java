@@ -27,10 +27,9 @@ record Amount(BigDecimal number, String unit) {
     return Optional.of(new Amount(new BigDecimal(digits), form.group(3).toLowerCase(Locale.ROOT)));
   }
 
-  /// Returns the number times `factor`, rounded up because 0 often means "no limit". It is empty on
-  /// overflow, for an unknown unit, and for decimals with factor 1: `1.000` may mean a thousand.
-  ///
-  /// @param factor 0 for a unit that is not known
+  /// Returns the number times `factor`, the size of its unit, rounded up because 0 often means "no
+  /// limit". It is empty on overflow, for factor 0 (an unknown unit), and for a number with
+  /// decimals and factor 1, because `1.000` may mean a thousand.
   Optional<Long> times(long factor) {
     var product =
         number.multiply(BigDecimal.valueOf(factor)).setScale(0, RoundingMode.UP).toBigInteger();

@@ -124,9 +124,9 @@ public final class Arguments {
         .with("index", receipt.index());
   }
 
-  /// Says which argument is not UTF-8, if any. Java has already replaced the bytes that it could
-  /// not decode by U+FFFD, so two different keys could become the same one. The raw bytes show
-  /// whether the user typed a U+FFFD.
+  /// Returns an error message if an argument is not UTF-8. Java has already replaced undecodable
+  /// bytes by U+FFFD, so two different keys could become the same one. A U+FFFD that the user has
+  /// typed is accepted only if the raw command line can be read, as on Linux.
   public static Optional<String> notUtf8(String[] arguments) {
     for (int i = 0; i < arguments.length; i++) {
       String argument = arguments[i];

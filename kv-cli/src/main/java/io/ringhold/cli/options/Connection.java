@@ -50,7 +50,8 @@ public final class Connection {
     return output.json();
   }
 
-  /// Runs several commands, and lets commands with the same options share one client.
+  /// Calls `commands`, during which [#open()] reuses one client for equal options, and returns its
+  /// exit code. The clients are closed afterwards.
   public static int keptOpen(ScopedValue.CallableOp<Integer, IOException> commands)
       throws IOException {
     Map<KvClientOptions, KvClient> clients = new HashMap<>();
@@ -65,7 +66,7 @@ public final class Connection {
     return open(timeout);
   }
 
-  /// @param deadline replaces `--timeout`
+  /// @param deadline the time limit for each call of the client, instead of `--timeout`
   public KvClient open(Duration deadline) {
     try {
       Environment environment = credentials.environment();

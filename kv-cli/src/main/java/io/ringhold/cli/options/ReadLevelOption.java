@@ -51,7 +51,8 @@ public final class ReadLevelOption {
     return choice != null;
   }
 
-  /// Opens a scan at the chosen read level. If none was chosen, AVAILABLE keyspaces work too.
+  /// Opens a scan at the chosen read level. With none, it is linearizable, or a quorum read in an
+  /// AVAILABLE keyspace.
   public Scan scan(KvClient client, String keyspace, ScanRange range) {
     return isGiven() ? client.scan(keyspace, range, level()) : client.scan(keyspace, range);
   }

@@ -104,7 +104,7 @@ public final class InputFile implements AutoCloseable {
     }
   }
 
-  /// Reads more of the file into `bytes`, after its unread bytes. Returns false at the file's end.
+  /// Appends input to the unread `bytes`; false at the end. `line` is only for error messages.
   boolean refill(ByteBuffer bytes, long line) {
     try {
       bytes.compact();
@@ -116,8 +116,8 @@ public final class InputFile implements AutoCloseable {
     }
   }
 
-  /// @param line 0 for the file as a whole
-  /// @param why the error text; its control characters are escaped, as it may quote the file
+  /// Returns a usage error that names this file and the line, unless `line` is 0. Control
+  /// characters in the message `why` are escaped, as it may quote the file.
   public Failure malformed(long line, String why) {
     return Failure.usage(
         name + (line > 0 ? " line " + line : "") + ": " + Utf8.visible(Utf8.bytes(why)));

@@ -44,7 +44,8 @@ public final class JsonFile {
   /// When to read an outermost object as a map of keys, which looks just like a single row.
   public enum Maps {
     NEVER,
-    /// The object is a map only if all its names look like keys, and it is the whole file or huge.
+    /// Only the first object can be a map. All its field names must look like keys, such as `a/b`,
+    /// and it must be the file's only object or exceed `LOOK_AHEAD_CHARS`.
     IF_EVIDENT,
     ALWAYS
   }

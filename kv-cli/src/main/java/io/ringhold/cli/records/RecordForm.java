@@ -198,7 +198,7 @@ public final class RecordForm {
     return with(Json.object(), "key", key);
   }
 
-  /// Adds `name` with the text of `bytes`, or `name_base64` if they are no UTF-8.
+  /// Adds `bytes` to `json` as the text field `name`, or as `<name>_base64` if they are not UTF-8.
   public static Json.Struct with(Json.Struct json, String name, byte[] bytes) {
     String text = Utf8.text(bytes);
     return text == null

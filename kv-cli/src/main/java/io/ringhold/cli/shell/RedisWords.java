@@ -40,7 +40,6 @@ final class RedisWords {
     return FORMS.stream().map(RedisWords::verbOf);
   }
 
-  /// Returns the usage of a Redis command, if the shell translates that command.
   static Optional<String> form(String verb) {
     return FORMS.stream().filter(form -> verbOf(form).equals(verb)).findFirst();
   }

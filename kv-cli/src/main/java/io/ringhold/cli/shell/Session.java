@@ -95,8 +95,8 @@ final class Session {
     }
   }
 
-  /// Removes a final semicolon, which people type out of SQL habit. If the command is valid with
-  /// the semicolon as part of a key or value, it is kept, with a warning.
+  /// Returns the line without a final semicolon, which people type out of SQL habit. If the command
+  /// is valid with it, it stays, with a warning, unless it stands alone after a list of keys.
   private String withoutEnd(String line, Console console) {
     if (!line.endsWith(";") || line.equals(";")) {
       return line;
@@ -115,7 +115,7 @@ final class Session {
     return line.substring(0, line.length() - 1);
   }
 
-  /// Whether a final `;` only ends a list of keys, so that `del a ;` does not delete the key `;`.
+  /// Whether the last word is a lone `;` after the keys of `get`, `del` or `count`, and so no key.
   private static boolean endsAListOfKeys(List<String> words) {
     return words.getLast().equals(";")
         && switch (words.getFirst()) {

@@ -131,7 +131,7 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
     return coloured.append(line.substring(end)).toAttributedString();
   }
 
-  /// Returns the arguments that have to follow a command that was just typed.
+  /// Returns placeholders, such as `KEY VALUE`, for what the line still lacks; "" within a word.
   private String hint(String line) {
     if (!line.endsWith(" ")) {
       return "";

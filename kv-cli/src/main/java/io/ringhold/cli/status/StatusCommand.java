@@ -135,7 +135,7 @@ public final class StatusCommand extends ClientCommand {
     StorageReport.print(view.statuses(), console);
   }
 
-  /// Lists a node's failed replica copies, except those that have made progress since.
+  /// Returns a message for each copy to this node that has failed and has fetched no bytes since.
   private static List<String> failedCopies(NodeStatus status) {
     return status.copies().stream()
         .filter(copy -> !copy.failure().isEmpty() && copy.bytesDone() == copy.bytesReused())
