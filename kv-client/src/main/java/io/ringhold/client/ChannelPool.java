@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Sends single RPC attempts, and only to nodes of the client's cluster. Each node has one channel.
 /// Streams that have no place on that channel get further ones.
 final class ChannelPool implements AutoCloseable {
-  /// The connect timeout. A JVM's first TLS handshake can outlast one attempt, so a new connection
-  /// for each attempt might never succeed.
+  /// The time that a connection gets to be established, across attempts. A JVM's first TLS
+  /// handshake can outlast one attempt, so reconnecting for each attempt might never succeed.
   static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(5);
 
   private final TracePropagator traces;
@@ -96,8 +96,8 @@ final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /// Returns the failure of a request that was not sent because its node's cluster id check failed.
-  /// Only a configured endpoint's refusal is final, as other addresses may be another cluster's.
+  /// Turns the `failure` of a cluster id check into that of the request, which was not sent. Only a
+  /// configured endpoint's refusal is final, as other addresses may belong to another cluster.
   private AttemptException unconfirmed(String address, AttemptFailure failure)
       throws AttemptException {
     links.requireOpen();

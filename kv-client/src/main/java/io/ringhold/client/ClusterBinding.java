@@ -16,7 +16,7 @@ final class ClusterBinding {
 
   private final SharedClientState shared;
 
-  /// The cluster that a multi-call operation is pinned to by its first response; null for one call.
+  /// Holds the cluster that this binding is pinned to, once one responds. Null if it never pins.
   private final @Nullable AtomicReference<@Nullable ClusterConnection> bound;
 
   /// The cluster ids that calls insist on, such as that of a fence. Any mismatch fails the call.
@@ -43,7 +43,7 @@ final class ClusterBinding {
     return requiredIds;
   }
 
-  /// Returns a binding whose calls stay in the first cluster that answers; `this` if it is one.
+  /// Returns a binding that pins its calls to the first cluster that answers; `this` if it does so.
   ClusterBinding forOperation() {
     return bound != null ? this : new ClusterBinding(shared, new AtomicReference<>(), requiredIds);
   }

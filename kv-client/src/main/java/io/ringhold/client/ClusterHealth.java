@@ -24,7 +24,7 @@ public record ClusterHealth(
 
   public enum Level {
     WHOLE,
-    /// The shard serves, but one more failure would stop it, or it has too few replicas.
+    /// The shard serves, but a replica is missing, unreachable, lagging or damaged.
     AT_RISK,
     /// The shard takes no writes: it has no majority or, if it is AVAILABLE, no complete replica.
     UNAVAILABLE,

@@ -65,8 +65,9 @@ final class ClusterIdVerifier implements ClientInterceptor {
   }
 
   /// Whether the cluster id at an address must be checked before a request is sent there. Addresses
-  /// from the cluster map are checked because older nodes ignore the id header. An endpoint is
-  /// checked only until one has answered, so that a retry knows the cluster of the first attempt.
+  /// from the map are checked once per connection, because older nodes ignore the id header.
+  /// Configured endpoints are checked only until any one has answered, so that a retry knows the
+  /// cluster of the first attempt.
   boolean needsConfirmation(String address) {
     return origin.get() == null
         ? isEndpoint(address)
@@ -180,9 +181,9 @@ final class ClusterIdVerifier implements ClientInterceptor {
     return new AttemptException(GrpcErrorClassifier.otherCluster(address, Map.of()));
   }
 
-  /// Asks every endpoint, and returns whether a new cluster has replaced the client's. That is so
-  /// if no endpoint answers from the old cluster, and either all answer from another one, or one
-  /// has changed over. An endpoint that never led to the old cluster is not enough by itself.
+  /// Asks every configured endpoint, and returns whether a new cluster has replaced the client's.
+  /// No endpoint may answer from the old cluster. In addition, either all must answer from another
+  /// cluster, or one that used to answer from the old cluster must.
   boolean haveEndpointsLeft() {
     Set<String> refusing = new HashSet<>();
     boolean isStillThere = false;

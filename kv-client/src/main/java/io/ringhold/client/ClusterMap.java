@@ -52,8 +52,8 @@ public record ClusterMap(
     return Optional.ofNullable(shards.get(shard).leader()).flatMap(this::node);
   }
 
-  /// Guesses a shard's leader: `guess` if it has a replica, or else the first replica. The result
-  /// is empty once a node has reported a Raft term for the shard.
+  /// Guesses the leader of a shard for which no Raft term is known yet; empty for any other shard.
+  /// It is the node named `guess` if that holds a replica, or else the first replica's node.
   Optional<Node> guessedLeaderOf(int shard, String guess) {
     Shard known = shards.get(shard);
     if (known.term() != 0 || known.replicas().isEmpty()) {

@@ -100,8 +100,8 @@ final class ClusterMapCache {
     }
   }
 
-  /// Whether to stop retrying: the failure cannot be cured by a retry, or this client has never
-  /// reached a node and finds none at any endpoint. A cluster that has responded is waited for.
+  /// Records whether `failure` shows that no node is at `address`, and returns whether to stop
+  /// retrying: the verdict is `UNABLE`, or no node has ever responded and none is at any endpoint.
   boolean shouldGiveUp(String address, AttemptFailure failure) {
     if (failure.isNobodyThere()) {
       withoutNode.add(address);
@@ -162,7 +162,7 @@ final class ClusterMapCache {
     }
   }
 
-  /// Fetches the map again in the background, unless a refresh has just begun.
+  /// Fetches the map again in the background, unless a refresh began in the last 100 ms.
   void refresh() {
     refresh(null);
   }
@@ -195,7 +195,8 @@ final class ClusterMapCache {
     }
   }
 
-  /// Whether an address is usable. If not, probes it in the background, unless it has just failed.
+  /// Whether an address is usable: it is an endpoint or has responded, and has not failed since. If
+  /// not, this probes it in the background, unless it has just failed.
   private boolean useOrProbe(String address) {
     if (reachability.isUsable(address)) {
       return true;
@@ -274,7 +275,7 @@ final class ClusterMapCache {
     return new RpcTarget(pick(List.of(), avoid), false);
   }
 
-  /// Picks the same node as the last call did, unless that node has failed or is `avoid`.
+  /// Picks the same node as last time, or a new random one if that has failed or is `avoid`.
   RpcTarget sticky(@Nullable String avoid) {
     String chosen = stickyAddress;
     if (chosen == null || chosen.equals(avoid) || reachability.hasFailed(chosen)) {
@@ -289,8 +290,9 @@ final class ClusterMapCache {
     return chosen != null && useOrProbe(chosen) ? new RpcTarget(chosen, false) : anyone(avoid);
   }
 
-  /// Picks the address most likely to respond; among equally good ones, a `preferred` one. If it is
-  /// usable, at most one address is probed, so that a short program does not connect to every node.
+  /// Picks the address most likely to respond, with `preferred` breaking ties. If that is unusable
+  /// or is `avoid`, all unusable addresses are probed. Otherwise at most one is, so that a short
+  /// program does not connect to every node.
   private String pick(List<String> preferred, @Nullable String avoid) {
     List<String> candidates = candidates(preferred, shuffled(endpoints));
     String best = reachability.bestFirst(candidates, avoid).get(0);
@@ -326,10 +328,9 @@ final class ClusterMapCache {
     refresh();
   }
 
-  /// Refreshes the map after an attempt got no response, and marks the node as failed. A node that
-  /// has just answered other calls is only slow, and stays in use: forwarding adds to its load.
-  ///
-  /// @param usual the usual timeout of an attempt
+  /// Refreshes the map after an attempt, begun at `beganAtNanos`, got no response. The node is
+  /// marked as failed unless it has answered another call since then, and within the last half of
+  /// the `usual` attempt timeout. Such a node is only slow, and forwarding would add to its load.
   void unanswered(String address, long beganAtNanos, Duration usual) {
     if (!reachability.hasAnsweredSince(address, beganAtNanos, usual.dividedBy(2))) {
       reachability.failed(address);
@@ -378,7 +379,8 @@ final class ClusterMapCache {
             .orElse(null);
   }
 
-  /// Marks a node as reachable. Unless it was asked as the known leader, its map is fetched too.
+  /// Marks a node as reachable. If it was allowed to forward the request, also refreshes the map
+  /// from it in the background, because it now knows the leader.
   void answered(RpcTarget target) {
     heardFrom(target.address());
     if (!target.direct()) {

@@ -92,8 +92,8 @@ public record ClusterState(
     return moves.stream().filter(move -> !move.isOver()).toList();
   }
 
-  /// Whether a change to this number of replicas is done: every shard has it, the meta group has
-  /// enough voters for it, and no move is open.
+  /// Whether a change to this replication factor is done: it is set, each shard is assigned that
+  /// many nodes, the meta group has at least that many voters (or 5), and all moves are over.
   public boolean hasReplication(int replicas) {
     return replication == replicas
         && unfinishedMoves().isEmpty()

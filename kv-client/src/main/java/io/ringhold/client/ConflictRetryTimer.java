@@ -34,7 +34,7 @@ final class ConflictRetryTimer {
     return !lastRound.remaining().isZero();
   }
 
-  /// Throws if too little of the deadline is left to read and write once more.
+  /// Throws in the last quarter of the deadline, which is too late to read and write once more.
   void requireTime() {
     if (!hasTime()) {
       throw outOfTime();

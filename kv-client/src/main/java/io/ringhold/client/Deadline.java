@@ -9,7 +9,6 @@ record Deadline(long nanoTime) {
     return new Deadline(System.nanoTime() + span.toNanos());
   }
 
-  /// Returns the time left, or zero once the deadline has passed.
   Duration remaining() {
     return Duration.ofNanos(Math.max(0, nanoTime - System.nanoTime()));
   }

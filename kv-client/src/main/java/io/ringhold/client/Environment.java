@@ -26,8 +26,8 @@ public final class Environment {
   }
 
   /// @param overrides values that replace the variables of the same names, even if they are empty
-  /// @param naming maps a file's variable to the name that error messages use for it, for a program
-  ///   that also has an option for that file
+  /// @param naming maps the name of a variable, such as `RINGHOLD_CACERT`, to what error messages
+  ///   call it, such as the program's option `--cacert`
   public Environment(
       Map<String, String> variables, Map<String, String> overrides, UnaryOperator<String> naming) {
     this.variables = Map.copyOf(variables);

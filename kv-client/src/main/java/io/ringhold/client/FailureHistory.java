@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class FailureHistory {
   private volatile @Nullable String lastCause;
 
-  /// Records a failure, and returns the one to report. A timeout also names the earlier cause.
+  /// Records and returns a failure. A timeout gets the last non-timeout's message appended.
   AttemptFailure add(AttemptFailure failure) {
     if (!failure.isTimeout()) {
       lastCause = failure.message();

@@ -41,8 +41,8 @@ final class HeldResources {
               true);
     }
 
-    /// Releases the resource, at most once. This also works in a task that was interrupted, or
-    /// whose own gRPC call was cancelled, because that is how tasks are ended.
+    /// Runs the release action, at most once. It ignores the thread's interrupt flag and cancelled
+    /// gRPC context, because a task that was ended in those ways must still release what it holds.
     void release() {
       boolean wasInterrupted = Thread.interrupted();
       Context.ROOT.run(release);

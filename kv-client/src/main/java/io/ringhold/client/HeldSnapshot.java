@@ -23,9 +23,10 @@ final class HeldSnapshot implements AutoCloseable {
     return text;
   }
 
-  /// Records the snapshot id that came with a page. Until the last page, closing releases it.
+  /// Records the snapshot id that came with a page. [#close] releases that snapshot, unless the
+  /// last page has come, with which the nodes free it themselves.
   ///
-  /// @param start the first key of the reader's range, which the reader is permitted to read
+  /// @param start a key that the user may read, which the release request needs
   void received(String snapshot, String keyspace, ByteString start, boolean isLastPage) {
     text = snapshot;
     var held = resource;
@@ -36,7 +37,7 @@ final class HeldSnapshot implements AutoCloseable {
     }
   }
 
-  /// Releases the snapshot by counting one key in it: the last step of a count ends its snapshot.
+  /// Releases the snapshot by counting one key in it, as nodes free a snapshot when a count ends.
   private void end(String keyspace, ByteString key) {
     var count =
         CountRequest.newBuilder()

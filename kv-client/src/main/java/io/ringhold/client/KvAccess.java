@@ -97,7 +97,7 @@ public final class KvAccess {
     return change(caller.change(AdminGrpc.getDropRoleMethod(), request));
   }
 
-  /// Creates a user without a password, or replaces the roles of one.
+  /// Sets a user's roles. A missing user is created without a password; others keep theirs.
   public Access.Change setUser(String name, List<String> roles, long epoch) {
     var request =
         SetUserRequest.newBuilder().setName(name).addAllRoles(roles).setEpoch(epoch).build();
@@ -111,8 +111,8 @@ public final class KvAccess {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(random);
   }
 
-  /// Gives a user one more password. The newest two work, so that applications can change over one
-  /// after the other. The cluster gets only its hash.
+  /// Gives a user one more password, of which only the hash is sent. The newest two passwords work,
+  /// so that applications can change over one after the other.
   ///
   /// @param password a result of [#newPassword]; a self-chosen one can be guessed from its hash
   /// @param only whether the user's other passwords stop working at once

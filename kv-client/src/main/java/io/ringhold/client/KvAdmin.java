@@ -113,17 +113,19 @@ public final class KvAdmin {
     }
   }
 
-  /// Takes all replicas and leaderships off a node, move by move; see [ClusterState#isDrained].
+  /// Begins to move all replicas and leaderships off a node, and returns the new cluster epoch
+  /// without waiting. [ClusterState#isDrained] tells when it is done.
   public long drainNode(String node, long epoch) {
     return caller.change(AdminGrpc.getDrainNodeMethod(), node(node, epoch)).getEpoch();
   }
 
-  /// Ends the drain of a node, so that it takes replicas again.
+  /// Cancels the drain of a node, so that it takes replicas again. Returns the new cluster epoch.
   public long undrainNode(String node, long epoch) {
     return caller.change(AdminGrpc.getUndrainNodeMethod(), node(node, epoch)).getEpoch();
   }
 
-  /// Begins maintenance: the node keeps its replicas and votes, but leads nothing and is unready.
+  /// Begins maintenance, and returns the new cluster epoch. The node keeps its replicas and votes,
+  /// but leads no shard and reports that it is not ready.
   public long beginMaintenance(String node, long epoch) {
     return caller.change(AdminGrpc.getBeginMaintenanceMethod(), node(node, epoch)).getEpoch();
   }
@@ -132,7 +134,7 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getEndMaintenanceMethod(), node(node, epoch)).getEpoch();
   }
 
-  /// Removes a drained node from the cluster. Its disk can never join again.
+  /// Removes a drained node, whose disk can never join again. Returns the new cluster epoch.
   public long removeNode(String node, long epoch) {
     return caller.change(AdminGrpc.getRemoveNodeMethod(), node(node, epoch)).getEpoch();
   }
@@ -141,10 +143,9 @@ public final class KvAdmin {
     return NodeRequest.newBuilder().setNode(node).setEpoch(epoch).build();
   }
 
-  /// Moves all replicas of a node's lost disk to another disk.
+  /// Begins to rebuild the replicas of a node's lost disk elsewhere. Returns the new cluster epoch.
   ///
-  /// @param with the node that takes its place; empty for the new disk that waits under the same
-  ///   name
+  /// @param with the node that gets them; empty for the new disk that waits under the same name
   public long replaceNode(String node, String with, long epoch) {
     return replace(ReplaceNodeRequest.newBuilder(), node, with, epoch);
   }
@@ -195,7 +196,7 @@ public final class KvAdmin {
     return AdminProtoMapper.plan(caller.read(AdminGrpc.getSetReplicationMethod(), request.build()));
   }
 
-  /// Pauses replica moves: no move begins, and no running move goes beyond its copy phase.
+  /// Keeps moves from beginning, or from going beyond their copy phase. Returns the new epoch.
   public long pauseMoves(long epoch) {
     var request = MovesRequest.newBuilder().setEpoch(epoch).build();
     return caller.change(AdminGrpc.getPauseMovesMethod(), request).getEpoch();
@@ -206,7 +207,7 @@ public final class KvAdmin {
     return caller.change(AdminGrpc.getResumeMovesMethod(), request).getEpoch();
   }
 
-  /// Cancels a replica move. This is possible until the move has begun to swap the voters.
+  /// Cancels a replica move that has not begun to swap the voters. Returns the new cluster epoch.
   public long cancelMove(long id, long epoch) {
     var request = CancelMoveRequest.newBuilder().setId(id).setEpoch(epoch).build();
     return caller.change(AdminGrpc.getCancelMoveMethod(), request).getEpoch();
@@ -234,7 +235,8 @@ public final class KvAdmin {
     return AdminProtoMapper.plan(caller.change(AdminGrpc.getMoveShardMethod(), request.build()));
   }
 
-  /// Splits a shard in two. The new one, which has the next free number, begins on the same nodes.
+  /// Begins to split a shard in two, and returns the new cluster epoch. The new shard gets the next
+  /// free number, and starts on the same nodes.
   public long splitShard(int shard, long epoch) {
     var request = SplitShardRequest.newBuilder().setShard(shard).setEpoch(epoch).build();
     return caller.change(AdminGrpc.getSplitShardMethod(), request).getEpoch();
@@ -298,7 +300,8 @@ public final class KvAdmin {
         caller.change(AdminGrpc.getCreateKeyspaceMethod(), request).getKeyspace());
   }
 
-  /// Drops a keyspace. Its name is free at once, and its keys are deleted in the background.
+  /// Drops a keyspace, and returns the new cluster epoch. Its name is free at once, and its keys
+  /// are deleted in the background.
   public long dropKeyspace(String name, long epoch) {
     var request = DropKeyspaceRequest.newBuilder().setName(name).setEpoch(epoch).build();
     return caller.change(AdminGrpc.getDropKeyspaceMethod(), request).getEpoch();
@@ -347,8 +350,8 @@ public final class KvAdmin {
   /// Cancels for good a recovery that [#recover] has started, so that the surviving nodes serve in
   /// the old cluster again. It fails with `ALREADY_DECIDED` if they have committed to the recovery.
   ///
-  /// @return empty if the plan will never be carried out. Otherwise these nodes may have decided it
-  ///   before: start them, and call this again
+  /// @return empty if the cancellation is final. Otherwise the nodes that have not said whether
+  ///   they have committed to the recovery: start them, and call this again
   public List<String> cancelRecovery(String planId) {
     var request = CancelRecoveryRequest.newBuilder().setPlanId(planId).build();
     return List.copyOf(
@@ -395,7 +398,7 @@ public final class KvAdmin {
         HexFormat.of().formatHex(answer.getSha256().toByteArray()), answer.getEntries());
   }
 
-  /// Writes the memtables of a node's replicas to tables, so that their logs can be cut.
+  /// Flushes the memtables of a node's replicas to disk, so that their Raft logs can be truncated.
   public void flush(String node) {
     var request = FlushRequest.getDefaultInstance();
     once(node, AdminGrpc.getFlushMethod(), request, options.deadline());

@@ -239,8 +239,8 @@ public final class KvClient implements AutoCloseable {
         : calls.read(KvGrpc.getGetMethod(), routing, request);
   }
 
-  /// Returns the read level to send. A receipt from a replaced cluster may name a state that this
-  /// cluster never reaches, so it is replaced by a linearizable read, which is at least as fresh.
+  /// Returns `level`, but makes a session read linearizable once the client has changed clusters.
+  /// Its receipt may be from the old cluster, and name a state that the new one never reaches.
   private ReadLevel usable(ReadLevel level) {
     return level instanceof ReadLevel.Session && binding.shared().hasChangedCluster()
         ? ReadLevel.LINEARIZABLE
@@ -346,14 +346,14 @@ public final class KvClient implements AutoCloseable {
                 .perShard(keyspace, operations, connection.mapCache().clusterMap(deadline)));
   }
 
-  /// Checks, reads and writes keys of any shards in one step. A transaction without writes is never
-  /// [KvException.Kind#INDETERMINATE]. A fenced client adds its lease as the last check, in the
+  /// Checks, reads and writes keys of any shards atomically. A transaction without writes is never
+  /// [KvException.Kind#INDETERMINATE]. A [#fenced] client adds its lease as the last check, in the
   /// keyspace of the writes.
   ///
-  /// @throws ConditionFailedException if a check does not hold, or [FencedException] if that is of
-  ///   a lease. The metadata `operation` is its position among the checks
-  /// @throws IllegalArgumentException if this client attaches, or is fenced and the writes are in
-  ///   several keyspaces
+  /// @throws ConditionFailedException if a check fails, or [FencedException] if a lease check does.
+  ///   The metadata `operation` is the index of that check
+  /// @throws IllegalArgumentException if this client is fenced, and either has `attach` set or
+  ///   writes to several keyspaces
   public TxnResult txn(Txn txn) {
     return new TxnCall(calls, guard).run(txn.request());
   }
@@ -383,9 +383,9 @@ public final class KvClient implements AutoCloseable {
 
   /// Scans a range in a consistent snapshot of all shards. Taking that pauses all writes briefly.
   ///
-  /// Reading is refused with `SNAPSHOT_ENDED` after a pause of 5 minutes, or when a node has lost
-  /// its part: then discard what you have read, and scan again. An older node causes
-  /// `SNAPSHOT_UNSUPPORTED`.
+  /// The scan fails with `SNAPSHOT_ENDED` if it is not read for 5 minutes, or if a node has lost
+  /// its part of the snapshot: then discard what you have read, and scan again. It fails with
+  /// `SNAPSHOT_UNSUPPORTED` if a node is too old.
   public Scan scanSnapshot(String keyspace, ScanRange range, boolean keysOnly) {
     return openScan(
         scanOf(keyspace, range).setKeysOnly(keysOnly).setSnapshot(Scan.NEW_SNAPSHOT).build());
@@ -425,7 +425,7 @@ public final class KvClient implements AutoCloseable {
   ///
   /// @param parameters one for each `?`: null, a String, Number, Boolean, byte[] or
   ///   [SqlResult.Json]
-  /// @param pages gets the result of each call, with numbers as from [#sqlExact]
+  /// @param pages receives each page of the result as it arrives, with numbers as from [#sqlExact]
   public SqlSummary execute(String statement, List<?> parameters, Consumer<SqlResult> pages) {
     return new SqlPager(inOneCluster()::sqlResponse).of(statement, parameters, pages);
   }
@@ -533,8 +533,8 @@ public final class KvClient implements AutoCloseable {
         .inCluster(FenceOrigins.clusterIdOf(fence));
   }
 
-  /// The id of the cluster that this client talks to. It is empty if the nodes are older, and the
-  /// user lacks the permission `observe`.
+  /// Returns the id of the cluster that this client talks to. It is empty only if the nodes run an
+  /// older version and the user also lacks the permission `observe`.
   public String clusterId() {
     var deadline = Deadline.in(options.deadline());
     return binding.run(deadline, connection -> connection.clusterId(deadline));

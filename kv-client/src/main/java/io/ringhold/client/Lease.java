@@ -80,8 +80,8 @@ public final class Lease implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// Requests a lease on another thread. The node may grant it just as the caller is interrupted,
-  /// and that thread then releases it.
+  /// Runs `asking`, which acquires a lease, on another thread, and waits for it. If the caller is
+  /// interrupted, that thread goes on, and releases the lease if the node still grants it.
   private static Lease request(Supplier<Lease> asking) {
     if (Thread.interrupted()) {
       throw ShardCaller.interrupted(new InterruptedException());
@@ -122,7 +122,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Returns the lease caller, with its deadline raised to that of `client` if that is longer.
+  /// Returns `calls`, or a copy with the deadline of `client` if that deadline is longer.
   private ShardCaller acquiring() {
     KvClientOptions view = client.options();
     return view.deadline().compareTo(calls.deadline()) > 0

@@ -18,7 +18,7 @@ final class Link {
   private final NodePipeline forwarding;
   private final NodePipeline direct;
 
-  /// The time by which this connection must send a request to be kept; null while it works.
+  /// The deadline for a new or failing connection to get a request sent; null once it has sent one.
   private final AtomicReference<@Nullable Deadline> toSend;
 
   private final AtomicLong heardAtNanos = new AtomicLong(System.nanoTime());

@@ -29,7 +29,7 @@ public final class Listing<T> implements Iterable<T> {
   private final Supplier<Function<ScanRange, Step>> loops;
   private final Function<Entry, T> convert;
 
-  /// @param loops supplies each iterator with the function that fetches one page of a range
+  /// @param loops is called once per iterator, for the function that fetches a range's first page
   Listing(
       StoreEncoding<?> encoding,
       ScanRange range,
@@ -128,7 +128,8 @@ public final class Listing<T> implements Iterable<T> {
       return new Step(entries, null);
     }
 
-    /// Returns a page that has a successor, whose entry limit is chosen to give about 4 MiB.
+    /// Returns `entries`, which total `bytes`, as a page, with the rest of `range` still to fetch.
+    /// The entry limit for that next fetch is chosen to give about 4 MiB.
     static Step before(Deque<Entry> entries, long bytes, ScanRange range) {
       long fitting = Math.max(1, entries.size() * (long) BYTES_PER_STEP / bytes);
       return new Step(

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class MirroredEntries {
   private final Map<ByteString, Entry> entries = new ConcurrentHashMap<>();
 
-  /// The new keys that stay hidden until the watch has passed the end of the scan; then null. The
-  /// scan may lack a key because of a delete that the watch has not reported yet.
+  /// The keys that the watch has added but the scan did not find. They are hidden until the watch
+  /// has caught up with the time at which the scan ended, because it may still report their
+  /// deletion. Then they are shown, and this is null.
   private @Nullable Map<ByteString, Entry> hidden = new HashMap<>();
 
   void put(Entry entry) {

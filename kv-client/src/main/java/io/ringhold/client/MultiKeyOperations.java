@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String keyspace) {
   private static final int KEYS_PER_CALL = 1_000;
 
-  /// The key bytes at which an RPC is full. The last key and framing still fit nginx's 1 MiB limit.
+  /// An RPC takes no more keys once they total this many bytes, to stay within the 1 MiB of nginx.
   private static final int BYTES_PER_CALL = 1_000_000;
 
   List<Read> get(List<byte[]> keys, ReadLevel level) {
@@ -81,7 +81,7 @@ record MultiKeyOperations(ShardCaller calls, ProtoMapper.Guard guard, String key
     }
   }
 
-  /// Turns a failure into `PARTIALLY_APPLIED` if earlier calls have deleted keys already.
+  /// Returns `failure`, wrapped as `PARTIALLY_APPLIED` if `deleted`, the count so far, is above 0.
   private static KvException after(long deleted, KvException failure) {
     return deleted == 0
         ? failure

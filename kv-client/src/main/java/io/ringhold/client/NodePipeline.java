@@ -45,7 +45,7 @@ final class NodePipeline {
   /// The longest time that a batch is held back while earlier RPCs to the node are unanswered.
   private static final long TURN_NANOS_MAX = 5_000_000;
 
-  /// The longest time that a batch is held back for a busy node, which more RPCs would not help.
+  /// Replaces [#TURN_NANOS_MAX] while the node says that it is busy, as more RPCs would not help.
   private static final long BUSY_TURN_NANOS_MAX = 50_000_000;
 
   /// With more batched RPCs than this in flight, the node is behind, and each further RPC waits
@@ -206,7 +206,7 @@ final class NodePipeline {
     return await(waiting);
   }
 
-  /// Waits for a response. If the caller's context ends, the call goes on for the other requests.
+  /// Waits for a response. If the caller's gRPC context ends, it throws; the shared RPC goes on.
   private @Nullable Object await(Waiting waiting) throws AttemptException {
     Duration timeout = waiting.timeout();
     Context caller = Context.current();
@@ -246,7 +246,8 @@ final class NodePipeline {
     byNode.forEach((node, its) -> node.sendInCalls(its, () -> {}));
   }
 
-  /// Sends batched calls outside the current caller's gRPC context, whose end would cancel them.
+  /// Starts as many batched RPCs as `all` needs, outside the caller's gRPC context, whose end would
+  /// cancel them. `onAnswer` runs after each response message or error of any of them.
   private void sendInCalls(List<Waiting> all, Runnable onAnswer) {
     for (List<Waiting> rest = all; !rest.isEmpty(); ) {
       List<Waiting> group = forOneCall(rest);

@@ -65,7 +65,7 @@ final class NodeReachability {
     return at != null && at - sinceNanos > 0 && nanos.getAsLong() - at < ageMax.toNanos();
   }
 
-  /// Sorts addresses by rank, best first. Addresses of equal rank keep their order.
+  /// Sorts addresses by how likely they are to respond, best first and stably. `avoid` is demoted.
   List<String> bestFirst(List<String> addresses, @Nullable String avoid) {
     // Other threads change the ranks, and a sort needs them to stand still.
     Map<String, Rank> ranks = new HashMap<>();

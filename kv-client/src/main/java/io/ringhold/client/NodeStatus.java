@@ -127,7 +127,7 @@ public record NodeStatus(
       Duration diskWaitTime,
       long flushedBytes,
       long compactedBytes) {
-    /// Returns how often a flushed byte was written on average; empty before the first flush.
+    /// Returns the flushed plus compacted bytes per flushed byte; empty before the first flush.
     public OptionalDouble writeAmplification() {
       return flushedBytes == 0
           ? OptionalDouble.empty()

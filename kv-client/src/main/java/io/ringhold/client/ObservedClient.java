@@ -41,7 +41,7 @@ record ObservedClient(KvClient client, List<CallObserver> observers) {
         loop.call(verb, keyspace, kv -> Listing.Step.of(scanning.apply(kv, range), range));
   }
 
-  /// Runs an observer and only logs its exception, which would make an applied write look failed.
+  /// Runs a callback, and only logs its exception. Thrown, it could make a done write look failed.
   private static void tell(Runnable observer) {
     try {
       observer.run();

@@ -41,7 +41,7 @@ final class ProtoMapper {
       return new Guard(wire.build());
     }
 
-    /// Returns the lease and token for a transaction to check. Throws if the fence attaches keys.
+    /// Returns the fence for a transaction to check. Throws if it has `attach` set.
     io.ringhold.api.v1.Fence inTransaction() {
       if (wire.getFence().getAttach()) {
         throw new IllegalArgumentException(

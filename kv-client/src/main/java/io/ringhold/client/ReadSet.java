@@ -55,7 +55,8 @@ final class ReadSet {
         .entry();
   }
 
-  /// Scans a range into this read set. Returns the whole range, or the part up to the scan's limit.
+  /// Scans a range into this read set. Returns the key range that the scan has covered: all of
+  /// `range`, or only as far as the last key found if the limit was reached.
   Span scan(String keyspace, ScanRange range) {
     QualifiedKey queue = Span.of(keyspace, range).from();
     if (!KeyHash.shareTag(range.from(), range.to())) {
@@ -92,8 +93,8 @@ final class ReadSet {
     return span;
   }
 
-  /// Returns the keys that count as written when the committed transaction leaves their wait
-  /// queues: the `written` keys and, if there are any, the start key of each scanned range.
+  /// Returns the keys whose wait queues a committed transaction leaves as a writer: the `written`
+  /// keys and, unless that set is empty, the start key of each scanned range.
   Set<QualifiedKey> queuesWrittenBy(Set<QualifiedKey> written) {
     Set<QualifiedKey> queues = new HashSet<>(written);
     if (!written.isEmpty()) {

@@ -13,19 +13,21 @@ import java.util.random.RandomGenerator;
 /// has not too much to do. Then the reads are spread: the quicker a replica, the more it gets. If
 /// all went to the quickest, they would only overload one replica after the other.
 final class ReplicaSelector {
-  /// About one read in this many probes a random replica, which may have become quicker. A replica
-  /// is probed only after this many times its last latency, so that a dead node delays few reads.
+  /// About one read in this many goes to a random replica, to see if it has become quicker. Before
+  /// that, the replica must have been unused for this multiple of its last read's latency, so that
+  /// a dead node delays few reads.
   private static final int READS_PER_TRY = 64;
 
   /// The exponent that turns latency into a share of reads. A replica that takes a tenth longer
   /// gets a fifth as many reads, and one that takes twice as long gets almost none.
   private static final int SHARPNESS = 16;
 
-  /// The logarithm of the factor 1.5 by which a follower's latency is weighted. Infrequent reads at
-  /// a follower share no RPC or read index request, so they cost the leader more than they save.
+  /// A follower's latency counts 1.5 times; this is the logarithm. A few reads at a follower share
+  /// no RPC or read index request, so they cost the leader more than they save.
   private static final double FOLLOWER_HANDICAP = Math.log(1.5);
 
-  /// The age, in nanoseconds, at which a replica's mean latency weighs as much as one new sample.
+  /// After a gap this long between a replica's samples, the new one gets up to half the weight in
+  /// its mean latency.
   private static final double MEMORY_NANOS = 1e9;
 
   private record Key(int shard, String address) {}
@@ -62,7 +64,7 @@ final class ReplicaSelector {
       return answers > 0;
     }
 
-    /// Whether a probe is due. If so, no other is due until [#took], because the node may be dead.
+    /// Claims a probe, if one is due. No other is due until [#took], because the node may be dead.
     private synchronized boolean isTriedAt(long now) {
       boolean due = now - tryAgainAt >= 0;
       if (due) {

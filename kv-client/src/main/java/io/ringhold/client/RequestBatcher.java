@@ -17,7 +17,7 @@ final class RequestBatcher<T> {
   private long newestAnswered;
   private final BatchingBarrier barrier;
 
-  /// @param barrier lines up this node's batches with those of the other nodes' batchers
+  /// @param barrier lets a batch wait until the other batchers that share it have had responses
   RequestBatcher(BatchingBarrier barrier) {
     this.barrier = barrier;
   }
@@ -28,7 +28,7 @@ final class RequestBatcher<T> {
 
   record Numbered<T>(long number, List<T> requests) {}
 
-  /// Adds a request. Returns whether it begins a batch, which the caller must then [#take].
+  /// Adds a request. Returns true if it is a batch's first: the caller must then [#take] the batch.
   boolean add(T request) {
     lock.lock();
     try {
@@ -39,7 +39,7 @@ final class RequestBatcher<T> {
     }
   }
 
-  /// Blocks while too many calls are unanswered, at most for this time or until an interrupt.
+  /// Blocks while two or more batches are unanswered, for at most `nanosMax` or until an interrupt.
   void awaitTurn(long nanosMax) {
     lock.lock();
     try {

@@ -29,7 +29,6 @@ final class RetryBudget {
     }
   }
 
-  /// Takes one token from the budget for a retry. Returns false if none is left.
   synchronized boolean take() {
     long now = nanos.getAsLong();
     add((now - filledAtNanos) * (PER_SECOND / 1e9));

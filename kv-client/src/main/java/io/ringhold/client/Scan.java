@@ -45,7 +45,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   /// The request that opened the current stream. It equals `rest` until a page has come.
   private @Nullable ScanRequest opening;
 
-  /// The request for the remaining entries; null once the scan has ended.
+  /// The request for the remaining pages; null after the last page, or once the scan is closed.
   private @Nullable ScanRequest rest;
 
   /// @param binding the operation's cluster binding, which makes all pages come from one cluster
@@ -244,7 +244,8 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
         : rest.setStart(page.getResume()).build();
   }
 
-  /// Backs off before a broken stream is opened again, or throws if a retry is useless.
+  /// Sleeps before a broken stream is opened again, and marks `address` as failed if no node of the
+  /// cluster answered there. Throws instead if the failure is final or the deadline is too near.
   static void recover(
       AttemptFailure failure,
       ClusterMapCache mapCache,
