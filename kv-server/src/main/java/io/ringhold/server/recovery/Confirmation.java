@@ -46,7 +46,7 @@ record Confirmation(
   }
 
   /// Returns the store ids of other disks that may have committed this or an earlier plan with this
-  /// disk's vote. A plan's first survivor commits it; if unknown, any member before `self` may.
+  /// disk's vote. Only a plan's first survivor commits; with no list, any member before `self` may.
   ///
   /// @param members the store ids of all members, in their order
   List<String> possibleDeciders(String self, List<String> members) {
@@ -56,7 +56,8 @@ record Confirmation(
     return Stream.concat(replaced.deciders().stream(), ofThisPlan).distinct().toList();
   }
 
-  /// Returns the plans that other nodes may still commit, and those nodes, for the next consent.
+  /// Returns what a newer consent must remember of this one: the plans that other nodes may still
+  /// commit with this disk's vote, and those nodes.
   Replaced asReplaced(String self, List<String> members) {
     List<String> deciders = possibleDeciders(self, members);
     return deciders.isEmpty()

@@ -67,6 +67,9 @@ final class ConfirmationStore {
   }
 
   /// Stores an administrator's consent to a recovery plan. Repeating it does not extend its life.
+  ///
+  /// @param damaged the shards whose replicas here are damaged, which a restart would forget
+  /// @param replace gives what must be remembered of the stored consent to an earlier plan
   synchronized Confirmation confirm(
       String planId,
       List<String> survivors,
@@ -95,9 +98,9 @@ final class ConfirmationStore {
     }
   }
 
-  /// Returns a disk's report with the ids of the confirmed plan and of cancelled or expired plans.
+  /// Adds to this disk's report the ids of the confirmed plan and of cancelled or expired plans.
   ///
-  /// @param isForPeer whether another node gets it as this disk's vote, which is stored first
+  /// @param isForPeer whether it goes to another node as a vote, which the disk first records
   synchronized DiskReport complete(DiskReport finalReport, boolean isForPeer) throws IOException {
     Map<String, String> ended = endedPlans();
     Confirmation held = stored().orElseThrow();
@@ -117,7 +120,7 @@ final class ConfirmationStore {
     return isValid;
   }
 
-  /// Cancels the consent to a recovery plan for good, if this node holds it and has no decision.
+  /// Cancels this node's consent to the plan for good, unless a recovery decision is stored here.
   synchronized void end(String planId, String why) throws IOException {
     Map<String, String> ended = new TreeMap<>(files.endedPlans());
     if (holds(planId) && !files.hasDecision() && ended.putIfAbsent(planId, why) == null) {

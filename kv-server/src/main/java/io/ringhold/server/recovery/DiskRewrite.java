@@ -110,7 +110,7 @@ public final class DiskRewrite {
     view.keep();
   }
 
-  /// Builds a shard's first replica after a recovery from its copy. The meta group begins empty.
+  /// Builds a shard's only replica from the copy that the plan chose. The meta group begins empty.
   private void buildReplica(Path target, RecoveryPlan.Source source) throws IOException {
     int shard = source.shard();
     String name = ShardGroup.storeName(shard);
@@ -156,8 +156,8 @@ public final class DiskRewrite {
     files.logStep("moved " + root.relativize(from));
   }
 
-  /// Deletes the replicas from before a recovery once each shard is fully replicated again, unless
-  /// this disk had a replica that the recovery could not use.
+  /// Deletes the replicas from before a recovery once every shard is assigned to as many nodes as
+  /// the replication factor. It keeps them all if the recovery could not use one of them.
   public static void deleteOldReplicas(Path root, ClusterState state) {
     if (state.placement().stream().allMatch(stores -> stores.size() >= state.replication())) {
       try {

@@ -46,8 +46,8 @@ record MemberStatuses(ClusterState state, Map<String, RecoveryStatus> byStore) {
     return byStore.getOrDefault(storeId, RecoveryStatus.UNKNOWN).endedPlans().containsKey(planId);
   }
 
-  /// Returns the names of the nodes that may have committed the recovery with this disk's vote. The
-  /// statuses must be responses to a cancellation, or an undecided node could still commit later.
+  /// Returns the nodes that may have committed a plan with the vote of the disk that sent `ended`,
+  /// less those that answered "undecided". That is final only in a response to a cancellation.
   List<String> inDoubt(RecoveryStatus ended) {
     return ended.possibleDeciders().stream()
         .filter(storeId -> !isUndecided(storeId))
@@ -55,8 +55,8 @@ record MemberStatuses(ClusterState state, Map<String, RecoveryStatus> byStore) {
         .toList();
   }
 
-  /// Returns the names of the nodes that may have committed a cancelled recovery plan. A commit
-  /// needs every survivor's vote, so the shortest list of any survivor is returned.
+  /// Returns the nodes that may have committed a cancelled plan; throws if no node has ended it. A
+  /// commit needs every survivor's vote, so the shortest list of any survivor is returned.
   List<String> inDoubt(String planId) {
     return byStore.values().stream()
         .filter(status -> status.endedPlans().containsKey(planId))

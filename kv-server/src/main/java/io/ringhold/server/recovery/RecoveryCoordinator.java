@@ -58,7 +58,7 @@ public final class RecoveryCoordinator {
     return waitingFor;
   }
 
-  /// Computes the recovery plan as a dry run, without stopping any node.
+  /// Computes the recovery plan without stopping any node. Throws if there is nothing to recover.
   public RecoveryPlan plan() throws IOException, InterruptedException {
     List<DiskReport> reports = complete(survey(Set.of()));
     RecoveryPlan plan = RecoveryPlanner.plan(reports, clock.millis());
@@ -99,7 +99,7 @@ public final class RecoveryCoordinator {
     }
   }
 
-  /// Stops all surviving nodes for a recovery, if a dry run still gives the plan with this id.
+  /// Stores consent and tells all survivors to stop. Throws if a new dry run gives another plan id.
   public void confirm(String planId) throws IOException, InterruptedException {
     RecoveryPlan plan = plan();
     if (!plan.id().equals(planId)) {

@@ -48,7 +48,7 @@ record RecoveryFiles(Path directory) {
                 lines.stream().skip(2).map(Integer::valueOf).collect(Collectors.toSet())));
   }
 
-  /// Reads the administrator's consent to a recovery plan. It is empty without the file `stop`.
+  /// Reads the administrator's consent to a recovery plan; empty unless the file `stop` exists.
   Optional<Confirmation> confirmation() throws IOException {
     if (!(stop().orElse(null) instanceof Stop stop)) {
       return Optional.empty();
@@ -71,7 +71,6 @@ record RecoveryFiles(Path directory) {
             replaced));
   }
 
-  /// Returns the ids in a line, without the first word, which is the line's label.
   private static List<String> idsIn(String line) {
     return Stream.of(line.split(" ")).skip(1).toList();
   }

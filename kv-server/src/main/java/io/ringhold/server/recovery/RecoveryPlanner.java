@@ -140,8 +140,8 @@ final class RecoveryPlanner {
         .orElseGet(() -> new Source(shard, survivors.first(), null, false));
   }
 
-  /// Whether a surviving copy holds the keys with this hash. A replica stores only the borders made
-  /// by splits. If it has no upper border, it covers its shard, and hashes up to its highest one.
+  /// Whether a surviving copy holds the keys with this hash. Its range has only the borders made by
+  /// splits. Without an end, it covers its shard in the document, or up to its highest stored hash.
   private boolean covers(ShardCopy copy, long hash) {
     if (copy.shard() == ClusterState.META) {
       return false;
@@ -155,8 +155,8 @@ final class RecoveryPlanner {
             || Long.compareUnsigned(hash, copy.highestHash()) <= 0);
   }
 
-  /// Whether a majority of a shard's voters survive. The voters come from its newest log, because
-  /// the cluster document may be behind.
+  /// Whether a majority of a shard's voters survive with a usable copy of it. The voters are those
+  /// in `newest`, the shard's newest copy, because the cluster document may be behind.
   private boolean hasMajority(ShardCopy newest) {
     Set<String> holders =
         candidates.stream()

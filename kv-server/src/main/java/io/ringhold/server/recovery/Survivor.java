@@ -146,8 +146,8 @@ public final class Survivor {
     return report(false);
   }
 
-  /// Reports this disk's shard copies to another node. After a stop for a recovery, the report is a
-  /// vote: the disk must not change until the deciding node is known to have made no decision.
+  /// Reports this disk's shard copies to another node. Once stopped for a recovery, that is a vote
+  /// to commit it: the replicas stay closed until the coordinator's outcome is known.
   public DiskReport reportToPeer() throws IOException {
     return report(true);
   }

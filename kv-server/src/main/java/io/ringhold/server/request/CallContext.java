@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
 /// Per-call state that a protocol adapter gives the request layer: the deadline, cancellation, and
 /// the memory that the response may take.
 public interface CallContext extends DispatchContext.Call {
-  /// Returns the caller's deadline for the whole call, or else a default for the next response.
+  /// Returns the client's deadline for the call. If it set none, each response gets a default one.
   Deadline deadline();
 
   ResponseMemory memory();
 
-  /// Returns the span of the call, or null if it is not traced.
   default @Nullable RequestSpan span() {
     return null;
   }

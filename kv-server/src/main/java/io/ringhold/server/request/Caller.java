@@ -59,7 +59,7 @@ public record Caller(
     return call.within(work);
   }
 
-  /// Begins a request on this thread, or on a new one if beginning it may block.
+  /// Starts `request` on a new virtual thread if `mayBlock` is set, and otherwise on this thread.
   public <T> CompletableFuture<T> begin(
       boolean mayBlock, BlockingTask<CompletableFuture<T>> request) {
     return mayBlock

@@ -54,7 +54,7 @@ final class ChangeCache {
   private long bytes;
   private long bytesSinceAllWoke;
 
-  /// The cache has all pages after this version. `Long.MAX_VALUE` if polling has no valid page yet.
+  /// The version after which no page is missing; `Long.MAX_VALUE` until a poll succeeds (again).
   private long firstVersion;
 
   private long lastVersion;
@@ -80,7 +80,7 @@ final class ChangeCache {
     return List.copyOf(subscriptions.keySet());
   }
 
-  /// Caches a polled page of changes, and returns a test for the ranges whose watchers to wake.
+  /// Caches a polled page. Returns a predicate that says whether to wake a key range's watchers.
   synchronized Predicate<KeyRange> add(ChangeHistory.Page page) {
     boolean wasBroken = firstVersion == Long.MAX_VALUE;
     firstVersion = Math.min(firstVersion, page.afterVersion());
@@ -164,7 +164,7 @@ final class ChangeCache {
   }
 
   /// Whether a watcher at `version` needs changes that were evicted or predate the subscription of
-  /// `range`. If not, the cache lacks at most the page that was in flight when `range` was added.
+  /// `range`. False does not promise a hit: a poll sent before the subscription omits the range.
   synchronized boolean isBehind(KeyRange range, long version) {
     return !(subscriptions.get(range) instanceof Subscription one)
         || version < Math.max(firstVersion, one.wantedAt);

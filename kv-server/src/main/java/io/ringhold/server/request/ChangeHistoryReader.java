@@ -120,7 +120,8 @@ public final class ChangeHistoryReader implements AutoCloseable {
         leaders.otherLeader(query.source().shard()), () -> read(query, false));
   }
 
-  /// Reads a page of a shard's change history from its leader, or throws a [Failure].
+  /// Reads a page of a shard's change history from its leader, or throws a [Failure]. With
+  /// `endsHere` set, it fails instead of asking another node.
   public ChangeHistory.Page read(ChangeHistory.Query query, boolean endsHere)
       throws InterruptedException {
     keyspaces.requireLeasesAndHistories();

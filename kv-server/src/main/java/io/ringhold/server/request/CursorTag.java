@@ -14,7 +14,7 @@ public record CursorTag(String clusterId, boolean isUnderstood) {
   /// Separates a cursor from its tag. No cursor contains it, and a URL can have it unescaped.
   private static final char SEPARATOR = '~';
 
-  /// Appends the cluster's tag, unless some node cannot read tags or the cursor is empty (the end).
+  /// Appends a checksum of the cluster id, unless the cursor is empty or a node is too old for it.
   public String addTo(String cursor) {
     return isUnderstood && !cursor.isEmpty() ? cursor + tag() : cursor;
   }

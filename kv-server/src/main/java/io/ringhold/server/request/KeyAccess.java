@@ -71,7 +71,7 @@ record KeyAccess(
     return Lists.transform(operations, KeyAccess::of);
   }
 
-  /// Returns the accessed keys without their keyspace prefix, cut off at the end of the keyspace.
+  /// Returns the accessed range without the keyspace prefix. A null end is the keyspace's end.
   KeyRange userKeys() {
     Bytes to = range == null ? key.next() : range.to();
     return new KeyRange(

@@ -211,7 +211,7 @@ public final class PagedScan {
     return memory.answer(RequestLimits.PAGE_BYTES_MAX, this::merge);
   }
 
-  /// Reads the next page, merged from all shards. After a split, it retries with the new shards.
+  /// Reads the next page, merged from the shards. After a split, it retries with the new shards.
   private ScatterScan.Page merge() throws InterruptedException {
     // A page has at most the quota of one second.
     long bytes = requests.bytesAtOnce(caller, RequestLimits.PAGE_BYTES_MAX);

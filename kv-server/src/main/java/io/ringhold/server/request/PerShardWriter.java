@@ -133,7 +133,7 @@ record PerShardWriter(
   }
 
   /// Converts the index of a failed condition from one shard's part to the whole batch. Parts with
-  /// an identical failure count as one, since they repeat the result of an attempt before a split.
+  /// the same failure are joined for that: they repeat the result of one attempt before a split.
   private static Failure inWhole(Failure failure, List<Lost> all) {
     if (!(failure.failedCondition() instanceof Outcome.ConditionFailed failed)) {
       return failure;

@@ -67,7 +67,7 @@ public final class RequestAuthorizer {
         });
   }
 
-  /// Authorizes and runs a multi-key read that may answer only its first keys. Only those are
+  /// Authorizes and runs a multi-key read that may answer only a prefix of the keys. Only that is
   /// charged and audited. If the read fails, it costs one operation, and every key is audited.
   <T> List<T> passFirst(
       Identity who,
@@ -107,7 +107,7 @@ public final class RequestAuthorizer {
     }
   }
 
-  /// Like [#permit], but never blocks: a denial is audited on another thread, and fails the future.
+  /// Like [#permit], but never blocks. The future is true, or fails once the denial is audited.
   CompletableFuture<Boolean> permitted(Identity who, List<KeyAccess> accesses) {
     if (denial(who, accesses) == null) {
       return completedFuture(true);

@@ -47,7 +47,6 @@ public final class RequestLimits {
     return new Command.Write(write.identity(), operations);
   }
 
-  /// Returns the size of an operation's key and value, without the keyspace prefix.
   static long bytes(Operation stored) {
     return stored.key().length() - Integer.BYTES + (long) stored.valueBytes();
   }

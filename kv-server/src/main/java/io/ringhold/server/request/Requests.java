@@ -44,7 +44,7 @@ public record Requests(
   private static final int BACKOFF_MS_MAX = 20;
   private static final int TICKET_RANDOM_BITS = 20;
 
-  /// Reads a key of a STRONG keyspace. The level is null if the caller names none.
+  /// Reads a key of the STRONG keyspace `name`. A null `level` means linearizable.
   public CompletableFuture<UserEntry.Found> get(
       Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
     var verb = level == null ? OperationContract.VERSION_AND_RECEIPT : OperationContract.READ_LEVEL;
@@ -86,7 +86,7 @@ public record Requests(
         + ThreadLocalRandom.current().nextInt(1 << TICKET_RANDOM_BITS);
   }
 
-  /// Joins or leaves the queue of a contended key. Returns whether the transaction may proceed.
+  /// Waits briefly in a contended key's queue, or leaves it. False means: still waiting, ask again.
   public Result<Boolean> takeTurn(Caller caller, String name, ContentionRequest asked) {
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, name, OperationContract.TRANSACTION);
@@ -202,7 +202,8 @@ public record Requests(
         () -> new MultiKeyHandler(this, caller, name).delete(keys, condition, identity));
   }
 
-  /// Counts keys from `start`, up to a time and key limit. Releases the snapshot on reaching `end`.
+  /// Counts keys from `start` until `end` or a time or key limit, and returns where to continue.
+  /// `snapshot` is null for none, empty for a new one, or a token; reaching `end` releases it.
   public Result<RangeProgress> count(
       Caller caller,
       String name,
@@ -214,7 +215,7 @@ public record Requests(
         () -> new MultiKeyHandler(this, caller, name).count(start, end, level, snapshot));
   }
 
-  /// Deletes the next part of a range. `all` must be set to delete a range without any bounds.
+  /// Deletes some keys of a range and returns where to continue. Without bounds, `all` must be set.
   public Result<RangeProgress> deleteRange(
       Caller caller, String name, Bytes start, Bytes end, boolean all) {
     return Result.of(
@@ -254,8 +255,8 @@ public record Requests(
     return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - nowMs.getAsLong());
   }
 
-  /// Returns a put that replaces one version of a key and keeps its expiry (0 for never). Below the
-  /// feature level of transactions it sets a TTL instead, so the write's latency delays the expiry.
+  /// Returns a put that requires the key to be at `version`, and keeps `expiresAtMs` (0 for never).
+  /// Until the cluster allows transactions it sets a TTL, so the write's latency delays the expiry.
   public Operation replacing(Bytes key, Bytes value, long version, long expiresAtMs) {
     long keptMs = keyspaces.allows(Feature.TRANSACTIONS) ? expiresAtMs : 0;
     return new Operation.Put(

@@ -49,7 +49,7 @@ final class LeaseWaitQueues {
       return claimed.compareAndSet(false, true);
     }
 
-    /// Wakes the waiter with its write's outcome. A refused write may be proposed again.
+    /// Gives the waiter its write's outcome and wakes it. After a refusal it may propose again.
     void tell(Outcome ofItsWrite) {
       if (ofItsWrite instanceof Outcome.Refused) {
         claimed.set(false);

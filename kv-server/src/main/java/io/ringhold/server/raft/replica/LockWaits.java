@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes reads and writes that hit a transaction's lock wait and retry on the shard's leader, which
 /// is the first to know when they can proceed.
 final class LockWaits {
-  /// The longest wait between retries. A retry keeps the waiter queued and notices a lost leader.
+  /// The longest wait between retries. A retry renews the queue place and notices a lost leader.
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /// A blocked request is not retried this close to its deadline, as its outcome could be unknown.
@@ -40,7 +40,7 @@ final class LockWaits {
     /// Proposes a command without waiting for the locks that it meets.
     CompletableFuture<Outcome> proposeOnce(Command command, Deadline deadline);
 
-    /// Returns null while this replica leads, and otherwise the refusal.
+    /// Returns null while this replica leads, and otherwise the refusal to send to the client.
     @Nullable Refusal notLeading();
 
     void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException;
@@ -124,8 +124,8 @@ final class LockWaits {
     return last;
   }
 
-  /// Retries a command that a lock blocks, until it passes or its time is up. It returns at once if
-  /// younger transactions block it, so that the caller can abort them.
+  /// Proposes a blocked command again until it is not blocked or time is up, and returns the last
+  /// outcome. If younger transactions block it, it returns at once so the caller can abort them.
   private Outcome inTurn(
       Leader leader, Command command, Attempt attempt, Outcome first, Deadline deadline)
       throws InterruptedException {

@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogSupervisor {
   private static final Logger LOG = System.getLogger(LogSupervisor.class.getName());
 
-  /// Peers get the last poll's result for this long only, so a hung poll cannot keep slowing them.
+  /// How long [#backlogs] returns a poll's result, so a hung poll does not keep throttling peers.
   private static final Duration RESULT_LASTS = Duration.ofSeconds(5);
 
   private record Log(Replica replica, RaftServer.Division group, LogSizes sizes, LogBudget used) {}
@@ -69,7 +69,7 @@ public final class LogSupervisor {
     void run() throws IOException;
   }
 
-  /// Runs a step, and ignores the exceptions that Ratis throws when the replica's log is closed.
+  /// Runs a step. Only logs an I/O or illegal-state exception, as Ratis throws for a closed log.
   private static void unlessClosed(Replica replica, Step step) {
     try {
       step.run();

@@ -25,7 +25,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 public final class LogTruncator {
   private static final Logger LOG = System.getLogger(LogTruncator.class.getName());
 
-  /// The most log that one truncation deletes, because the deleting thread also writes the log.
+  /// The most bytes that one truncation deletes, because the deleting thread also writes the log.
   private static final long STEP_BYTES = 256L << 20;
 
   private final Replica replica;
@@ -42,12 +42,14 @@ public final class LogTruncator {
     this.node = node;
   }
 
-  /// @param keeps if false, the log is kept only for replicas that copy the shard or catch up
+  /// Sets whether to keep log entries for replicas that are down, so that they need no full copy.
+  /// Entries for a replica that is copying the shard or catching up are kept either way.
   public void keepLogForAbsent(boolean keeps) {
     keepsLogForAbsent = keeps;
   }
 
-  /// Deletes the log segments that no replica needs, or that exceed the last disk and heap budget.
+  /// Deletes flushed log segments that no replica needs. It also deletes needed ones if a copy of
+  /// the shard is cheaper, or if the log exceeds the disk and heap budget of the last poll.
   public void truncate() throws IOException {
     truncate(node.logs().sizes(replica.group().id()), budget);
   }
@@ -91,7 +93,7 @@ public final class LogTruncator {
     }
   }
 
-  /// Returns each replica's commit index by peer id, including joining and unheard replicas.
+  /// Returns the commit index of each replica, also joining ones, by peer id; -1 if not yet known.
   private Map<String, Long> commitIndexes(RaftServer.Division division) {
     Map<String, Long> indexes = new HashMap<>();
     replica.view().voters().forEach(voter -> indexes.put(voter, LogRetention.UNKNOWN));
@@ -101,8 +103,8 @@ public final class LogTruncator {
     return indexes;
   }
 
-  /// Returns the cost of copying the shard, in bytes, and at least [LogLimits#BYTES_MIN]. It
-  /// includes the unflushed log, because a copy also brings the writes that are in no table yet.
+  /// Returns the most log bytes to keep for an absent replica: the size of a copy of the shard
+  /// (tables plus unflushed log), raised to [LogLimits#BYTES_MIN] and cut to the node's maximum.
   private long copyBytes(long unflushedLogBytes) {
     long bytes = replica.store().stats().tableBytes() + unflushedLogBytes;
     return Math.min(node.logBytesForAbsentMax(), Math.max(LogLimits.BYTES_MIN, bytes));

@@ -29,7 +29,7 @@ public final class PinnedShard implements AutoCloseable {
   private final ShardView view;
   private final Hold hold;
 
-  /// The upper bound of the true time at the pinned state. It matters if the nodes' clocks differ.
+  /// The latest that the real time can have been at the pinned log entry, if nodes' clocks differ.
   private final long latestMs;
 
   /// The transactions under way in the pinned state. [#confirm] clears them to free their values.
@@ -59,7 +59,7 @@ public final class PinnedShard implements AutoCloseable {
     replica.commitQueue().awaitRest();
   }
 
-  /// Takes a read view of the shard. If `holds` is true, its writes pause briefly until [#confirm].
+  /// Pins a read view. With `holds`, writes pause until [#confirm], [#release] or a short timeout.
   public static PinnedShard take(Replica replica, Arc arc, boolean holds)
       throws InterruptedException {
     ShardMachine machine = replica.machine();
@@ -112,8 +112,8 @@ public final class PinnedShard implements AutoCloseable {
     return pinned;
   }
 
-  /// Fails if the shard no longer owns the hash range, or if a locked value has expired. That
-  /// expiry takes effect only after the locking transaction, which the snapshot may not include.
+  /// Fails if the shard no longer owns the hash range, or if a value locked by a transaction is
+  /// past its expiry. It expires only after that transaction, which the snapshot may not include.
   private void requireWhole() {
     replica.requireOwner(arc);
     long nowMs = view.snapshot().position().timestampMs();
@@ -124,7 +124,7 @@ public final class PinnedShard implements AutoCloseable {
     }
   }
 
-  /// Returns hashes of the transactions that had committed here and may have intents elsewhere.
+  /// Returns hashed ids of transactions committed here whose writes may be pending in other shards.
   public List<Long> committed() {
     return open.unsettled().stream().map(PinnedShard::fingerprint).toList();
   }
@@ -133,10 +133,10 @@ public final class PinnedShard implements AutoCloseable {
     return attempt.call() + attempt.number(); // the first is random
   }
 
-  /// Resumes the shard's writes, and fails if it was written since this view was taken. Only that
-  /// check makes a snapshot across shards consistent: the pause just makes it likely to pass.
+  /// Fails if the shard was written since this view was taken, and resumes its writes either way.
+  /// Only that check makes a snapshot consistent across shards; the pause just helps it to pass.
   ///
-  /// @param committed the [#committed] attempts of all shards. Their writes are added to this view
+  /// @param committed all shards' [#committed] lists. Their pending writes join this view
   public void confirm(Set<Long> committed, Deadline deadline) throws InterruptedException {
     try {
       requireUnchanged(deadline);
@@ -200,7 +200,6 @@ public final class PinnedShard implements AutoCloseable {
     return view;
   }
 
-  /// Lets the shard's writes go on.
   public void release() {
     replica.commitQueue().release(hold);
   }

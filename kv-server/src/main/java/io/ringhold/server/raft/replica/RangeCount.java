@@ -13,7 +13,7 @@ public record RangeCount(Bytes from, Bytes to, KeyspaceSize size, long atMs, lon
     return atMs <= nowMs && nowMs < expiresAtMs;
   }
 
-  /// Joins the range that begins where this one ends.
+  /// Returns the combined count of this range and `next`, which must begin where this one ends.
   RangeCount then(RangeCount next) {
     return new RangeCount(
         from,

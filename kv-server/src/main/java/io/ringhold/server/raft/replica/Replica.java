@@ -205,7 +205,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return CompletableFuture.completedFuture(new Outcome.Refused(refusal));
   }
 
-  /// Brings the values of keys into the cache, without blocking. See [#prefetch] for the result.
+  /// Loads the keys' values into the cache in the background. Yields null, or a refusal on failure.
   public CompletableFuture<@Nullable Refusal> prefetchValues(List<Bytes> keys, Deadline deadline) {
     List<Lookup> values = Lists.transform(keys, key -> new Lookup.Key(key, false, true));
     List<Lookup> misses = machine.lookups().misses(values, appliedAtMs());
@@ -263,7 +263,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return outcome;
   }
 
-  /// Waits until this leader has read a majority's clocks. Returns null then, or else the refusal.
+  /// Waits until this leader knows the time from a majority's clocks. Returns null, or a refusal if
+  /// it does not lead or the deadline passes.
   @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
     return switch (view.leadership()) {
       case LeadershipStatus.NotLeading(var refusal) -> refusal;
@@ -461,7 +462,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
   }
 
-  /// Writes an empty log entry if one is needed to expire a lease, or to record the elapsed time.
+  /// While leases exist, writes an empty log entry when one is due to expire or the log has been
+  /// idle for a while. Only log entries advance the time by which leases expire.
   public void endDueLeases() throws InterruptedException {
     long endMs = machine.nextLeaseEndMs();
     Deadline deadline = Deadline.in(Duration.ofMillis(250));
@@ -497,7 +499,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return applied.get();
   }
 
-  /// Returns why this opening of the replica has ended, or null while it serves or is being opened.
+  /// Returns why this instance is closed for good, or null while it serves or is being opened.
   public @Nullable String problem() {
     return incarnation.problem();
   }

@@ -34,7 +34,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class ReplicaCatchUp implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ReplicaTransfers.class.getName());
 
-  /// The term passed when no InstallSnapshot request started a download. It is below any real term.
+  /// The `noticeTerm` of a download that no InstallSnapshot request began. Real terms are higher.
   private static final long NO_NOTICE = 0;
 
   private final CheckpointDownloads downloads;
@@ -221,11 +221,12 @@ final class ReplicaCatchUp implements AutoCloseable {
         : FetchQueue.Priority.NORMAL;
   }
 
-  /// Fails unless the replica knows the voters of the fetched state, because one that skipped a
-  /// change could win an election among the old voters. It must have them from its own log, or from
-  /// the notices of a leader that knew the state's term. If the last notices were lost, the source
-  /// of the state names other voters, and the next try reuses the fetched files. The source need
-  /// not lead: like a leader, it names the voters at the state's position or later ones.
+  /// Fails unless the replica knows the voters as of the fetched state, because one that missed a
+  /// change could win an election among the old voters. It knows them if its own log is committed
+  /// that far, or if the state's term is at most `noticeTerm` and its source (leader or not) names
+  /// no other voters than the replica has. After a failure, the next try reuses the fetched files.
+  ///
+  /// @param noticeTerm the term of the leader's InstallSnapshot request, which carries the voters
   private static void requireVoters(Replica replica, CheckpointDescriptor state, long noticeTerm)
       throws IOException {
     RaftServer.Division division = replica.view().division();
@@ -281,7 +282,7 @@ final class ReplicaCatchUp implements AutoCloseable {
     }
   }
 
-  /// Logs a failed fetch, and fails the answer after a pause, because Ratis would retry at once.
+  /// Logs a failed download, sleeps, and fails `answer`, upon which Ratis retries without delay.
   private void tryLater(Replica replica, Exception why, CompletableFuture<TermIndex> answer) {
     // A lack of room lasts until somebody acts, and `kv health` shows it for each shard.
     boolean isRepeated = why instanceof CopySpace.NoRoom && !oneWarningAMinute.tryAcquire();

@@ -73,7 +73,7 @@ public final class ReplicaLifecycle {
     return replica;
   }
 
-  /// Applies an event to the state, notes the next step, and returns whether the state has changed.
+  /// Applies an event to the state and sets the next step to run. Returns false if the state stays.
   private synchronized boolean tell(Event event) {
     ReplicaState before = state;
     Next next = ReplicaTransitions.after(before, event);
@@ -207,7 +207,7 @@ public final class ReplicaLifecycle {
     return null;
   }
 
-  /// Waits before a damaged replica is retried. The wait ends early if its state changes.
+  /// Waits before a damaged replica is reopened, or until its state changes. Null if interrupted.
   private synchronized @Nullable Event pause() {
     int waiting = state.incarnation();
     Deadline end = Deadline.in(tasks.timing().repairPeriod());
@@ -392,7 +392,7 @@ public final class ReplicaLifecycle {
       this.number = number;
     }
 
-    /// Returns why this opening of the replica has stopped for good, or null if it has not.
+    /// Returns why the [Replica] of this opening is closed for good, or null if it is not.
     @Nullable String problem() {
       return state.problemOf(number);
     }
@@ -426,7 +426,8 @@ public final class ReplicaLifecycle {
       }
     }
 
-    /// Starts a catch-up, because the leader's log begins after this replica's last known entry.
+    /// Calls [ReplicaCatchUp#catchUp], as the leader's log begins too late for this replica. Ratis
+    /// waits on `answer` for the snapshot's installation; a closed replica fails it at once.
     void behind(String leader, long firstIndex, CompletableFuture<TermIndex> answer) {
       Replica behind = replica;
       if (behind == null || problem() != null) {

@@ -106,8 +106,8 @@ public record ReplicaLifecycleTasks(
     }
   }
 
-  /// Opens the store, and checks that it belongs with the log. Only a store that is new or was just
-  /// installed may have a log without entries.
+  /// Finishes a pending copy or restore, and opens the store. Fails if the log exists without the
+  /// tables, or if tables that are neither new nor just installed have no log entries.
   private Shard openStore(ShardGroup group, CheckpointStaging staging) throws IOException {
     String name = ShardGroup.storeName(group.shard());
     transfers.uploads(group.shard()).finish(engine, name);

@@ -150,7 +150,7 @@ public final class ReplicaReader {
         : answer;
   }
 
-  /// Answers a read as of now. It moves to a new thread if it must wait for a lock or check expiry.
+  /// Reads once freshness is confirmed. A new thread takes over to await a lock or check an expiry.
   private CompletableFuture<QueryResult> answerAsOfNow(Query query, Deadline deadline) {
     if (replica.machine().wouldReadsWait()) {
       BatchingScope.continueOnAnotherThread(); // The reads behind this one may be of other shards.
@@ -193,9 +193,9 @@ public final class ReplicaReader {
         : answer;
   }
 
-  /// Writes an empty entry to advance the shard's time, which is that of its log, and reads again.
-  /// Using the clock instead could show a value again that an earlier leader, whose clock is ahead,
-  /// had reported as expired.
+  /// Reads again after writing an empty log entry, so that due values expire by the log's time.
+  /// Expiring them by this node's clock could show a value again that an earlier leader, whose
+  /// clock is ahead, had reported as expired.
   private QueryResult answerLater(Query query, Deadline deadline) throws InterruptedException {
     return switch (replica.write(Command.Write.NOTHING, deadline)) {
       case Outcome.Written _ -> answerInTurn(query, deadline);

@@ -65,8 +65,9 @@ public final class ReplicaStats {
         division == null ? Map.of() : bytesMissing(division, peers, store));
   }
 
-  /// Whether the replica is too far behind. Lag in time does not count if its log has all committed
-  /// entries: a slow entry delays all replicas alike, and must not make all their nodes unready.
+  /// Whether the replica lags too much in entries, bytes or time; false for a leaderless follower.
+  /// Time is ignored on a leader, and on a follower that only has to apply its log: a slow entry
+  /// delays all replicas alike, and must not make all their nodes unready.
   private boolean trailsLeader(ReplicaLag lag, RaftLog log) {
     if (replica.leads()) {
       return trailsBySize(lag);
@@ -76,8 +77,8 @@ public final class ReplicaStats {
         && !replica.view().hearsNoLeader(LEADER_SILENCE);
   }
 
-  /// Whether a follower is too far behind. Lag in time is ignored if its log reaches the commit
-  /// index, but not before it has caught up once since its start or copy: that index may be old.
+  /// Whether a follower lags too much in entries, bytes or time. Time is ignored if its log reaches
+  /// `committedIndex`. True until it first catches up after a start or copy: that index may be old.
   static boolean followerTrails(ReplicaLag lag, long lastLogIndex, long committedIndex) {
     boolean onlyHasToApply = lag.time() != null && lastLogIndex >= committedIndex;
     return onlyHasToApply ? trailsBySize(lag) : !lag.isCurrent();
@@ -98,8 +99,8 @@ public final class ReplicaStats {
     return new ReplicaLag(entries, bytes, lagTimer.lag());
   }
 
-  /// Returns the bytes that each follower lacks, with the tables if the log no longer reaches it. A
-  /// new leader has no match indexes yet, so it uses the commit indexes known from its predecessor.
+  /// Returns the bytes that each follower lacks: log entries, plus all tables if those entries are
+  /// truncated. A new leader has no match indexes yet, so known commit indexes count too.
   private Map<String, Long> bytesMissing(
       RaftServer.Division division, List<ReplicaReport.PeerProgress> peers, ShardStats store) {
     Map<String, Long> reached = new HashMap<>();
@@ -126,7 +127,7 @@ public final class ReplicaStats {
     return lagTimer;
   }
 
-  /// Feeds a leader's own commit index to its lag timer. This must be called periodically.
+  /// On a leader, samples the commit index to measure how long applying lags. Call it periodically.
   public void noteOwnCommits() {
     if (replica.view().divisionOrNull() instanceof RaftServer.Division division
         && division.getInfo().isLeader()) {

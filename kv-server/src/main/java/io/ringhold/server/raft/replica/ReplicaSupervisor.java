@@ -18,18 +18,17 @@ public final class ReplicaSupervisor {
 
   private final LogDirectories logs;
 
-  /// The commit index that was last recorded for each shard. Only the polling thread uses it.
   private final Map<Integer, Note> notes = new HashMap<>();
 
   public ReplicaSupervisor(LogDirectories logs) {
     this.logs = logs;
   }
 
-  /// Reopens or fails a replica whose group Ratis has closed, and else records its commit index.
+  /// If Ratis has closed the replica's group, fails the replica if it is a voter, and reopens it if
+  /// not. While the group runs, it records the commit index on disk.
   ///
   /// Ratis closes a group when it could not apply or flush, and only logs that. It also closes the
-  /// group of a non-voter that hears no leader. That may be a removed voter, or a joining replica
-  /// whose leader has died.
+  /// group of a non-voter that hears no leader: a removed voter, or a joiner whose leader has died.
   public void poll(Replica replica) {
     try {
       RaftServer.Division division = replica.view().division();

@@ -97,8 +97,8 @@ public final class ReplicaTransfers implements AutoCloseable {
     return downloads.bytesReceived();
   }
 
-  /// Opens a checkpoint of a shard for a reader, and returns its id in [#checkpoints]. A new one
-  /// holds everything that this replica has applied, including the memtable.
+  /// Returns the id of a checkpoint for node `reader` to download, reusing one that is new enough.
+  /// A new one holds everything that this replica has applied, including the memtable.
   ///
   /// @param indexMin the log index that the checkpoint must reach, or the call fails
   public String open(int shard, UUID group, long indexMin, String reader) throws IOException {
@@ -145,6 +145,8 @@ public final class ReplicaTransfers implements AutoCloseable {
   }
 
   /// Downloads a shard that this node does not have, and durably marks the copy as ready to open.
+  ///
+  /// @param votes whether this disk still stores a Raft term and vote from an earlier replica
   public void fetch(ShardGroup group, String leader, boolean votes, TransferProgress progress)
       throws IOException, InterruptedException {
     try {
@@ -174,7 +176,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     return catchUps;
   }
 
-  /// Lifts a checkpoint's speed limit while the shard needs a node that reads it for a majority.
+  /// Lifts a checkpoint's rate limit while the shard has no majority without the nodes fetching it.
   private void prioritize(Replica replica, CheckpointProvider.InUse checkpoint) {
     try {
       checkpoints.setUrgent(
@@ -185,8 +187,8 @@ public final class ReplicaTransfers implements AutoCloseable {
     }
   }
 
-  /// Sets the speed of the replica's outgoing checkpoints, resumes a restore, and deletes obsolete
-  /// copies and uploads. It is called periodically for each replica.
+  /// Lifts or restores the rate limit of checkpoints being sent, retries installing a restore's
+  /// tables, and deletes obsolete downloads and uploads. It runs periodically for each replica.
   public void poll(Replica replica) {
     for (CheckpointProvider.InUse checkpoint :
         checkpoints.inUse(ShardGroup.storeName(replica.shard()))) {

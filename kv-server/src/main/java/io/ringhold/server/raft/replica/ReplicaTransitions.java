@@ -30,7 +30,7 @@ final class ReplicaTransitions {
     AWAIT_ROOM,
     /// Waits before a retry, because a disk error may be temporary.
     PAUSE,
-    /// Rewrites and syncs the readable log, because a failed fsync must never just be retried.
+    /// Rewrites and syncs the log's readable entries, because retrying a failed fsync is not safe.
     REWRITE_LOG,
     /// Replaces the replica's state with a newer one.
     INSTALL,
@@ -157,8 +157,7 @@ final class ReplicaTransitions {
   }
 
   /// Returns the state after a failure. The replica closes at once, so that it neither votes nor
-  /// acknowledges another entry. A damaged replica stays closed, because reopening cannot repair
-  /// it.
+  /// acknowledges another entry. With corrupt files it stays closed; otherwise it is reopened.
   ///
   /// A second failure within an hour probably means a bad disk, so the replica is to be rebuilt. It
   /// is still reopened after a pause: rebuilding takes a majority, which may need this replica.

@@ -130,8 +130,8 @@ final class RequestRateSampler {
     return past;
   }
 
-  /// Returns the key hash that best halves the sampled requests, if at least 30 % lie on each side.
-  /// It must also divide each minute's requests: no split helps with one hot key after another.
+  /// Returns the key hash that best halves the samples. It is empty if a side has under 30 % of
+  /// all, or under 1/8 of any minute's: no split helps with one hot key after another.
   private static OptionalLong border(List<Samples> minutes) {
     long[] hashes = minutes.stream().flatMapToLong(Samples::kept).sorted().toArray();
     int best = 0;

@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /// Prepares a shard's leader to take the tables of a backup that is being restored.
 public record RestoreTarget(Replica replica) {
-  /// Reserves an empty shard for a restore. Returns the version that identifies the upload, or 0 if
-  /// the shard has keys in this hash range, or has changed meanwhile.
+  /// Reserves an empty shard for a restore, and returns the version that identifies the upload.
+  /// Returns 0 if it has keys in `asked`, has just changed, is watched, or has seen a transaction.
   public long reserve(Arc asked, Deadline deadline) throws InterruptedException {
     if (replica.awaitTime(deadline) instanceof Refusal refusal) {
       throw Errors.refused(refusal);

@@ -26,7 +26,7 @@ public interface ShardReplica {
   /// @param hasGone whether the client has gone, so that its write should not queue for a lock
   CompletableFuture<Outcome> propose(Command command, Deadline deadline, BooleanSupplier hasGone);
 
-  /// Returns the refusal for a write that the other voters have no room for, or null. Never blocks.
+  /// Returns a refusal if followers that the shard needs lack disk space, else null. Never blocks.
   @Nullable Refusal noRoomOnFollowers(DiskUse use);
 
   /// Answers when the state is as fresh as the level asks. A get does not block, and is dropped if
@@ -34,14 +34,14 @@ public interface ShardReplica {
   CompletableFuture<QueryResult> read(
       Query query, ReadLevel level, ReadBatch batch, Deadline deadline, BooleanSupplier hasGone);
 
-  /// Waits in the queue for a lease's key, then writes the put that acquires the lease.
+  /// Waits in the lease's queue until the lease is free, then proposes `write`, which acquires it.
   ///
-  /// @param wait the end of the time in the queue, after which it writes even if the key is taken
+  /// @param wait when to stop waiting and propose it anyway; its condition then usually fails
   /// @throws io.ringhold.server.failure.Failure when the caller has gone, and nothing was written
   Outcome acquire(Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException;
 
-  /// Joins or leaves the queue for a contended key. Completes when the transaction may go on.
+  /// Joins or leaves a contended key's queue. Completes with true once the transaction may go on.
   CompletableFuture<Boolean> take(ContentionRequest turn);
 
   /// Whether a transaction's lock blocks a write of the key, or a read if `writes` is false. The

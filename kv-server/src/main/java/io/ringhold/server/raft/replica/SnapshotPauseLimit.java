@@ -24,8 +24,8 @@ final class SnapshotPauseLimit {
     this.nanoTime = nanoTime;
   }
 
-  /// Returns how long a snapshot may pause writes. Lease renewals wait too, so a pause above 300 ms
-  /// may take at most half of `leaseEndsInMs`, the time until the shard's next lease ends.
+  /// Returns how long a snapshot may pause writes: 300 ms, or more after a slow snapshot. Renewals
+  /// wait too, so it is raised to at most half of `leaseEndsInMs`, the time until a lease ends.
   synchronized Duration get(long leaseEndsInMs) {
     return Duration.ofMillis(Math.clamp(leaseEndsInMs / 2, USUAL_MS, limitMs()));
   }
