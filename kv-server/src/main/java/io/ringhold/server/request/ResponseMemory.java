@@ -19,10 +19,10 @@ public interface ResponseMemory extends ReadMemory {
   /// Reduces the reservation for the response to `bytes`, and frees the rest.
   void shrinksTo(long bytes);
 
-  /// Reserves memory for a response even beyond the budget, as a write may be applied already.
+  /// Raises the reservation to `bytes`, even beyond the budget: a write may be applied already.
   void sends(long bytes);
 
-  /// Fails if the budget is exhausted. Pipelined requests check this one by one, like new calls.
+  /// Fails if the budget is exceeded. Each request of a pipelined call checks it, like a new call.
   void requireRoom();
 
   /// Counts this call as a watch until it ends. It fails when the node or the user has too many.

@@ -52,7 +52,7 @@ public record StrongWrite(
     this(keyspace, List.of(operation), identity, Scope.SINGLE);
   }
 
-  /// Returns the feature to check against the keyspace's mode: the most demanding one in the write.
+  /// Returns the kind of operation that the keyspace's mode must support for this write.
   OperationContract verb() {
     if (scope != Scope.SINGLE) {
       return OperationContract.ATOMIC_BATCH;

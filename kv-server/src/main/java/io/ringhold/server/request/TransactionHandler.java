@@ -35,7 +35,7 @@ final class TransactionHandler {
     this.caller = caller;
   }
 
-  /// Starts a transaction without blocking. Many keys or an unknown keyspace move it to a thread.
+  /// Validates and commits without blocking. Many keys or an unknown keyspace need a new thread.
   CompletableFuture<Transaction.Done> start(Transaction asked) {
     return caller.begin(
         mayBlock(asked),

@@ -103,7 +103,8 @@ record TxnCommit(
     };
   }
 
-  /// Returns a single write's numeric result, or the total size of the values whose TTL was set.
+  /// With one write, returns its number, such as a counter's new value. With several, returns the
+  /// total size in bytes of the values whose TTL was set.
   private long number(List<TxnWriteResult> written) {
     return IntStream.range(0, written.size())
         .filter(at -> written.size() == 1 || txn.writes().get(at) instanceof SetTtl)
@@ -144,7 +145,7 @@ record TxnCommit(
     return requests.strong().shards().shardOfStored(key);
   }
 
-  /// Returns the receipt of the key's shard, or else the first, as a retry may return only one.
+  /// Returns the receipt of the key's shard, or else the first: a retry may get only one receipt.
   private Receipt receipt(TxnCoordinators.Answered answered, Bytes key) {
     int shard = shardOf(key);
     return answered.receipts().stream()

@@ -20,8 +20,8 @@ import java.util.zip.CRC32C;
 final class WatchResumeToken {
   private static final int ARC_BYTES = 2 * Long.BYTES;
 
-  /// The version that marks a hash range as not watched. It is the maximum, because a client-side
-  /// mirror waits until each version has reached that of another token, and must skip this range.
+  /// The version that marks a hash range as not watched. It is the maximum, so that a client that
+  /// waits until its token has reached another token in every range never waits for this one.
   private static final long NOT_FOLLOWED = Long.MAX_VALUE;
 
   private final String scope;

@@ -153,8 +153,8 @@ public final class Watcher {
 
   /// Returns the shards that this watch follows, and gives the resume token one version for each.
   ///
-  /// Keys with one hash need only one shard, but all are followed while the client could resume at
-  /// a node of an older build. A one-shard token proves that no such node is left.
+  /// Keys with one hash need only one shard, but older builds cannot resume from such a token. So
+  /// all are followed until the feature level, or a token for one shard, shows that none is left.
   private List<Integer> alignPosition(Sharding sharding) {
     if (hash.isPresent()
         && (position.isNarrow() || requests.keyspaces().allows(Feature.SINGLE_SHARD_READS))) {
@@ -281,7 +281,7 @@ public final class Watcher {
     return cache.isBehind(range, after) ? count(0, withinMemory) : withinMemory.call();
   }
 
-  /// Merges pages into one with only the watched changes after a version, with user keys.
+  /// Merges pages, keeps the watched changes after version `after`, and strips the keyspace prefix.
   private ChangeHistory.Page selected(List<ChangeHistory.Page> pages, long after) {
     if (pages.isEmpty()) {
       return new ChangeHistory.Page(after, List.of(), after, 0, false);

@@ -37,7 +37,7 @@ record WritePath(Requests requests, Caller caller) {
     return admit(keyspace, command.operations()).thenCompose(_ -> work.get());
   }
 
-  /// Checks all commands together, runs them in parallel as separate writes, and waits for them.
+  /// Runs the commands as separate parallel writes, and waits. None runs if [#admit] refuses any.
   List<Result<StrongWrite.Done>> writeEach(Keyspace keyspace, List<Command.Write> commands)
       throws InterruptedException {
     await(admit(keyspace, commands.stream().flatMap(one -> one.operations().stream()).toList()));
@@ -47,7 +47,7 @@ record WritePath(Requests requests, Caller caller) {
             Result.of(() -> await(workFor(keyspace, command, StrongWrite.Scope.SINGLE).get())));
   }
 
-  /// Decides whether a command runs as a transaction, shard by shard, or as one log entry.
+  /// Returns a task that runs the command as a transaction, shard by shard, or as one log entry.
   ///
   /// @throws Failure if the command cannot run in its scope
   private Supplier<CompletableFuture<StrongWrite.Done>> workFor(
@@ -64,9 +64,9 @@ record WritePath(Requests requests, Caller caller) {
         : () -> send(keyspace, command);
   }
 
-  /// Divides an admitted command by shard, and waits for all parts.
+  /// Splits a command that passed [#admit] by shard, writes the parts in parallel, and waits.
   ///
-  /// @param shown changes the result of each part before the caller sees it
+  /// @param shown maps each part's result before they are combined, as to hide a key in an error
   StrongWrite.Done writePerShard(
       Keyspace keyspace, Command.Write command, UnaryOperator<Result<StrongWrite.Done>> shown)
       throws InterruptedException {

@@ -35,7 +35,7 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
       return request.getSerializedSize() <= REQUEST_BYTES_MAX;
     }
 
-    /// Waits for the response, and throws errors as a blocking gRPC stub does.
+    /// Waits for the response; empty if the request must be sent alone. Throws as a gRPC stub does.
     Optional<AskShardsResponse> await() {
       try {
         return response.get();
@@ -54,7 +54,8 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
     this.parts = parts;
   }
 
-  /// Sends requests to one node without blocking. Each RPC uses its last list element's deadline.
+  /// Sends requests to one node without blocking, up to 64 per RPC, with the deadline of the last.
+  /// A request that would be alone in its RPC is not sent: its response completes as empty.
   static void send(List<Part> parts) {
     Lists.partition(parts, REQUESTS_MAX).forEach(some -> new AskShardsCall(some).start());
   }

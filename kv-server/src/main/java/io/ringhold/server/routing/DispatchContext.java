@@ -39,7 +39,7 @@ public record DispatchContext(
     this(deadline, endsHere, () -> false, new ReadBatch(), span);
   }
 
-  /// Returns a copy with a new [ReadBatch], as the old one caches the failed ReadIndex check.
+  /// Returns a copy with a new [ReadBatch], so that a retried read makes a new ReadIndex check.
   DispatchContext forRetry() {
     return new DispatchContext(deadline, endsHere, call, new ReadBatch(), span);
   }

@@ -15,8 +15,8 @@ final class DownloadStallDetector {
     hasReceived = true;
   }
 
-  /// Returns whether to give up: at two calls in a row, no data had arrived and the probe failed.
-  /// Only one thread may call it.
+  /// Makes one check, which is silent if no data has arrived since the last and `probeFails` is
+  /// true. Returns true after two silent checks in a row. Only one thread may call it.
   boolean hasLastedTooLong(BooleanSupplier probeFails) {
     // A piece may arrive while the probe waits.
     boolean isSilent = !hasReceived && probeFails.getAsBoolean() && !hasReceived;

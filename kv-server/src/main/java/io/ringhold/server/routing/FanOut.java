@@ -19,7 +19,8 @@ public final class FanOut {
     T run(S shard) throws InterruptedException;
   }
 
-  /// Waits for all tasks, and returns their results in order, or throws the first failure.
+  /// Runs `task` for all shards in parallel, and waits for all. Returns their results in order, or
+  /// throws the first failure in that order.
   ///
   /// @param nodeOf the other node that a task will probably ask; empty if it will ask none
   public static <S, T> List<T> run(

@@ -72,7 +72,7 @@ public interface Forwarding {
     }
   }
 
-  /// Joins or leaves the queue of a contended key. Returns whether the transaction may proceed.
+  /// Waits briefly in a contended key's queue, or leaves it. False means: still waiting, ask again.
   boolean take(String node, Keyspace keyspace, ContentionRequest turn, Deadline deadline)
       throws NoAnswer;
 }

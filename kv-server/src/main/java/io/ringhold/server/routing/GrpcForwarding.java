@@ -46,7 +46,7 @@ import java.util.function.UnaryOperator;
 /// Forwards requests to other nodes over gRPC, and converts their responses and errors back into
 /// write outcomes and read answers.
 public final class GrpcForwarding implements Forwarding {
-  /// A transaction step with less time left is sent alone: a shared RPC has the earliest deadline.
+  /// A transaction step with less time left is sent alone, or it would cut short a shared RPC.
   private static final Duration SHARED_STEP_TIME_MIN = Duration.ofMillis(500);
 
   private final PeerClients peers;
@@ -165,7 +165,7 @@ public final class GrpcForwarding implements Forwarding {
         TxnCodec.reply(RequestReader.bytes(response.getReply())));
   }
 
-  /// Tries to batch a transaction step with others. An empty result means: unsent, send it alone.
+  /// Sends a transaction step in an RPC with others. If empty, the caller must send it alone.
   private CompletableFuture<Optional<AskShardsResponse>> withOtherSteps(
       String node, TransactRequest step, Deadline deadline) {
     var part = part(node, one -> one.setTransact(step), deadline);
@@ -227,7 +227,7 @@ public final class GrpcForwarding implements Forwarding {
             .orElseGet(() -> peers.peer(node, deadline).scanShard(request)));
   }
 
-  /// Tries to batch a request with those of parallel tasks. Empty means: unsent, send it alone.
+  /// Shares an RPC with parallel tasks, and waits. If empty, the caller must send the request.
   private Optional<AskShardsResponse> inBatch(
       String node, UnaryOperator<AskShardsRequest.One.Builder> setter, Deadline deadline) {
     var part = part(node, setter, deadline);
@@ -249,7 +249,8 @@ public final class GrpcForwarding implements Forwarding {
     return ask(call, _ -> Optional.empty());
   }
 
-  /// @param meaning maps a Ringhold error to a result, or to empty to have it thrown as a failure
+  /// Runs a blocking call. `meaning` maps an error that the other node has answered to a result, or
+  /// to empty to have it thrown. Any other gRPC error becomes a `NoAnswer`.
   private static <T> T ask(Supplier<T> call, Function<StatusRuntimeException, Optional<T>> meaning)
       throws NoAnswer {
     try {

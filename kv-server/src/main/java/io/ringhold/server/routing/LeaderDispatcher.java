@@ -108,7 +108,7 @@ public final class LeaderDispatcher {
         (others, node) -> others.timeMs(node, shard, context.deadline()));
   }
 
-  /// Returns the presumed leader of a shard, or empty if this node would not forward writes to one.
+  /// Returns the node that probably leads the shard; empty if that is this node or none is known.
   public Optional<String> otherLeader(int shard) {
     return shards.routes().forWrite(shard, false).otherNode();
   }

@@ -38,7 +38,8 @@ final class NodeBatch {
       }
     }
 
-    /// Stops the batch from waiting for this task. Returns whether `part` has joined the batch.
+    /// On its first call, adds `part` if it is small and for this batch's node, and sends the batch
+    /// if no other task is awaited. Returns whether `part` was added. Later calls do nothing.
     private boolean arrive(AskShardsCall.@Nullable Part part) {
       if (hasArrived) {
         return false;
@@ -50,7 +51,7 @@ final class NodeBatch {
     }
   }
 
-  /// Adds a task's request, if any. Returns all requests if no task is still awaited, else none.
+  /// Adds a task's request, if any. Returns all requests to the last awaited task, none to others.
   private synchronized List<AskShardsCall.Part> add(AskShardsCall.@Nullable Part part) {
     if (part != null) {
       parts.add(part);

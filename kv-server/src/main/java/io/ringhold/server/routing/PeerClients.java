@@ -71,7 +71,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
 
-  /// How long a stream of term checks accepts requests. A later request opens a new stream.
+  /// How long a gRPC stream that asks a peer for its Raft terms is reused before a new one opens.
   private static final long SHARING_MS = 100;
 
   /// The headers that name the cluster and the disk that a call is meant for. Any other node or
@@ -107,7 +107,7 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     this.span = null;
   }
 
-  /// A view of the same connections, whose calls are children of a span.
+  /// Shares the connections of `shared`, and traces its calls as children of `span`.
   PeerClients(PeerClients shared, RequestSpan span) {
     this.book = shared.book;
     this.tls = shared.tls;
@@ -244,7 +244,8 @@ public final class PeerClients implements RaftPeerClient, AutoCloseable {
     ListenableFuture<A> to(PeerGrpc.PeerFutureStub peer);
   }
 
-  /// Sends an RPC to the Raft port, clear of client load. Older builds get it on the gRPC port.
+  /// Sends an RPC to the Raft port, which has no client load. If an older build answers
+  /// `UNIMPLEMENTED` there, it sends it again to the gRPC port.
   private <A> CompletableFuture<A> ask(String peerId, long timeoutMs, Rpc<A> rpc) {
     return unlessUnknown(
         askAt(AddressBook.Entry::raftAddress, peerId, timeoutMs, rpc),

@@ -40,8 +40,8 @@ final class PeerConnection implements AutoCloseable {
   private CallMonitor monitor;
   private long triedAt;
 
-  /// The time that a new channel gets for its first response. It doubles with each channel that
-  /// stays silent, because on a busy machine a connection may need more than a second.
+  /// The time that a new channel gets for its first response. It doubles, from 1 s up to 4 s, with
+  /// each channel that stays silent, because on a busy machine connecting may take over a second.
   private long silentNanos = SILENT_NANOS_MIN;
 
   PeerConnection(Supplier<ManagedChannel> connecting, LongSupplier nanoTime) {
@@ -52,8 +52,8 @@ final class PeerConnection implements AutoCloseable {
     this.triedAt = nanoTime.getAsLong();
   }
 
-  /// Returns the channel, recreated if it is silent or keeps failing. While connecting fails, it
-  /// resets gRPC's backoff each second, or reconnects and DNS lookups could be two minutes apart.
+  /// Returns the channel, recreated if it is unresponsive or could not connect for 10 s. While it
+  /// cannot, gRPC's backoff is reset each second, or reconnects and DNS lookups could take 2 min.
   synchronized Channel channel() {
     long now = nanoTime.getAsLong();
     Long failing = monitor.failingSince;

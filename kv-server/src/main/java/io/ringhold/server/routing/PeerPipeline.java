@@ -117,7 +117,7 @@ final class PeerPipeline {
   }
 
   private final class Answers implements StreamObserver<PipelineResponse> {
-    /// The unanswered requests by index. Answered ones are dropped, as their memory is unaccounted.
+    /// The unanswered requests by index. Answered ones are removed, as no budget counts their heap.
     private final Map<Integer, PointRequest> unanswered = new ConcurrentHashMap<>();
 
     Answers(List<PointRequest> requests) {

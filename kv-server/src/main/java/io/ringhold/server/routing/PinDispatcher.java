@@ -18,7 +18,7 @@ public record PinDispatcher(ShardDispatcher shards, Here here) {
     QueryResult.Page page(String pin, int shard, Query.Scan query);
   }
 
-  /// Sends the first step of a snapshot to the shard's leader, and returns the name of that node.
+  /// Has the shard's leader prepare for the snapshot with the id `pin`, and returns its node name.
   public String ready(String pin, int shard, Deadline deadline) throws InterruptedException {
     var ready = new PinStep.Ready();
     return shards.onLeader(

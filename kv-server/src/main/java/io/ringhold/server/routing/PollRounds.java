@@ -19,6 +19,8 @@ public final class PollRounds {
     this.pause = pause;
   }
 
+  /// Runs `poll` on this thread after a pause. Polls for the same node share one pause and one RPC.
+  ///
   /// @param node the other node that the poll will probably ask; empty if it will ask none
   public <T> T inNextRound(Optional<String> node, BlockingTask<T> poll)
       throws InterruptedException {

@@ -46,8 +46,8 @@ public final class Router implements Routes {
         : new Route.Remote(leader);
   }
 
-  /// Routes a read to the local replica if it is healthy and assigned to this node, else like a
-  /// write. A follower's ReadIndex call is no slower than forwarding, and serves all waiting reads.
+  /// Routes a read to the local replica if it is open and assigned to this node, else like a write.
+  /// A follower's ReadIndex call is no slower than forwarding, and serves all waiting reads.
   @Override
   public Route forRead(int shard, boolean forwarded) {
     Replica here = raft.replica(shard);

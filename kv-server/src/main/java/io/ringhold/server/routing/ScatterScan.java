@@ -169,7 +169,7 @@ public final class ScatterScan {
     return new Page(merged, receipts, more);
   }
 
-  /// Returns the rows to request per shard: about twice its share, so a second request is rare.
+  /// Returns how many rows to ask of each shard: about twice its share, so one request often does.
   private int rowsPerAsk(long rows) {
     long share = 2 * rows / parts.size();
     return (int) Math.min(rows, Math.clamp(share, ROWS_PER_ASK_MIN, ROWS_PER_ASK_MAX));

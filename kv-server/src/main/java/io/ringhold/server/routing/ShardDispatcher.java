@@ -168,7 +168,7 @@ public record ShardDispatcher(
         });
   }
 
-  /// Returns the read level to use: linearizable in place of a session level of another shard.
+  /// Returns `level`, or linearizable if it is a session level whose receipt is of another shard.
   private static ReadLevel levelFor(int shard, ReadLevel level) {
     return level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
         ? new ReadLevel.Linearizable()
@@ -205,8 +205,8 @@ public record ShardDispatcher(
     };
   }
 
-  /// Repeats an attempt for up to 5 s while its result is transient, but never if the context has
-  /// `endsHere` set. The first retry follows at once, because a refusal often names the new leader.
+  /// Repeats an attempt for up to 5 s while `isTransient` holds, and yields the last result. With
+  /// `endsHere` it tries once. The first retry is immediate: a refusal often names the leader.
   private <T> CompletableFuture<T> withRetries(
       DispatchContext context,
       Function<DispatchContext, CompletableFuture<T>> attempt,
@@ -250,8 +250,9 @@ public record ShardDispatcher(
     return context.span() instanceof RequestSpan span ? others.tracedBy(span) : others;
   }
 
-  /// Sends a request to another node, and updates the shard's leader hint from the result.
+  /// Runs `request`, a call to `node`, and updates the shard's leader hint from the result.
   ///
+  /// @param endsHere must be false: it means that the request may not be forwarded
   /// @param withoutAnswer gives the result if that node does not respond
   <T> CompletableFuture<T> forward(
       String node,
@@ -294,7 +295,8 @@ public record ShardDispatcher(
     }
   }
 
-  /// Runs a call on a shard's leader, and waits for it. Retries are left to the client.
+  /// Runs `here` on the local replica, or `there` if another node seems to lead the shard, and
+  /// waits. With `endsHere` it never runs `there`. It does not retry.
   <T> T onLeader(int shard, boolean endsHere, Here<T> here, There<T> there)
       throws InterruptedException {
     Route route = routes.forWrite(shard, endsHere);
@@ -323,7 +325,6 @@ public record ShardDispatcher(
         });
   }
 
-  /// Returns the refusal if this node's disk is too full for this use, otherwise null.
   public @Nullable Refusal noRoom(DiskUse use) {
     return disk.refusal(self, use);
   }
@@ -341,7 +342,6 @@ public record ShardDispatcher(
     }
   }
 
-  /// Learns from a refusal which node to ask next for the shard.
   private void learn(int shard, String asked, Refusal refusal) {
     if (refusal.leader() != null) {
       routes.leaderIs(shard, refusal.leader());

@@ -35,10 +35,10 @@ public final class ChangeHistory {
   private static final int PAGE_CHANGES_MAX = 4_000;
   private static final int PAGE_BYTES_MAX = 256 * 1024;
 
-  /// The most old values, in bytes, that one entry records. A small entry can delete gigabytes.
+  /// The most bytes of replaced values that one log entry records, as it can delete gigabytes.
   private static final int OLD_BYTES_PER_ENTRY = 8 << 20;
 
-  /// A full history is dropped in about this many pieces. More would cost more compactions.
+  /// History is dropped in steps of 1/8 of its age or size limit. Smaller ones add compactions.
   private static final int SPANS = 8;
 
   private static final int SPAN_BYTES = 4 * Long.BYTES;
@@ -104,7 +104,8 @@ public final class ChangeHistory {
     return asked;
   }
 
-  /// Returns until when recording was requested for a keyspace, or for all if `keyspace` is empty.
+  /// Returns until when recording was requested for this keyspace alone, or for all if it is empty;
+  /// 0 if never. With `oldValues`, it is the time for also recording the replaced values.
   public long askedUntilMs(OptionalInt keyspace, boolean oldValues) {
     if (keyspace.isEmpty()) {
       return oldValues ? asked.oldValuesUntilMs() : asked.untilMs();
@@ -146,7 +147,7 @@ public final class ChangeHistory {
             more.bytesMax());
   }
 
-  /// Writes a batch, and its history if that is recorded. Returns its first operation's version.
+  /// Writes a batch, and its history rows while recording is on. Returns the batch's first version.
   long write(Shard store, WriteBatch batch, Predicate<Bytes> isLeased, Stamp stamp) {
     long nowMs = stamp.nowMs();
     boolean recordsAll = nowMs < asked.untilMs();
@@ -204,7 +205,7 @@ public final class ChangeHistory {
     var _ = store.write(new WriteBatch().delete(StorageKeys.TRANSACTIONS), notes);
   }
 
-  /// Encodes a change, plus the earliest write time of later changes if that differs from its own.
+  /// Encodes a history row. It appends the lower bound of later changes' times, if that differs.
   private static Bytes row(ChangeEvent change, Stamp stamp) {
     return stamp.completeAtMs() == change.writtenAtMs()
         ? change.encode()
@@ -242,7 +243,7 @@ public final class ChangeHistory {
     }
   }
 
-  /// Returns the next changes of a source, or empty if one may have been dropped or never recorded.
+  /// Returns a page of changes after a version; empty if one may be dropped or was never recorded.
   ///
   /// @param completeAtMs no change after the snapshot is dated earlier; read it before the snapshot
   public Optional<Page> read(

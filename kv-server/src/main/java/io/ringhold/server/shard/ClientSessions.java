@@ -43,11 +43,11 @@ final class ClientSessions {
   /// A request is refused if it is dated more than this far after the shard's time.
   static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
-  /// A client whose requests are dated up to this far after the shard's time has a normal clock.
+  /// A client counts as having a fast clock if it dates a request over this far after shard time.
   static final long CLOCK_AHEAD_MS_USUAL = 1_000;
 
-  /// The most sessions whose client's clock may be over a second ahead. Evicting such a session
-  /// makes the shard refuse new clients as too old, so there must always be others to evict.
+  /// The most sessions of clients whose clock is over a second ahead. Evicting one makes the shard
+  /// refuse new clients' requests dated up to its last, so there must always be others to evict.
   static final int CLIENTS_AHEAD_MAX = CLIENTS_MAX / 4;
 
   private static final Comparator<Session> IDLEST_FIRST =
@@ -72,7 +72,7 @@ final class ClientSessions {
     /// The answers by request id. They are encoded, because a batch has up to a thousand results.
     final TreeMap<Long, byte[]> answers = new TreeMap<>();
 
-    /// Requests issued up to this time are refused: an evicted session may have applied them.
+    /// Requests issued up to this time are refused: they may be retries from an evicted session.
     final long beganAboveIssuedAtMs;
 
     long floor;

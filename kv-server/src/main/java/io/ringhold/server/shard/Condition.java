@@ -19,7 +19,7 @@ public sealed interface Condition {
   /// @param also what must hold for the key itself
   record IfHeld(Bytes lease, long token, boolean attach, Condition also) implements Condition {}
 
-  /// Whether the condition holds for a key at this version, which is 0 if the key has no value.
+  /// Whether the condition holds for a key at this version (0 if absent). A lease is not checked.
   default boolean holds(long currentVersion) {
     return switch (this) {
       case None() -> true;

@@ -25,8 +25,8 @@ public record KeyFilter(OptionalInt keyspace, List<KeyRange> ranges) {
     return new KeyFilter(OptionalInt.of(keyspace), List.of());
   }
 
-  /// Returns a filter of the same keyspace that passes at least these ranges, which must have ends.
-  /// If they are too many, neighbours are joined with the keys between them.
+  /// Returns a filter of the same keyspace that passes at least these ranges, whose ends must not
+  /// be null. With more than 32, neighbouring ranges are merged, including the gaps between them.
   public KeyFilter covering(Collection<KeyRange> wanted) {
     List<KeyRange> sorted = wanted.stream().sorted(Comparator.comparing(KeyRange::from)).toList();
     int perRange = Math.max(1, Math.ceilDiv(sorted.size(), RANGES_MAX));

@@ -36,7 +36,7 @@ public final class KeyLookups {
   private final ChangeHistory history;
   private final LiveKeyCache cache;
 
-  /// A second cache, for counting keys at the upper bound of the true time. While clocks differ,
+  /// A second cache, for counting live keys as of the latest possible time. While clocks differ,
   /// each range is counted at two times, and in one cache the counts would replace each other.
   private final LiveKeyCache cacheAtLatest;
 
@@ -53,8 +53,8 @@ public final class KeyLookups {
         || !(operation.condition() instanceof Condition.None);
   }
 
-  /// Whether the command checks a range or over 32 keys. That can take long even without the disk,
-  /// so the leader should prefetch them all.
+  /// Whether the lookups include a range, or need the versions of over 32 keys. That can take long
+  /// even without the disk, so the leader should prefetch them all.
   public static boolean areMany(List<Lookup> lookups) {
     int versions = 0;
     for (Lookup lookup : lookups) {
@@ -177,7 +177,8 @@ public final class KeyLookups {
     return cacheAtLatest.first(range, limit, time.latestMs());
   }
 
-  /// Returns the value that an edit starts from, or null. It is empty if the edit overwrites it.
+  /// Returns the value that an edit starts from, or null if the key is absent. For an edit that
+  /// only overwrites the value, it has the version and expiry but no bytes, which saves a read.
   @Nullable Versioned inputOf(ReadModifyWrite rewrite, @Nullable LiveKey current) {
     if (current == null) {
       return null;

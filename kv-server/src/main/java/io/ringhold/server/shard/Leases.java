@@ -56,12 +56,11 @@ public final class Leases {
     return nextEndMs;
   }
 
-  /// Returns the number of leases. It is thread-safe.
   int count() {
     return byKey.size();
   }
 
-  /// Delays the end of every lease by `ms`, by which the shard's clock has outrun real time.
+  /// Moves every lease's end by `ms`, the amount by which the shard's time has gained on real time.
   void shift(long ms) {
     shiftMs += ms;
     noteNextEnd();
@@ -130,8 +129,8 @@ public final class Leases {
         : null;
   }
 
-  /// Updates the leases for operations whose conditions hold. If they end leases, it adds the
-  /// deletes of the attached keys to their batch.
+  /// Begins or ends leases and attaches or detaches keys, for a write whose conditions hold. For
+  /// each lease that it ends, it adds the deletes of the attached keys to `batch`.
   void apply(List<Operation> operations, WriteBatch batch, long firstVersion, long nowMs) {
     if (!byKey.isEmpty()) {
       for (Operation operation : operations) {
@@ -164,9 +163,9 @@ public final class Leases {
     add(new Lease(key, token, ttlMs, nowMs + ttlMs - shiftMs, attached));
   }
 
-  /// Ends the leases whose time is over, and returns the deletes of their keys.
+  /// Ends the leases whose time is over, and returns the deletes of their own and attached keys.
   ///
-  /// @param hasIntent whether a transaction has an intent on a key. Its lease then ends later
+  /// @param hasIntent whether a transaction has locked a key. A lease with such a key stays for now
   WriteBatch expire(long nowMs, Predicate<Bytes> hasIntent) {
     WriteBatch deletes = new WriteBatch();
     for (Lease lease : byEnd.stream().takeWhile(one -> isDue(one, nowMs)).toList()) {
@@ -204,7 +203,6 @@ public final class Leases {
     }
   }
 
-  /// Ends the lease with this key, if there is one, and returns the keys that were attached to it.
   private List<Bytes> end(Bytes key) {
     Lease lease = byKey.get(key);
     if (lease == null) {

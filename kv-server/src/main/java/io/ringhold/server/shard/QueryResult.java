@@ -57,7 +57,7 @@ public sealed interface QueryResult {
     }
   }
 
-  /// Returns when the first value in the result expires, or [Versioned#NEVER] if none does.
+  /// Returns the earliest expiry among the result's values, or [Versioned#NEVER] if none expires.
   default long expiresAtMs() {
     return switch (this) {
       case Value(var _, var value, var _) -> value == null ? Versioned.NEVER : value.expiresAtMs();

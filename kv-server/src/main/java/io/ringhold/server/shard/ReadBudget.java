@@ -13,12 +13,12 @@ final class ReadBudget {
 
   private final boolean countsChecks;
 
-  /// The keys that the current step was charged for. Each counts once, however often it is read.
+  /// The keys that the current transaction step has charged to the budget, so each counts once.
   private final Set<Bytes> keysOfStep = new HashSet<>();
 
   private long bytes;
 
-  /// @param countsChecks see [LogEntry#hasRulesOfLevel12]
+  /// @param countsChecks whether every value looked up counts, not only those returned or edited
   ReadBudget(boolean countsChecks) {
     this.countsChecks = countsChecks;
   }

@@ -49,7 +49,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     return locked(shard, null);
   }
 
-  /// Returns the refusal for a locked key. `key` is a storage key of the request itself, or null.
+  /// Returns the refusal for a locked key. Its message names `key`, a storage key, unless null.
   public static Refusal locked(int shard, @Nullable Bytes key) {
     return of(
         Reason.LOCKED,
@@ -57,7 +57,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
             .formatted(name(key), shard));
   }
 
-  /// Returns the refusal for a transaction that timed out waiting for a lock. `key` may be unknown.
+  /// Returns the refusal for a transaction that timed out waiting for `key`, null if not known.
   public static Refusal lockedOut(@Nullable Bytes key) {
     return of(
         Reason.LOCKED,

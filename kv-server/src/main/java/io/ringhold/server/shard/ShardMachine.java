@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The deterministic state machine of a shard. One thread applies log entries; any thread may read.
 public final class ShardMachine {
-  /// Limits what one entry's large edits write, as a small entry could otherwise copy gigabytes.
+  /// Large edits are refused once a log entry's edits total this, or it could copy gigabytes.
   private static final int EDITED_BYTES_PER_ENTRY = 8 << 20;
 
-  /// Edits that store at most this many bytes are exempt from the limit per entry, as counters are.
+  /// An edit that stores at most this many bytes, like a counter's, is not refused for that limit.
   private static final int SMALL_EDIT_BYTES = 256;
 
   private final int shard;
@@ -130,7 +130,7 @@ public final class ShardMachine {
     }
   }
 
-  /// Whether a read would now wait for the entry that is being applied, to look for locks.
+  /// Whether a read would block now: the shard has transaction locks and is applying an entry.
   public boolean wouldReadsWait() {
     return isApplying && transactions.freeSince() == ShardTransactions.LOCKED;
   }
@@ -229,8 +229,8 @@ public final class ShardMachine {
     return isUntouched(install.arc(), install.version(), store.applied().timestampMs());
   }
 
-  /// Whether a restore may replace the shard: it is unchanged, and has neither history readers, who
-  /// would miss the restored keys, nor transaction rows, which would be lost.
+  /// Whether a restore may replace the shard: it still has this range and version, has no history
+  /// readers, who would miss the new keys, and has never seen a transaction, whose rows would go.
   private boolean isUntouched(Arc seenArc, long version, long nowMs) {
     return store.lastSequence() == version
         && arc.equals(seenArc)
@@ -377,7 +377,7 @@ public final class ShardMachine {
     return new Outcome.Written(receipt, firstVersion, existed, number);
   }
 
-  /// Computes an edit's result. An edit that would end a lease or detach its key is impossible.
+  /// Computes an edit's result, which is `Impossible` if it would end a lease or detach its key.
   private ReadModifyWrite.Effect effect(
       Operation.Edit edit, @Nullable LiveKey current, long nowMs) {
     return leases.isFreedBy(edit)
@@ -424,9 +424,9 @@ public final class ShardMachine {
     };
   }
 
-  /// Answers a linearizable read, or returns the transactions that lock it and may have committed.
+  /// Answers a linearizable read, or returns `Locked` with the transactions that it must wait for.
   ///
-  /// @param awaited the attempts from the [QueryResult.Locked] of this read's last try, or null
+  /// @param awaited null, or on a retry the last `Locked` set, so newer writers are ignored
   public QueryResult answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
     return ReadMode.REFUSABLE.call(() -> answerOrFindLocks(query, awaited));
   }
@@ -527,8 +527,8 @@ public final class ShardMachine {
     return transactions.stamp().writtenAtMs();
   }
 
-  /// Returns the upper bound of the true time at the last log entry. It exceeds the shard's time
-  /// only if the nodes' clocks disagreed then, and an entry was applied since the shard opened.
+  /// Returns the latest that the real time can have been at the last log entry. It exceeds the
+  /// shard's time only if clocks disagreed then, and an entry was applied since the shard opened.
   public synchronized long latestMs() {
     return transactions.time().latestMs();
   }
@@ -543,7 +543,8 @@ public final class ShardMachine {
         .encode();
   }
 
-  /// Returns the encoded metadata right before a split, from which the new shard begins too.
+  /// Returns the metadata to store right before a split. It names the new shard and its first hash,
+  /// as that shard starts from the same bytes.
   public Bytes attachment(Command.Split split) {
     var division = new ShardMetadata.Division(split.child(), split.border());
     return new ShardMetadata(fence, arc, division, history, leases, transactions.marks(), sessions)

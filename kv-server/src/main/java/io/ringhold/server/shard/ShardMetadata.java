@@ -22,7 +22,7 @@ record ShardMetadata(
     Leases leases,
     @Nullable TxnWatermarks marks,
     ClientSessions sessions) {
-  /// The byte that precedes an encoded hash range. The sessions come last, and have no such tag.
+  /// The tag byte before the optional hash range. Only the sessions, which come last, have no tag.
   private static final byte WITH_ARC = 16;
 
   private static final byte WITH_HISTORY = 17;
@@ -96,7 +96,7 @@ record ShardMetadata(
         ClientSessions.decode(encoded.slice(in.position(), encoded.length())));
   }
 
-  /// Returns a filter for the entries that compactions must keep. It does not decode the sessions.
+  /// Returns which entries compactions must keep, by encoded metadata. Sessions are not decoded.
   static Predicate<Entry> kept(int shard, Bytes encoded) {
     ByteBuffer in =
         ByteBuffer.wrap(encoded.array()).position(Math.min(encoded.length(), Long.BYTES));
@@ -120,7 +120,6 @@ record ShardMetadata(
     };
   }
 
-  /// Whether the next byte is this tag. If so, the byte is consumed.
   private static boolean follows(byte tag, ByteBuffer in) {
     return in.hasRemaining() && in.get(in.position()) == tag && in.get() == tag;
   }

@@ -59,7 +59,7 @@ public final class ShardTransactions implements TxnStorage {
   private volatile long completeAtMs;
   private volatile boolean isAtRest;
 
-  /// @param onDelete is called with the size of each key that a transaction deletes, with its value
+  /// @param onDelete gets the bytes (key plus old value) of each delete that a transaction applies
   ShardTransactions(
       int shard,
       Shard store,
@@ -175,7 +175,8 @@ public final class ShardTransactions implements TxnStorage {
         && participant.intents(new KeyRange(key, key.next())).findAny().isPresent();
   }
 
-  /// Whether no lock blocks a plain write. A blocked write is queued as `place`, if that is given.
+  /// Whether a non-transactional write may be applied, as no lock blocks it. If it is blocked and
+  /// `place` is not null, it joins the keys' wait queues under that id.
   boolean admit(Command.Write write, @Nullable Attempt place) {
     if (participant == null || !participant.hasLocks()) {
       return true;
@@ -229,8 +230,8 @@ public final class ShardTransactions implements TxnStorage {
     };
   }
 
-  /// Whether the step's result depends on the clock. Keys left over from a split must not count,
-  /// because each replica drops them at another time.
+  /// Whether the step starts a TTL, or touches a key that may have expired while clocks differ.
+  /// Keys left over from a split must not count, because each replica drops them at another time.
   private boolean dependsOnTheTime(Txn work) {
     return work.writes().stream().anyMatch(write -> owns(write.key()) && beginsTtlMs(write) != 0)
         || work.ranges().stream()

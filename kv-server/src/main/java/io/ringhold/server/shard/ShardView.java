@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A read snapshot of a shard between two log entries. It serves gets and scans until it is closed.
 public final class ShardView implements AutoCloseable {
-  /// The most value bytes that a keys-only page reads. It is small, as a scan asks all shards.
+  /// A keys-only page ends after skipping this many value bytes; few, as a scan asks all shards.
   private static final int OMITTED_BYTES_PER_PAGE = 1 << 20;
 
   private static final int BYTES_PER_LEASED_KEY = 48;

@@ -29,7 +29,7 @@ final class TransactionRowStore {
     this.store = store;
   }
 
-  /// Returns the key whose hash picks a row's shard: its own, or a transaction row's data key.
+  /// Returns the key that decides an entry's shard: `stored`, or the data key in a transaction row.
   static Bytes home(Bytes stored) {
     return stored.length() > Integer.BYTES && stored.startsWith(StorageKeys.TRANSACTIONS)
         ? TxnCodec.keyIn(name(stored))
@@ -62,7 +62,8 @@ final class TransactionRowStore {
     changed.put(name, Optional.empty());
   }
 
-  /// Visits the stored rows in an arc. Call it only before the current entry's first change.
+  /// Visits the stored rows in `arc` of transactions issued at `issuedFromMs` or later. It misses
+  /// the changes of the log entry being applied, so call it only before the first of them.
   void scan(Arc arc, long issuedFromMs, Consumer<TxnRow> visitor) {
     Bytes from = StorageKeys.TRANSACTIONS.concat(TxnCodec.firstName(issuedFromMs));
     try (Snapshot snapshot = store.snapshot();

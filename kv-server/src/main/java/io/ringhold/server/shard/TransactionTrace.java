@@ -24,7 +24,7 @@ public record TransactionTrace(
   public enum Kind {
     /// The transaction has intents here, or has committed here and may have intents elsewhere.
     OPEN,
-    /// The transaction has committed here. The row no longer says which other shards took part.
+    /// This shard decided to commit the transaction. Its other shards are no longer recorded.
     COMMITTED,
     /// The transaction has written here, because the shard that decides it had committed it.
     WRITTEN

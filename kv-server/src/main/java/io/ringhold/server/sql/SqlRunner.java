@@ -62,7 +62,7 @@ public final class SqlRunner {
     }
   }
 
-  /// Ends the snapshot of a statement whose caller will not read on.
+  /// Releases the snapshot named in the call's cursor, when the client wants no further pages.
   public void endSnapshot(Caller caller, Supplier<Sql.Call> call) {
     requests.admit(caller);
     try {

@@ -48,7 +48,7 @@ final class StatementStore implements SqlStore {
   /// The token of the statement's snapshot: null if it uses none, empty if it is yet to be taken.
   private @Nullable String snapshot;
 
-  /// Whether the snapshot came in the client's cursor, so that it must survive a retryable failure.
+  /// Whether the client's cursor named the snapshot. It is then kept after a retryable failure.
   private boolean isSnapshotInCursor;
 
   private KeyRange extent = KeyRange.all();
@@ -147,7 +147,8 @@ final class StatementStore implements SqlStore {
         .toList();
   }
 
-  /// Whether rereading these rows fits one second of the user's quota. If not, every retry fails.
+  /// Whether one second of the user's quota covers `rows` reads of `bytes` in total. If not, a
+  /// retry that rereads them always fails. Throws if SQL cannot write to the keyspace.
   @Override
   public boolean canGetAgain(int rows, long bytes) throws InterruptedException {
     requireWritable();
@@ -187,7 +188,8 @@ final class StatementStore implements SqlStore {
     return Result.await(requests.write(caller, new StrongWrite(keyspace, operations, null, scope)));
   }
 
-  /// Pauses after a write conflict, or fails if retries have lasted 5 s or half of the time left.
+  /// Pauses after a write conflict. Fails instead once 5 s, or half of the time that the call then
+  /// had left, have passed since the first conflict.
   @Override
   public void awaitRetry() throws InterruptedException {
     Time time = requests.time();
