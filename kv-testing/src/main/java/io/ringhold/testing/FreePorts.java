@@ -16,7 +16,7 @@ final class FreePorts {
 
   private FreePorts() {}
 
-  /// A free port. Those 100, 200 and 300 above it are free too, as `kv local up` needs them.
+  /// Returns a free port P for which P+100, P+200 and P+300 are free too, as `kv local up` needs.
   static int base() {
     return ThreadLocalRandom.current()
         .ints(TRIES, FIRST, LAST)

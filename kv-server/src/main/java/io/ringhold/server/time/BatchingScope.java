@@ -19,7 +19,7 @@ public final class BatchingScope {
   private final List<Runnable> atEnd = new ArrayList<>();
   private final Map<Object, List<Runnable>> handedOver = new HashMap<>();
 
-  /// The tasks that wait for this thread, if it is one that [#executor] has started.
+  /// The tasks still to run on this thread; null unless an [#executor] has started the thread.
   private @Nullable Queue<Runnable> queued;
 
   private BatchingScope() {}
@@ -55,9 +55,9 @@ public final class BatchingScope {
     }
   }
 
-  /// Moves the queued and deferred tasks of the current thread to new threads, so that they need
-  /// not wait for the running task. Call it before waiting for the disk. It does nothing unless an
-  /// [#executor] has started the current thread.
+  /// Moves the tasks that are queued behind the running one, or deferred to the end of its scope,
+  /// to new threads, so that they need not wait for it. Call it before waiting for the disk. It
+  /// does nothing unless an [#executor] has started the current thread.
   public static void continueOnAnotherThread() {
     if (CURRENT.isBound() && CURRENT.get().queued instanceof Queue<Runnable> left) {
       BatchingScope scope = CURRENT.get();

@@ -33,7 +33,8 @@ public final class CoarseTimeouts {
     this.soon = soon;
   }
 
-  /// Like [CompletableFuture#orTimeout]. What depends on the future must not block.
+  /// Returns `awaited`, and fails it with a `TimeoutException` if it is not done by the deadline.
+  /// Its callbacks must not block, because they would delay all other timeouts.
   public <T> CompletableFuture<T> within(Deadline deadline, CompletableFuture<T> awaited) {
     if (!awaited.isDone()) {
       timeouts.add(new Timeout(awaited, deadline));

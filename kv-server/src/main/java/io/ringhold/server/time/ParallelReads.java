@@ -14,8 +14,8 @@ public final class ParallelReads {
 
   private ParallelReads() {}
 
-  /// Starts to read the items in their order, without blocking. A read that throws fails the
-  /// result, and no further one begins.
+  /// Calls `read` for each item in the background, in list order and at most `atOnceMax` at a time.
+  /// The result completes after all calls. If one throws, it fails, and no further call begins.
   public static <T> CompletableFuture<Void> start(List<T> items, int atOnceMax, Consumer<T> read) {
     var next = new AtomicInteger();
     Runnable reader =

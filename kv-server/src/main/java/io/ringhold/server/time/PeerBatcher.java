@@ -23,7 +23,7 @@ public final class PeerBatcher<R> {
   private List<R> waiting = new ArrayList<>();
   private int calls;
 
-  /// @param executor runs the sender. Requests that are added before it does so share the call
+  /// @param executor runs the sender. All requests that are added until it runs go into one call
   public PeerBatcher(int callsMax, Executor executor, Sender<R> sender) {
     this.callsMax = callsMax;
     this.executor = executor;
@@ -91,7 +91,6 @@ public final class PeerBatcher<R> {
     return drain();
   }
 
-  /// Counts one call as finished, and returns whether requests wait for the next call.
   private synchronized boolean endCall() {
     calls--;
     return !waiting.isEmpty();

@@ -26,7 +26,7 @@ public final class PeriodicRunner implements AutoCloseable {
             () -> run(task), first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /// Runs the task and catches what it throws, which would otherwise silently end its repetition.
+  /// Runs the task and logs its exception, which would otherwise silently cancel all later runs.
   private void run(Runnable task) {
     try {
       task.run();

@@ -49,7 +49,7 @@ public record Timing(double scale) {
     return millis(1_500);
   }
 
-  /// How long a leader's majority may be silent before the leader is forced to step down.
+  /// How long a leader may go without hearing from a majority before it is forced to step down.
   public Duration majoritySilence() {
     return millis(3_000);
   }
@@ -75,7 +75,8 @@ public record Timing(double scale) {
     return millis(2_500);
   }
 
-  /// How often a node writes a progress mark that reveals a disk rollback, and reports it to peers.
+  /// How often a node advances a progress mark on its disk, and reports it to peers. They can then
+  /// detect a restart from an older copy of the disk.
   public Duration markPeriod() {
     return millis(2_000);
   }
@@ -89,8 +90,8 @@ public record Timing(double scale) {
     return millis(1_000);
   }
 
-  /// The least time between two handovers of one shard by this node to its preferred leader. It is
-  /// also how long into its term a slow leader that still applies entries keeps its shard.
+  /// The least time between two transfers of one shard's leadership from this node to the preferred
+  /// leader. Also how long into its term a slow leader that still applies entries may keep leading.
   public Duration betweenHandovers() {
     return millis(30_000);
   }
@@ -100,18 +101,18 @@ public record Timing(double scale) {
     return millis(60_000);
   }
 
-  /// How often a node checks the cluster document, and the controller advances its moves.
+  /// How often a node checks the cluster document, and the controller advances replica moves.
   public Duration clusterPeriod() {
     return millis(250);
   }
 
-  /// How often damaged replicas are tried again, and shards are checked for rebuilds and splits.
-  /// Large deletes are flushed as often.
+  /// The interval of slow background tasks, such as retrying a damaged replica, checking shards for
+  /// rebuilds and splits, and flushing a memtable after large deletes.
   public Duration repairPeriod() {
     return millis(10_000);
   }
 
-  /// The length of the periods in which a replica counts its requests.
+  /// The length of the time windows in which a replica counts requests to measure its load.
   public Duration loadPeriod() {
     return millis(60_000);
   }

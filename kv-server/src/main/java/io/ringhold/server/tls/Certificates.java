@@ -212,8 +212,8 @@ public final class Certificates {
     return nodes;
   }
 
-  /// Who is at the other end of a connection, by the certificate that it has shown:
-  /// `ringhold://CLUSTER/node`, `ringhold://CLUSTER/admin` or `ringhold://CLUSTER/user/NAME`.
+  /// Returns the peer's identity from the URI in its certificate: `ringhold://CLUSTER/node`,
+  /// `ringhold://CLUSTER/admin` or `ringhold://CLUSTER/user/NAME`. Without one it is anonymous.
   ///
   /// @return empty if the certificate is revoked, even after the connection was made
   public Optional<Identity> identity(SSLSession connection) {

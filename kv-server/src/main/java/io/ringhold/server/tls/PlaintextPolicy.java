@@ -6,9 +6,9 @@ import java.util.Locale;
 /// What a node with certificates does with connections without TLS. A running cluster gets TLS by
 /// going through these values in order. Nodes that are one step apart can talk to each other.
 public enum PlaintextPolicy {
-  /// The node accepts both kinds of connections, and connects to other nodes without TLS.
+  /// The node accepts connections with or without TLS, and connects to other nodes without TLS.
   SEND,
-  /// The node accepts both kinds, and connects with TLS.
+  /// The node accepts connections with or without TLS, and connects to other nodes with TLS.
   ACCEPT,
   REFUSE;
 

@@ -89,8 +89,8 @@ final class JwtIssuer {
   /// The user that a verified token names, and the token's expiry time.
   record Verified(String user, long expiresAtMs) {}
 
-  /// @throws BadJOSEException if the token has expired, or is of another issuer or for another
-  ///   cluster
+  /// @throws BadJOSEException if the token has expired, or has a wrong signature, issuer or
+  ///   audience
   Verified verify(String token) throws ParseException, BadJOSEException, JOSEException {
     JWTClaimsSet claims = verifier.process(token, null);
     return new Verified(

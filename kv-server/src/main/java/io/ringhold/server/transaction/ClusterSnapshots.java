@@ -34,8 +34,8 @@ public record ClusterSnapshots(PinDispatcher calls) {
   private static final Duration DROP_WITHIN = Duration.ofSeconds(2);
   private static final int PAUSE_MS_MAX = 100;
 
-  /// Takes a snapshot, with retries for a few seconds. If `hash` is present, only keys with that
-  /// hash will be read. `nextKeyspace` is the lowest id of the keyspaces that are created later.
+  /// Takes a snapshot, with retries for a few seconds. If `hash` is present, it need only cover the
+  /// keys with that hash. `nextKeyspace` is the id that the next new keyspace will get.
   public SnapshotToken take(long nextKeyspace, OptionalLong hash, DispatchContext context)
       throws InterruptedException {
     Time time = calls.shards().time();
@@ -63,8 +63,8 @@ public record ClusterSnapshots(PinDispatcher calls) {
                 + Errors.asCause(why)));
   }
 
-  /// Pins only the shard that owns `hash`. If a cross-shard transaction is writing keys with that
-  /// hash, it pins all shards instead, because waiting until none does might never end.
+  /// Takes a snapshot of only the shard that owns `hash`. If that is refused because a cross-shard
+  /// transaction is writing such keys, it takes one of all shards, as waiting might never end.
   private SnapshotToken takeOneShard(long nextKeyspace, long hash, Deadline deadline)
       throws InterruptedException {
     int shard = calls.shards().sharding().shardAt(hash);

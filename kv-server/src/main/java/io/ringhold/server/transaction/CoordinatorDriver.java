@@ -32,15 +32,15 @@ final class CoordinatorDriver {
           Refusal.Reason.OVERLOADED,
           "this node has no memory left for what the transaction reads; not applied, try again later");
 
-  /// A call gives up after at most this time, so that a shard that is down does not keep keys
-  /// locked in other shards. The client's retry keeps its priority for the locks.
+  /// The longest that one commit attempt keeps trying, so that a shard that is down does not keep
+  /// keys locked in other shards. The client's retry keeps its priority for the locks.
   private static final Duration TRYING_MAX = Duration.ofSeconds(5);
 
   /// After a prepare is refused, the longest wait for the other prepares before locks are freed.
   private static final Duration WITHDRAWAL_WITHIN = Duration.ofMillis(100);
 
-  /// With less time left than this, a refused `PrepareAndDecide` is not sent again, so that no
-  /// commit is in flight when the call gives up.
+  /// A failed `PrepareAndDecide` that certainly did not commit is not sent again if the attempt has
+  /// less time left than this, so that no commit is in flight when it gives up.
   private static final Duration LAST_TRY_WITHIN = Duration.ofMillis(200);
 
   private final Coordinator coordinator;
@@ -51,7 +51,7 @@ final class CoordinatorDriver {
   private final DispatchContext context;
   private final Map<Integer, Receipt> receipts = new TreeMap<>();
 
-  /// The prepares that were sent, without those that a node has certainly refused.
+  /// The `Prepare` commands sent so far that may have taken locks: all but those certainly refused.
   private final List<TxnLogCommand> prepares = new ArrayList<>();
 
   private final LongPredicate findsRoom;
@@ -78,7 +78,7 @@ final class CoordinatorDriver {
   private record Withdrawal(
       TxnLogCommand refused, Deadline end, List<TxnCommandSender.Response> others) {}
 
-  /// @param findsRoom reserves memory for all values read so far, and returns whether it could
+  /// @param findsRoom gets the total bytes read so far, and returns whether memory was reserved
   CoordinatorDriver(
       Coordinator coordinator,
       ResolverRunner resolvers,

@@ -37,8 +37,9 @@ final class ReadReservation {
     this.memory = memory;
   }
 
-  /// Reserves memory for what the transaction will read in one shard, or fails with `OVERLOADED`.
-  /// The calling thread may read the local replica, but another thread does any waiting for memory.
+  /// Reserves memory for the estimated size of the transaction's reads in one shard. The result is
+  /// always true, or fails with `OVERLOADED`. The calling thread may read the local replica, but
+  /// another thread does any waiting for memory.
   CompletableFuture<Boolean> reserve(Txn txn, int shard, Deadline deadline) {
     List<Bytes> reads =
         txn.reads().stream().filter(key -> shards.shardOfStored(key) == shard).toList();
@@ -93,7 +94,7 @@ final class ReadReservation {
     return fits;
   }
 
-  /// Whether an answer of this size fits the reserved memory, or enough more could be reserved.
+  /// Whether the answer is at most [#GROWTH_BYTES] above the reservation, or more can be reserved.
   boolean holdsAnswer(Txn txn, long bytes) {
     if (bytes <= expectedBytes + votedBytes + GROWTH_BYTES) {
       return true;

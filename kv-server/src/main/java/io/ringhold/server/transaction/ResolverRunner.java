@@ -25,7 +25,8 @@ final class ResolverRunner {
     this.time = time;
   }
 
-  /// Starts a resolver in the background, unless another is already asking about the same attempt.
+  /// Starts a resolver in the background. One that must first ask for the transaction's outcome is
+  /// dropped if another is already asking about the same attempt.
   void run(TxnResolver resolver) {
     // A resolver that knows the outcome always runs, even if another waits for a silent anchor.
     if (resolver.knowsResolution() || running.add(resolver.holder())) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   static final Duration UNREAD_MAX = Duration.ofMinutes(5);
 
-  /// How long a pin is kept after its snapshot has ended, because lost last pages may be reread.
+  /// How long a pin outlives its snapshot's end, so that a client can reread a last page it lost.
   static final Duration AFTER_ITS_END = Duration.ofSeconds(5);
 
   /// How long a new pin is kept without being confirmed or read. After that its snapshot must have
@@ -53,8 +53,8 @@ public final class SnapshotPins implements PinDispatcher.Here, AutoCloseable {
   /// The pins, ordered so that the one that has gone unread the longest comes first.
   private final SequencedMap<Name, Kept> kept = new LinkedHashMap<>();
 
-  /// The replicas that have passed a snapshot's `Ready` step, and so may be pinned. A replica that
-  /// was reopened since may still be replaying its log, which a one-shard snapshot would miss.
+  /// The replicas that passed a snapshot's `Ready` step. Only they may be pinned: one that was
+  /// reopened since may still be replaying its log, and a one-shard snapshot would not notice.
   private final Set<Replica> readied =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 

@@ -48,7 +48,7 @@ public record SnapshotToken(
     this(pin, sharding, nodes, nextKeyspace, null);
   }
 
-  /// Returns the shard of the snapshot's n-th part: n itself, unless it covers only one shard.
+  /// Returns the shard number of a part: `part` itself, or the only shard of a one-shard snapshot.
   int shardOf(int part) {
     return only == null ? part : only.shard();
   }

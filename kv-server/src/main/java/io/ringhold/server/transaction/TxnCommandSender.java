@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends the commands of one coordinator or resolver to the shards' leaders, and gives it their
 /// replies one at a time. No thread waits meanwhile.
 final class TxnCommandSender {
-  /// The longest wait for a command's reply. A leader that is silent this long has been replaced.
+  /// The longest wait for a command's reply. By then a silent leader has normally been replaced.
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private static final long PAUSE_MS_MAX = 64;
@@ -41,7 +41,7 @@ final class TxnCommandSender {
   private int unanswered;
   private long pauseMs = 1;
 
-  /// @param deadline the time by which every command has a response
+  /// @param deadline after it, unanswered commands reach `listener` as failed, and none is sent
   TxnCommandSender(Transport transport, Time time, Deadline deadline, Consumer<Response> listener) {
     this.events = MoreExecutors.newSequentialExecutor(time::execute);
     this.listener = listener;
@@ -50,7 +50,7 @@ final class TxnCommandSender {
     this.deadline = deadline;
   }
 
-  /// Queues a task to run serially with the listener. Only these two may call the other methods.
+  /// Queues a task to run serially with the listener. Call the other methods only from one of them.
   void execute(Runnable task) {
     events.execute(task);
   }

@@ -72,7 +72,7 @@ public final class TxnCoordinators {
     this.resolvers = new ResolverRunner(transport(false, DiskUse.FREES, null), time);
   }
 
-  /// Returns a sender to shard leaders. With `endsHere`, a one-shard commit is never forwarded.
+  /// Returns a transport to shard leaders. With `endsHere`, it forwards no `Commit` to other nodes.
   private TxnCommandSender.Transport transport(
       boolean endsHere, DiskUse use, @Nullable RequestSpan span) {
     return (command, deadline) ->
@@ -84,7 +84,7 @@ public final class TxnCoordinators {
                 deadline, endsHere && command instanceof TxnLogCommand.Commit, span));
   }
 
-  /// Returns a random id for a transaction that nobody retries.
+  /// Returns a new timestamped random id, for a transaction that no client retries by its id.
   public TxnId newId(Txn txn, long nowMs) {
     byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
     ThreadLocalRandom.current().nextBytes(client);
@@ -197,7 +197,8 @@ public final class TxnCoordinators {
     };
   }
 
-  /// Fails with the reason why nothing was applied. It forks a thread, as it may wait for shards.
+  /// Returns a future that fails with the "not applied" error for `reason`. Another thread builds
+  /// that error, because it may have to ask shards for their time.
   private CompletableFuture<Answered> refuse(
       TxnFailureReason reason, Txn txn, DispatchContext context, CoordinatorDriver.Ended ended) {
     return BlockingTask.fork(() -> {
@@ -263,8 +264,8 @@ public final class TxnCoordinators {
     };
   }
 
-  /// Returns the locked key that a transaction waited for, or null if unknown. Replies do not name
-  /// the key, so it is known only if just one was awaited, or if a local replica shows the lock.
+  /// Returns the key among `awaited` whose lock blocked the transaction, or null if unknown.
+  /// Replies do not name it, so it must be the only key awaited, or be locked in a local replica.
   private @Nullable Bytes lockedKey(Txn txn, List<Bytes> awaited) {
     if (awaited.size() == 1
         && txn.ranges().stream().noneMatch(range -> awaited.contains(range.key()))) {

@@ -84,7 +84,7 @@ public record CheckpointFetch(CheckpointSource source, CopySpace space, LongAdde
     Thread.startVirtualThread(() -> source.close(copy.node(), copy.checkpoint()));
   }
 
-  /// Returns the files that have neither arrived earlier nor can be linked from the local store.
+  /// Returns the files to download: those not yet staged, after linking in identical local tables.
   private static List<CheckpointFile> missing(
       CheckpointDescriptor remote, CheckpointStaging staging, @Nullable Shard local)
       throws IOException {

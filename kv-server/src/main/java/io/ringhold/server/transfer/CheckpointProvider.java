@@ -48,10 +48,10 @@ public final class CheckpointProvider implements AutoCloseable {
   /// A checkpoint for another node is deleted at the latest when nobody has used it for this long.
   private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
-  /// The store name of a backup's checkpoints. It names no shard, so no Raft log is kept for them.
+  /// The placeholder store name of backup checkpoints. No shard has it, so they retain no Raft log.
   private static final String BACKUP = "backup";
 
-  /// The directory of a checkpoint for another node is named by its store, its group and its id.
+  /// Matches `STORE_GROUP_ID`, the directory name of a checkpoint that was made for another node.
   private static final Pattern DIRECTORY =
       Pattern.compile("([a-z0-9-]+)_([0-9a-f-]{36})_([0-9a-f-]{36})");
 
@@ -81,7 +81,7 @@ public final class CheckpointProvider implements AutoCloseable {
 
   /// What the provider needs to know of this node's Raft logs.
   public interface Logs {
-    /// Whether a store's log has lost entries that the reader of a checkpoint at this index needs.
+    /// Whether a store's Raft log no longer has the entries that follow a checkpoint at `index`.
     boolean isCutPast(String store, long index);
   }
 
@@ -163,9 +163,9 @@ public final class CheckpointProvider implements AutoCloseable {
     }
   }
 
-  /// Adds the reader to the oldest checkpoint that reaches `indexMin`, so a resumed copy finds the
-  /// same files, and returns its id or null. A checkpoint unused for a minute must have exactly
-  /// that index, because a new reader would have much of the log to replay after it.
+  /// Adds `reader` to the store's oldest checkpoint at or after log index `indexMin`, so a resumed
+  /// copy finds the same files. Returns its id, or null if there is none. One that was unused for a
+  /// minute must be exactly at `indexMin`, as a new reader would have much of the log to replay.
   public synchronized @Nullable String existing(String store, long indexMin, String reader) {
     Kept found =
         kept.values().stream()
@@ -312,8 +312,8 @@ public final class CheckpointProvider implements AutoCloseable {
     return length == PIECE_BYTES ? piece : Arrays.copyOf(piece, length);
   }
 
-  /// Removes a reader, and deletes the checkpoint if it was the last. Unknown ids are ignored. The
-  /// Raft log after the checkpoint is retained for a while only if it was read to its end.
+  /// Removes a reader, and deletes the checkpoint if no reader is left. The Raft log after it is
+  /// then still retained for a while, if its last file was read. Unknown ids are ignored.
   public synchronized void close(String id, String reader) {
     Kept one = kept.get(id);
     if (one == null || one.deleted) {
@@ -335,7 +335,7 @@ public final class CheckpointProvider implements AutoCloseable {
     dropIf(one -> one.store.equals(store));
   }
 
-  /// Deletes the checkpoints that a store had in another Raft group, as before a recovery.
+  /// Deletes a store's checkpoints from any Raft group but `group`, such as one before a recovery.
   public void dropOtherGroups(String store, UUID group) {
     dropIf(one -> one.store.equals(store) && !group.equals(one.group));
   }
@@ -349,7 +349,8 @@ public final class CheckpointProvider implements AutoCloseable {
     }
   }
 
-  /// Returns the index of each current or recent checkpoint of a store. The log after it is kept.
+  /// Returns the log indexes after which a store's Raft log must be kept, one for each current or
+  /// recently closed checkpoint.
   public List<LogHold> holds(String store) {
     return kept.values().stream()
         .filter(one -> one.store.equals(store))

@@ -56,7 +56,7 @@ public final class CheckpointStaging {
 
   /// What happens to the shard's Raft log when the new state is put in its place.
   public enum Log {
-    /// The log holds the checkpoint's last entry, and later entries may have been acknowledged.
+    /// The log is kept: it has the checkpoint's last entry, and maybe acknowledged ones after it.
     KEEP,
     /// The log ends before the checkpoint, or has another entry at its index, so it is deleted.
     DISCARD
@@ -93,7 +93,7 @@ public final class CheckpointStaging {
     installed = root.resolve("installed");
   }
 
-  /// Deletes a partial download if the local store has been flushed up to its log index anyway.
+  /// Deletes a partial download if the store's flushed position `durable` has reached its index.
   public void clearIfStale(LogPosition durable) throws IOException {
     List<String> lines = read(target, TARGET_HEADER);
     if (lines == null || Long.parseLong(value(lines.get(1))) <= durable.index()) {
@@ -138,7 +138,7 @@ public final class CheckpointStaging {
             "checkpoint=" + remote.id()));
   }
 
-  /// Whether a table has arrived earlier. Its checksum is verified again, because it may be old.
+  /// Whether the file is a table that is already staged. Its checksum is verified again each time.
   boolean has(CheckpointFile file) throws IOException {
     return file.table() != null && file.isWhole(arrived.resolve(key(file)));
   }
@@ -173,7 +173,7 @@ public final class CheckpointStaging {
     void into(OutputStream file) throws IOException, InterruptedException;
   }
 
-  /// Links all files into a durable store, and checks that it ends at the announced position.
+  /// Hard-links the received files into the staged store, syncs it, and verifies its log position.
   void assemble(CheckpointDescriptor remote) throws IOException {
     DirectoryTrees.delete(store);
     Files.createDirectories(store);
@@ -190,7 +190,7 @@ public final class CheckpointStaging {
     }
   }
 
-  /// Stages and commits hard links to another local shard's flushed tables, as a split needs them.
+  /// Stages a hard-linked checkpoint of `other` as this shard's state and commits it, for a split.
   public void take(Shard other) throws IOException {
     DirectoryTrees.delete(store);
     // The parents are synced too, because the vote file, written next, says that the shard exists.
@@ -256,14 +256,14 @@ public final class CheckpointStaging {
         List.of(INSTALLED_HEADER, "term=" + state.term(), "index=" + state.index(), "votes=true"));
   }
 
-  /// Deletes the record that a checkpoint was just installed. An empty Raft log is then an error.
+  /// Deletes the record of the last installed checkpoint, which excuses an empty Raft log at start.
   public void forgetInstalled() throws IOException {
     if (Files.deleteIfExists(installed)) {
       DirectoryTrees.force(root);
     }
   }
 
-  /// Deletes a download's files, unless it awaits installation. The file `installed` always stays.
+  /// Deletes all staging files but `installed`. It does nothing between [#commit] and [#finish].
   public void clear() throws IOException {
     if (Files.exists(root) && !Files.exists(commit)) {
       for (Path child : DirectoryTrees.children(root)) {

@@ -42,12 +42,12 @@ public final class CopySpace {
     }
   }
 
-  /// Whether the free disk space is below the reserve, under which the node takes no writes.
+  /// Whether the free disk space is below the reserve that the node needs to accept writes.
   boolean isShort() {
     return freeBytes.getAsLong() < reserveBytes.getAsLong();
   }
 
-  /// Whether `bytes` fit beside the disk space that must stay free, ignoring other downloads.
+  /// Whether a download of `bytes` would pass [#require] if no other download were running.
   public boolean fitsAlone(long bytes, boolean mayUseReserve) {
     return bytes <= freeBytes.getAsLong() - keptFree(mayUseReserve);
   }
@@ -70,8 +70,8 @@ public final class CopySpace {
     return claimedBytes > 0;
   }
 
-  /// Throws unless a download fits on the disk beside the running ones. With `mayUseReserve`, for
-  /// an urgent copy, it ignores them and the disk's reserve; they stop if the disk fills up.
+  /// Throws unless the missing bytes fit beside the running downloads and the disk's reserve. An
+  /// urgent copy (`mayUseReserve`) need only leave 64 MiB free; others fail if the disk fills up.
   public synchronized void require(Need need, boolean mayUseReserve) throws NoRoom {
     long free = freeBytes.getAsLong();
     long keptFree = keptFree(mayUseReserve);
@@ -93,7 +93,7 @@ public final class CopySpace {
     }
   }
 
-  /// Sets room aside for a copy, until the claim is closed.
+  /// Reserves disk space for a copy until the claim is closed, or throws as [#require] does.
   synchronized Claim claim(Need need, boolean mayUseReserve) throws NoRoom {
     require(need, mayUseReserve);
     claimedBytes += need.bytesMissing();

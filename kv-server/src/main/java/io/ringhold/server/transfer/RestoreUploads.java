@@ -52,7 +52,8 @@ public record RestoreUploads(Path root) {
     }
   }
 
-  /// Marks an upload as complete. Fails unless it is a whole checkpoint with data above `version`.
+  /// Marks the upload for the reserved `version` as complete. It fails unless the upload is a whole
+  /// checkpoint whose last sequence number is above `version`.
   public void seal(long version) throws IOException {
     if (Checkpoint.read(new DiskFileSystem(), arriving(version)).lastSequence() <= version) {
       throw new IOException("the upload has no version above " + version);
@@ -105,7 +106,7 @@ public record RestoreUploads(Path root) {
     }
   }
 
-  /// Deletes the uploads below the shard's current version, which no log entry can install.
+  /// Deletes the uploads reserved below `version`, the shard's current one; none can be installed.
   public void dropBefore(long version) throws IOException {
     if (!Files.exists(root)) {
       return;

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// A request for a file does not name its reader. But each reader asks for one file at a time, in
 /// the order of the list, so a request continues the reader that has stopped nearest before it.
 final class SendProgress {
-  /// A reader counts as active for this long after its last chunk, which is enough at 32 KiB/s.
+  /// How long a reader counts as active after its last chunk. At 32 KiB/s chunks come more often.
   private static final long ACTIVE_MS = 10_000;
 
-  /// The rate is measured over one to two periods of this length.
+  /// A reader's transfer rate is averaged over the last one to two periods of this length.
   private static final long PERIOD_MS = 5_000;
 
   private static final long MEASURED_MS_MIN = 1_000;
@@ -82,7 +82,7 @@ final class SendProgress {
       }
     }
 
-    /// @param isComplete false if the file was cut short, so that the reader has gone for now
+    /// @param isComplete false if the file's transfer broke off, which ends the reader's tracking
     void endFile(boolean isComplete) {
       synchronized (SendProgress.this) {
         isInFile = false;

@@ -17,12 +17,12 @@ public final class SourceChoice {
   /// The speed that is assumed for a copy whose rate limit is higher, absent or does not apply.
   private static final long FULL_BYTES_PER_SECOND = 128L << 20;
 
-  /// A stalled download waits for its source this many times as long as starting over would take.
+  /// A stalled copy waits for its source up to this multiple of the time to refetch what it has.
   private static final int WAIT_FACTOR = 4;
 
   private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
-  /// The longest wait for a stalled source while the shard takes no writes. A restart takes less.
+  /// The longest wait for a stalled source while writes are blocked. A node restart takes less.
   private static final Duration URGENT_WAIT_MAX = Duration.ofSeconds(20);
 
   /// Since when the attempts have found a partial copy unchanged.
@@ -38,7 +38,8 @@ public final class SourceChoice {
     this.nanos = nanos;
   }
 
-  /// Returns the node and index to download next: those of the partial copy, or else `fresh`.
+  /// Returns what to download: the partial copy's checkpoint again, or else `fresh`. The partial
+  /// copy is given up if it is too old, or if it comes from another node and has stalled too long.
   ///
   /// @param fresh what a new start would ask for
   /// @param isUrgent whether the shard takes no writes until the copy has ended

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /// Limits the bytes per second that all checkpoint transfers of a node send. Each chunk reserves a
 /// slot on one timeline, so parallel transfers share the rate, and a new limit applies at once.
 public final class TransferRateLimiter {
-  /// The unused time that may be made up for in a burst after a pause.
+  /// After a pause, a transfer may send a burst of as many bytes as the rate allows in this time.
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final LongSupplier bytesPerSecond;

@@ -51,7 +51,7 @@ public record UploadChunk(long offset, ByteString bytes, int checksum, boolean i
     }
   }
 
-  /// Tries to write with direct I/O, which takes a tenth of the processor time and evicts no cache.
+  /// Tries direct I/O, which takes a tenth of the CPU and evicts no cache. False if it fails.
   private boolean isWrittenDirectly(ByteBuffer buffer, Path file) {
     try (var channel = FileChannel.open(file, CREATE, WRITE, DIRECT)) {
       write(buffer, channel, file);

@@ -108,7 +108,7 @@ public final class ErrorReader {
     return Throwables.getCausalChain(e).stream().anyMatch(ConnectException.class::isInstance);
   }
 
-  /// Returns the error's message, without what gRPC adds to it.
+  /// Returns the status description without gRPC's code prefix, or the code if there is none.
   public static String description(StatusRuntimeException e) {
     String description = e.getStatus().getDescription();
     return description == null ? e.getStatus().getCode().toString() : description;

@@ -15,8 +15,8 @@ final class AntiEntropyPull {
   /// The limit on the bytes in flight, because the requests of clients share the connection.
   private static final long BYTES_AT_ONCE = 256 << 10;
 
-  /// If a repair round skipped a key for lack of room, the next round waits for this many calls of
-  /// [#step], or until there is room, because it fetches the same values again.
+  /// After a repair round has skipped a key for lack of disk space, the next round waits for this
+  /// many calls of [#step], or until the key fits, because it would fetch the same values again.
   private static final int STEPS_WITHOUT_ROOM = 60;
 
   private record Skipped(Bytes key, Siblings siblings) {}
@@ -34,7 +34,7 @@ final class AntiEntropyPull {
   /// The estimated size of the next request for keys plus its reply, from the largest recent ones.
   private long pageBytes = BYTES_AT_ONCE;
 
-  /// The last key that this round skipped for lack of disk space. If set, the round does not count.
+  /// The last key that this round skipped for lack of disk space. If set, the round is incomplete.
   private @Nullable Skipped skipped;
 
   private int stepsToWait;

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 public enum ConflictPolicy {
   /// All concurrent values are kept, until a write replaces those that its client had read.
   SIBLINGS("put or delete"),
-  /// The write with the latest time is kept, even if its clock was wrong. Contexts are ignored.
+  /// The write with the latest timestamp wins, even from a wrong clock. Contexts are ignored.
   LAST_WRITE_WINS_MAY_LOSE_DATA("put or delete"),
   /// The key is a counter, whose increments add up. There is no delete: a concurrent increment
   /// would bring back the whole sum of its replica.

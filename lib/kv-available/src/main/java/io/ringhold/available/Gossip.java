@@ -19,7 +19,7 @@ import java.util.function.IntUnaryOperator;
 public final class Gossip {
   public static final int TICK_MS = 250;
 
-  /// The ticks until an unanswered probe fails. At 30 % message loss, two in a million fail.
+  /// The ticks until a silent member is suspected. At 30 % loss, two probes in a million fail.
   private static final int PROBE_TICKS = 7;
 
   private static final int RELAYS = 5;

@@ -55,7 +55,8 @@ final class MerkleTree {
     return Arrays.stream(hashes, first, first + FAN_OUT).boxed().toList();
   }
 
-  /// Visits each child of a node whose hash differs from the peer's, and passes the peer's hash.
+  /// Calls `visitor` with the number and the peer's hash of each child of `node` whose hash
+  /// differs. `theirs` has the peer's hashes of all these children.
   void forEachDiffering(int node, List<Long> theirs, BiConsumer<Integer, Long> visitor) {
     int first = FAN_OUT * node + 1;
     IntStream.range(first, first + FAN_OUT)

@@ -17,7 +17,7 @@ final class QuorumRead {
   private final Runnable onRepair;
   private final Consumer<Outcome> then;
 
-  /// The replicas that count for the read quorum, each with the hash of its versions of the key.
+  /// The replicas whose state of the key is known, and so count toward R, each with its digest.
   private final Map<Actor, Long> counted = new TreeMap<>();
 
   /// The replicas that answered with a hash that matches none of the values received so far.

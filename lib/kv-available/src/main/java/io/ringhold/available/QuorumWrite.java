@@ -28,8 +28,8 @@ final class QuorumWrite {
   private final Consumer<Outcome> then;
   private final Deque<Actor> untried;
 
-  /// The replicas that have not been repaired from all peers since their start, each with the
-  /// single-use ticket that it gave for this write. They issue the write only if no other can.
+  /// The replicas that are still catching up after their start, each with the single-use ticket
+  /// that it gave for this write. One of them assigns the write's id only if no other can.
   private final SequencedMap<Actor, Long> catchingUp = new LinkedHashMap<>();
 
   private final List<Actor> stored = new ArrayList<>();
@@ -91,7 +91,7 @@ final class QuorumWrite {
         });
   }
 
-  /// Copies the key's versions from the other replicas to `issuer`, then has it apply the write.
+  /// Merges the key's versions from `others` into `issuer`, then spends its ticket on the write.
   private void catchUp(Actor issuer, long ticket, Deque<Actor> others) {
     if (others.isEmpty()) {
       issue(issuer, ticket);

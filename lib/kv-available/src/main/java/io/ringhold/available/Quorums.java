@@ -19,8 +19,8 @@ public record Quorums(int n, int r, int w) {
         : Optional.empty();
   }
 
-  /// Whether every read meets every acknowledged write. That makes a key a regular register, not a
-  /// linearizable one: a write that is still under way may be seen by one read and not by the next.
+  /// Whether R + W > N, so reads see all acknowledged writes. A key is then a regular register, not
+  /// a linearizable one: a write still under way may be seen by one read and not by the next.
   public boolean overlap() {
     return r + w > n;
   }

@@ -88,8 +88,8 @@ public final class Replica {
     };
   }
 
-  /// Begins a round of anti-entropy with each other replica, unless one runs, and collects some
-  /// tombstones. A round has only a few requests under way: to throttle it, delay the replies.
+  /// Begins an anti-entropy round with each peer with which none runs, and collects some
+  /// tombstones. A round has only a few requests in flight, so delaying their replies throttles it.
   public void runAntiEntropy() {
     antiEntropy.step();
   }
@@ -109,7 +109,7 @@ public final class Replica {
     return contents.get(key).live().findAny().isPresent();
   }
 
-  /// Whether these siblings have a value that this replica has not heard of.
+  /// Whether `theirs` has a live value of the key whose write this replica has never seen.
   public boolean lacksValueOf(Bytes key, Siblings theirs) {
     VersionVector known = contents.get(key).vector();
     return theirs.live().anyMatch(value -> !known.covers(value.dot()));
@@ -130,7 +130,7 @@ public final class Replica {
     return antiEntropy.isSettled();
   }
 
-  /// Switches to a newer membership, which must be on disk so that a restart cannot undo this.
+  /// Switches to `set` if its epoch is newer. Persist it first, so that a restart cannot undo this.
   public void adopt(ReplicaSet set) {
     if (set.epoch() > group.set().epoch()) {
       group = new ReplicaSetClient(group.policy(), withMember(self, set), group.peers());
@@ -168,7 +168,7 @@ public final class Replica {
     return new Reply.State(after);
   }
 
-  /// Whether a write adds values or bytes to a key, and leaves the key above the limit for those.
+  /// Whether a write raises a key's number of values, or its size, to above the respective limit.
   private static boolean growsBeyondLimits(Siblings before, Siblings after) {
     return after.live().count() > Math.max(SIBLINGS_MAX, before.live().count())
         || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes());

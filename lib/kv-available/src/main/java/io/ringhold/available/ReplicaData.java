@@ -22,13 +22,13 @@ import java.util.function.Predicate;
 /// So the counter skips every dot of this actor that it hears of, and a new life begins at the
 /// clock.
 final class ReplicaData {
-  /// One pass of tombstone collection reads about this much. A key counts [#KEY_COST_BYTES] extra.
+  /// The byte budget of one tombstone collection pass. Each key read costs [#KEY_COST_BYTES] extra.
   private static final long SWEEP_BYTES = 2 << 20;
 
   private static final long KEY_COST_BYTES = 4 << 10;
 
-  /// The least that a Merkle leaf whose tombstones cannot go yet counts against the byte budget of
-  /// tombstone collection. It keeps the passes short while a replica is down.
+  /// The minimum charge against [#SWEEP_BYTES] for a Merkle leaf whose tombstones cannot all be
+  /// removed yet. It keeps the passes of tombstone collection short while a replica is down.
   private static final long FRUITLESS_LEAF_COST_BYTES = SWEEP_BYTES / 16;
 
   /// At the first write after a start, the write counter jumps to at least the time in ms times
@@ -201,7 +201,6 @@ final class ReplicaData {
     }
   }
 
-  /// Removes tombstones that all replicas have from the leaf `sweptLeaf`. Returns the byte cost.
   private long sweepLeaf(Predicate<Dot> confirmed) {
     leavesToSweep.clear(sweptLeaf);
     long cost = 0;

@@ -25,7 +25,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return new ReplicaSet(epoch, actors, actors);
   }
 
-  /// Returns a membership that begins a move to these disks, or adds disks to the running move.
+  /// Returns the membership that moves to exactly `stores`. A running move may only gain stores.
   public ReplicaSet moveTo(long nextEpoch, Collection<String> stores) {
     var wanted =
         stores.stream().map(store -> actorOn(store).orElse(new Actor(store, nextEpoch))).toList();
@@ -59,8 +59,8 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return members().stream().filter(actor -> actor.store().equals(store)).findFirst();
   }
 
-  /// Whether the replicas that answered are a quorum of both the old and the new set. While N is
-  /// lowered, more of the old replicas are needed, because older writes had the larger quorum.
+  /// Whether `answered` has `needed` replicas of the new set, and a quorum of the old set too.
+  /// While N is lowered, that quorum grows by the difference, as older writes had the larger one.
   public boolean isQuorum(Collection<Actor> answered, int needed) {
     int ofTheOld = Math.min(from.size(), needed + Math.max(0, from.size() - to.size()));
     return count(to, answered) >= needed && count(from, answered) >= ofTheOld;

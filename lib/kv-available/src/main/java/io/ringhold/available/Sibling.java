@@ -8,7 +8,7 @@ public sealed interface Sibling {
   Dot dot();
 
   /// Returns the write's time: the coordinator's clock, raised above the times of the key's earlier
-  /// versions. Only last write wins decides by it.
+  /// versions. Only the last-write-wins policy uses it to resolve conflicts.
   long timeMs();
 
   /// A value, an element of a set, or the sum of one actor's increments.

@@ -31,7 +31,7 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     }
   }
 
-  /// The concurrent values, or the elements of a set. A put that a client has repeated shows once.
+  /// Returns the concurrent values, or the elements of a set, without duplicates and tombstones.
   public List<Bytes> values() {
     if (all.size() == 1 && all.getFirst() instanceof Sibling.Value only) {
       return List.of(only.bytes()); // looking for duplicates would hash all its bytes
@@ -54,7 +54,7 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return sibling instanceof Sibling.Tombstone tombstone && vector.covers(tombstone.observed());
   }
 
-  /// Merges two states of a key: keeps the siblings in both, and those that the other has not seen.
+  /// Merges two states of a key. A sibling stays unless the other state has seen and dropped it.
   Siblings merge(Siblings other) {
     var kept = new ArrayList<Sibling>();
     for (var mine : all) {

@@ -59,9 +59,9 @@ public record VersionVector(long epoch, List<Dot> newest) {
     return counter == Long.MAX_VALUE ? 0 : Math.max(0, counter);
   }
 
-  /// Returns an actor's highest covered write number. For an unlisted actor that is
-  /// [Long#MAX_VALUE] if it has retired, and otherwise -1. With 0, a join would drop an actor that
-  /// is listed with 0, which could then count as retired.
+  /// Returns the highest write number of an actor that the vector covers. For an unlisted actor it
+  /// is [Long#MAX_VALUE] if the actor has retired, and otherwise -1. It is not 0, because a join
+  /// would then drop an actor that is listed with 0, which could later count as retired.
   private long counter(Actor actor) {
     for (var dot : newest) {
       if (dot.actor().compareTo(actor) == 0) {
