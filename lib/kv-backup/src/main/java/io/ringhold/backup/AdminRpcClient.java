@@ -57,7 +57,7 @@ final class AdminRpcClient implements AutoCloseable {
           Status.Code.UNAUTHENTICATED,
           Status.Code.UNIMPLEMENTED);
 
-  /// Raises a connection's limit of unsent bytes from 64 KiB, because it also caps the frame size.
+  /// Netty's write buffer limits, raised from the default 64 KiB because they also cap frame sizes.
   private static final WriteBufferWaterMark UNSENT_BYTES =
       new WriteBufferWaterMark(1 << 20, 2 << 20);
 
@@ -106,8 +106,8 @@ final class AdminRpcClient implements AutoCloseable {
     return channels.computeIfAbsent(address, this::connect);
   }
 
-  /// Throws unless an address that was learned from the member list leads to our cluster. The check
-  /// is needed because older nodes ignore the cluster id header.
+  /// Throws unless the node at the address has our cluster id, because older nodes ignore the
+  /// cluster id header. Configured endpoints and addresses confirmed before are not checked.
   private void confirm(String address) {
     if (options.endpoints().contains(address) || confirmed.contains(address)) {
       return;
@@ -134,8 +134,9 @@ final class AdminRpcClient implements AutoCloseable {
     return channel.build();
   }
 
-  /// Tries a call on node after node until one succeeds. It gives up when the client's deadline has
-  /// passed and most addresses were tried, since one hung node can use up the whole deadline.
+  /// Tries a call on node after node until one succeeds, or fails in a way that no retry can mend.
+  /// It also gives up once the client's deadline has passed and over half of the addresses were
+  /// tried, since one hung node can use up the whole deadline.
   ///
   /// @throws HistoryGone if a shard no longer has the requested part of its change history
   <T> T ask(Function<AdminGrpc.AdminBlockingStub, T> call)
@@ -176,7 +177,6 @@ final class AdminRpcClient implements AutoCloseable {
     return errorInfo(e).filter(info -> info.getReason().equals("WRONG_CLUSTER")).isPresent();
   }
 
-  /// Returns the error details that a node has attached, or empty if the error is not a node's.
   private static Optional<ErrorInfo> errorInfo(StatusRuntimeException e) {
     return StatusDetails.find(e, ErrorInfo.class);
   }

@@ -72,8 +72,8 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Map<Bytes, Int
     }
   }
 
-  /// Increments a counter to the wanted value. It reads all replicas, since only one may have the
-  /// increment of an interrupted restore. It does not retry: a retry could overtake the first try.
+  /// Sets a counter by adding the difference. It reads all replicas, as only one may have the
+  /// increment of an interrupted restore. It never retries: a retry could overtake the first try.
   private void setCount(byte[] key, long wanted) {
     Siblings now = keys.withQuorums(keyspace.getAvailable().getQuorums().getN(), 0).get(key);
     if (now.values().isEmpty() || now.count() != wanted) {

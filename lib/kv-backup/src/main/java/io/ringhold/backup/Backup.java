@@ -40,7 +40,7 @@ public final class Backup {
   private static final Duration PAGE_TIMEOUT_MAX = Duration.ofSeconds(20);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
-  /// How long shards must keep their change history for a backup; [#RECORD_PER_SHARD] is added.
+  /// How long shards keep their change history for a backup, plus [#RECORD_PER_SHARD] per shard.
   private static final Duration RECORD = Duration.ofSeconds(30);
 
   private static final Duration RECORD_PER_SHARD = Duration.ofSeconds(5);
@@ -148,7 +148,7 @@ public final class Backup {
     }
   }
 
-  /// Throws if an AVAILABLE keyspace was created after `before` was listed, so a retry copies it.
+  /// Throws if the manifest has an AVAILABLE keyspace that `before` lacks, so a retry copies it.
   private void requireNoNewAvailable(List<Keyspace> before) throws IOException {
     for (Keyspace keyspace : manifest.getKeyspacesList()) {
       if (keyspace.hasAvailable()
@@ -232,8 +232,8 @@ public final class Backup {
   }
 
   /// Stores the changes made since the shards' checkpoints, so that all shards can be restored to
-  /// one moment. It reads at least up to the time of this call, because a [LogShipper] that started
-  /// before this backup had published its checkpoints does not archive the earlier changes.
+  /// one moment. If changes are pending, it reads on to the time of this call, because a
+  /// [LogShipper] that started before the checkpoints were published does not archive them.
   private void align(HistoryReader history) throws IOException, InterruptedException {
     long presentMs =
         HistoryReader.newestAtMs(new HistoryReader(nodes, RECORD.toMillis()).read(0).build());

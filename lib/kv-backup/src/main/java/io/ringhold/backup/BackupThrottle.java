@@ -28,7 +28,7 @@ final class BackupThrottle {
       return new Served(operations + other.operations, nanos + other.nanos);
     }
 
-    /// Whether the latencies add up to over 5 % of the period, so pausing the backup is worthwhile.
+    /// Whether the summed latencies exceed 5 % of the period, so pausing the backup is worthwhile.
     boolean mattersIn(long periodNanos) {
       return nanos > LOSS_MAX * periodNanos;
     }
@@ -101,7 +101,7 @@ final class BackupThrottle {
     }
   }
 
-  /// Charges bytes to the rate limit, and returns the time at which their reading may begin.
+  /// Charges bytes to a fixed rate limit, and returns when their read may begin: `at` or later.
   private synchronized long pay(long at, long bytes) {
     long begin = Math.max(paidUntil, at);
     if (rate instanceof BackupRate.Fixed(long bytesPerSecond) && bytesPerSecond > 0) {

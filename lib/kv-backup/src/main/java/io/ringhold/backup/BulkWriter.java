@@ -74,7 +74,8 @@ public final class BulkWriter<T> implements AutoCloseable {
     }
   }
 
-  /// Adds an item, blocking while the partition is full. Returns false once the writer has stopped.
+  /// Adds an item, blocking while its partition's queue or the shared byte budget is full. Returns
+  /// false, without adding it, once the writer is finishing or has stopped.
   public boolean add(int partition, T item, long bytes) throws InterruptedException {
     lock.lock();
     try {
@@ -127,7 +128,6 @@ public final class BulkWriter<T> implements AutoCloseable {
           || queuedBytes >= batches * limits.bytesMax();
     }
 
-    /// Whether to send a batch without lingering, because it is full or memory is short.
     private boolean isDue() {
       return has(1) || heldBytes > BYTES_MAX / 2;
     }
@@ -152,7 +152,7 @@ public final class BulkWriter<T> implements AutoCloseable {
       }
     }
 
-    /// Releases the stored batch's bytes, and waits for the next batch; an empty one means the end.
+    /// Frees the previous batch's `storedBytes`, and waits for the next batch; empty means the end.
     private Batch<T> next(long storedBytes) throws InterruptedException {
       lock.lock();
       try {

@@ -20,7 +20,7 @@ final class ChangeLogCoverage {
 
   private final Arc whole;
 
-  /// For each hash subrange, by its first hash: up to which version and time no change is missing.
+  /// By each subrange's first hash: the version and time up to which all its changes were seen.
   private final NavigableMap<Long, Reached> pieces = new TreeMap<>(Long::compareUnsigned);
 
   ChangeLogCoverage(Arc whole, long version) {
@@ -60,7 +60,7 @@ final class ChangeLogCoverage {
     return missing;
   }
 
-  /// Whether all changes in the page's hash range, up to its version, were taken without a gap.
+  /// Whether the pages taken so far cover this page's hash range up to its version, with no gap.
   boolean hasTaken(HistoryPage page) {
     Arc arc = arc(page.getArc());
     return pieces.entrySet().stream()

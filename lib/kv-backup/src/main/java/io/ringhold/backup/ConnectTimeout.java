@@ -27,7 +27,7 @@ record ConnectTimeout(ManagedChannel channel, Duration timeout) implements Clien
     return next.newCall(method, options);
   }
 
-  /// Waits until the channel has connected, or has failed to, in which case the call reports why.
+  /// Waits until the channel has connected or failed to; throws only if the timeout passes first.
   private void awaitConnection() throws InterruptedException {
     long endNanos = System.nanoTime() + timeout.toNanos();
     for (var state = channel.getState(true);

@@ -21,7 +21,8 @@ record HeldCheckpoint(
     String node, String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {
 
   /// Opens a checkpoint on a replica of the shard. It tries the previous backup's replica first,
-  /// because replicas share no tables, and of the others it tries the preferred leader last.
+  /// because replicas share no tables, and of the others it tries the preferred leader last. With
+  /// `digestsAll`, its digest will cover all keys, and not only those written since `previous`.
   static HeldCheckpoint open(
       AdminRpcClient nodes,
       ClusterResponse cluster,
@@ -72,8 +73,8 @@ record HeldCheckpoint(
         .toList();
   }
 
-  /// Returns the version up to which earlier backups' digests cover the shard, so that the new one
-  /// covers only later writes. It is 0 if no table is shared, as everything is read anyway.
+  /// Returns the version after which writes need a new digest, as earlier backups' digests cover
+  /// the rest. It is 0 if `next` shares no table with `previous`, as everything is read anyway.
   static long digested(ShardCheckpoint next, Manifest previous) {
     return previous.getCheckpointsList().stream()
         .filter(old -> next.getDigestOnRequest() && covers(old, next.getArc()))

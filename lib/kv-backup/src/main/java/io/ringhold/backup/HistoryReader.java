@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class HistoryReader {
   private static final int SEGMENT_BYTES = 16 << 20;
 
-  /// The time limit for reading one segment, so that all pages arrive within one call's deadline.
+  /// After this long a segment gets no more pages, so that it is read within one call's deadline.
   private static final Duration READING_MAX = Duration.ofSeconds(3);
 
   private final AdminRpcClient nodes;

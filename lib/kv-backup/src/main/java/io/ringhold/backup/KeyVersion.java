@@ -13,9 +13,9 @@ import java.util.Map;
 /// Identifies the put or delete that gave a key a version, as the target of a restore. Keyspaces
 /// share their shards, so a key and a version name one write in the whole cluster.
 public record KeyVersion(String key, long version) {
-  /// The time of this write. A restore to that time has the key as this write left it.
+  /// Returns the time of this write. A restore to that time has the key as this write left it.
   ///
-  /// @throws BackupException if the log does not have the write, or there is no such moment
+  /// @throws BackupException if the log lacks the write, or the key changed again in the same ms
   public Instant timeIn(Repository repository) throws IOException {
     Map<ByteString, Long> overwrittenAtMs = new HashMap<>(); // in each keyspace
     for (SegmentName name : repository.log().reversed()) {

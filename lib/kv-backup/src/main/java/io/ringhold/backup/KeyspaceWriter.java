@@ -75,7 +75,7 @@ final class KeyspaceWriter implements AutoCloseable {
     return reported;
   }
 
-  /// Returns the AVAILABLE keys that hit the limit of values, each with how many were written.
+  /// Returns the AVAILABLE keys with no room for all their values, each with the number written.
   Map<Bytes, Integer> fullKeys() {
     return Map.copyOf(fullKeys);
   }

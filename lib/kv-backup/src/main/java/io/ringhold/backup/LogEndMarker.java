@@ -20,7 +20,7 @@ record LogEndMarker(Repository repository) {
     return repository.readIfWhole(NAME).map(note -> ByteBuffer.wrap(note).getLong()).orElse(0L);
   }
 
-  /// Returns the last time that can be restored: the end of the log, or the newest backup if later.
+  /// Returns the last time that can be restored: the end of the log, or `backupAtMs` if later.
   ///
   /// @throws BackupException if the repository has lost a later part of the log, or may have
   long lastMomentMs(long backupAtMs) throws IOException {

@@ -26,7 +26,7 @@ record LogTail(Repository repository) {
   /// Returns the last log segment if a shard's clock ran ahead, so that a restore of the newest
   /// data must end there. Normally it returns empty, and the restore ends at `lastMomentMs`.
   ///
-  /// @throws BackupException if both ways may lose writes, so that a person has to choose
+  /// @throws BackupException if the clock ran ahead, but ending there may split a transaction
   Optional<SegmentName> defaultEnd(Manifest backup, long lastMomentMs) throws IOException {
     List<SegmentName> log = repository.log();
     if (log.isEmpty() || log.getLast().newestAtMs() <= lastMomentMs) {
@@ -44,7 +44,7 @@ record LogTail(Repository repository) {
     return Optional.of(last);
   }
 
-  /// Whether a backup and the log up to a segment may have only some writes of a transaction or
+  /// Whether restoring the backup and the log up to `end` may apply only part of a transaction or
   /// batch. Shards are read one by one, so a transaction is sure to be whole only if all shards'
   /// times have passed it. A full page can also end inside a batch, whose writes carry no id.
   boolean maySplitTransactions(Manifest backup, SegmentName end) throws IOException {

@@ -82,7 +82,7 @@ final class RebuiltShard {
     return store.lastSequence();
   }
 
-  /// Returns a cursor over the keys unexpired at `atMs`, even leased ones or other shards' keys.
+  /// Returns a cursor over the keys unexpired at `atMs`, including leased and other shards' keys.
   Cursor scan(KeyRange range, long atMs) {
     try (Snapshot snapshot = store.snapshot()) {
       return snapshot.scan(range, Direction.FORWARD, atMs);

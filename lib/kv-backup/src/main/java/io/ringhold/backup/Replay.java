@@ -103,7 +103,7 @@ public final class Replay implements AutoCloseable {
     return of(repository, moment, Restore.Selection.ALL, scratchParent, progress);
   }
 
-  /// Creates a replay that reads only the tables of one selection, and can restore no other.
+  /// Creates a replay that reads only the tables that `selection` needs, and can restore only that.
   ///
   /// @param scratchParent a directory with room for a few shards, and the log since the backup
   /// @param progress is called by several threads
@@ -244,8 +244,8 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// Fetches the log up to the restore point. Returns the keyspaces that are listed by the fetched
-  /// segments that reach past that point, since they may have been created just before it.
+  /// Fetches the log up to the restore point for the shards. Returns the keyspaces listed in the
+  /// fetched segments that reach past that point, as they may have been created just before it.
   private List<Keyspace> readLog() throws IOException {
     Set<Keyspace> afterwards = new LinkedHashSet<>();
     List<SegmentName> log = repository.log().stream().filter(point::mayNeed).toList();
@@ -292,8 +292,8 @@ public final class Replay implements AutoCloseable {
     keyspaces.put(keyspace.getName(), keyspace);
   }
 
-  /// Whether to add a keyspace that the log lists only after the restore point. A STRONG one is
-  /// added if it had keys by then; an AVAILABLE one, so that it is reported as left out.
+  /// Whether to add a keyspace that the log first lists after the restore point. A STRONG one is
+  /// added if it had keys by then; an AVAILABLE one if its name is new, to report it as left out.
   private boolean wasCreatedInTime(Keyspace later, boolean hasKeys) {
     Keyspace known = keyspaces.get(later.getName());
     if (known != null && known.getId() == later.getId()) {
@@ -354,7 +354,8 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// Returns a cursor over the unexpired keys with a prefix. Advance it with [ShardSlice#next].
+  /// Returns a cursor over the keys with a prefix that have expired neither at the restore point
+  /// nor by now. Advance it with [ShardSlice#next], which skips leased and foreign keys.
   Cursor scan(ShardSlice slice, Keyspace keyspace, String prefix) {
     return slice.shard().scan(range(keyspace, prefix), Math.max(atMs, repository.clock.millis()));
   }

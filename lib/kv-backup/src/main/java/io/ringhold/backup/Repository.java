@@ -92,7 +92,7 @@ public final class Repository implements AutoCloseable {
   }
 
   /// Records this cluster as the owner of an empty repository; throws if another owns it, as logs
-  /// must not mix. Writers repeat this, as without conditional writes the record can be replaced.
+  /// must not mix. Writers recheck, as without conditional writes a rival can overwrite the record.
   void claimFor(String clusterId) throws IOException {
     byte[] id = clusterId.getBytes(UTF_8);
     Optional<byte[]> claim = bucket.get(CLUSTER);
@@ -126,7 +126,7 @@ public final class Repository implements AutoCloseable {
     return manifests(BACKUPS).stream().map(Summary::of).toList();
   }
 
-  /// The time up to which the log has all changes; empty without a log.
+  /// Returns the time that the archived log has reached in all shards; empty without a log.
   public Optional<Instant> logEnd() throws IOException {
     return log().stream()
         .map(SegmentName::completeAtMs)
@@ -214,7 +214,7 @@ public final class Repository implements AutoCloseable {
     bucket.put(name, encryption.encrypt(name, content));
   }
 
-  /// Encrypts and stores an object. `content` is a filled buffer from [Encryption#room].
+  /// Encrypts `content` in place and stores it. It must be a filled buffer from [Encryption#room].
   void write(String name, ByteBuffer content) throws IOException {
     bucket.put(name, encryption.encrypt(name, content));
   }

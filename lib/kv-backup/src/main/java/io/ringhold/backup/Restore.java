@@ -143,8 +143,8 @@ public final class Restore {
     return written;
   }
 
-  /// Marks the backup as in use so that it is not pruned. If that write fails, as with read-only
-  /// access, it warns and returns false.
+  /// Marks the backup as in use so that it is not pruned, waits for a running prune, and returns
+  /// true. If the marker cannot be written, as with read-only access, it warns and returns false.
   private boolean protectBackup(String clusterId) throws IOException, InterruptedException {
     try {
       marker.write(replay.repository, clusterId);
@@ -178,7 +178,7 @@ public final class Restore {
     }
   }
 
-  /// Throws if the target has keys in the way, or its keyspace modes or limits do not fit the data.
+  /// Only checks: throws if the target's keys, keyspace modes or limits forbid the restore.
   private void prepare(List<Keyspace> keyspaces) throws IOException, InterruptedException {
     Map<String, Keyspace> existing = catalog.keyspaces();
     requirePlaces(keyspaces, existing.values());
@@ -339,7 +339,7 @@ public final class Restore {
     }
   }
 
-  /// Checks the saved keys against each target's size limits and quota, before anything is deleted.
+  /// Passes each keyspace's saved keys to its limit check, which throws before anything is deleted.
   private void requireWithinLimits(Map<Keyspace, Replay.Puts> limitChecks)
       throws IOException, InterruptedException {
     Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
@@ -404,7 +404,7 @@ public final class Restore {
     }
   }
 
-  /// Consumes the existing keys in `left` up to `saved`, and deletes all but `saved` itself.
+  /// Advances `left` past the key `saved`, deleting the keys before it, but not `saved` itself.
   private static void deleteBefore(byte[] saved, PeekingIterator<Entry> left, KeyspaceWriter writer)
       throws InterruptedException {
     while (left.hasNext() && Arrays.compareUnsigned(left.peek().key(), saved) <= 0) {

@@ -21,7 +21,7 @@ record RestoreMarker(String backup, String hash) {
   private static final String PREFIX = "restoring-";
   private static final Pattern KEYSPACE = Pattern.compile(PREFIX + "\\d{8}-.*-\\p{XDigit}{8}");
 
-  /// How long the marker's object prevents pruning, so an abandoned restore does not keep the log.
+  /// How long a marker in the repository blocks pruning, so an abandoned restore frees the log.
   private static final Duration OBJECT_LIFE = Duration.ofDays(7);
 
   static RestoreMarker of(Replay replay, Restore.Selection selection) {

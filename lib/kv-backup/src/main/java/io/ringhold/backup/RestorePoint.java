@@ -44,8 +44,8 @@ record RestorePoint(
         backup, end == null ? lastMs : uploadedAtMs(repository, end, backup), end, false);
   }
 
-  /// Returns a segment's upload time by the shipper's clock, raised to just after the backup if it
-  /// is earlier. A shard's time may be ahead, and by that time live values could count as expired.
+  /// Returns a segment's upload time by the shipper's clock, but at least 1 ms after the backup. A
+  /// shard's time is not used, because it may be ahead, and live values would count as expired.
   private static long uploadedAtMs(Repository repository, SegmentName end, Manifest backup)
       throws IOException {
     return Math.max(repository.segment(end).getKeyspacesAtMs(), backup.getTakenAtMs() + 1);
@@ -66,7 +66,7 @@ record RestorePoint(
                     .formatted(before == null ? "" : " from before " + before, repository.bucket)));
   }
 
-  /// Returns the time of the last changes to restore, or [Long#MAX_VALUE] if a segment is the end.
+  /// Returns the latest write time to restore; [Long#MAX_VALUE] if the restore ends at a segment.
   long untilMs() {
     return segment == null ? atMs : Long.MAX_VALUE;
   }

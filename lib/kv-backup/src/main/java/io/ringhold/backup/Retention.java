@@ -41,8 +41,8 @@ public final class Retention {
 
   private Retention() {}
 
-  /// Deletes all backups but the `newest` latest and those that an unfinished restore needs, and
-  /// returns the deleted ids. A backup that lacks a keyspace does not count among the latest.
+  /// Deletes old backups, and returns their ids. It keeps the `newest` latest ones, not counting
+  /// any that lack a keyspace, and those that an unfinished restore needs.
   ///
   /// @param window also keeps the backups that are needed to restore any moment in this period
   ///   before the latest backup, including the last one from before the period
@@ -141,8 +141,8 @@ public final class Retention {
 
   private record Unneeded(Set<String> objects, List<String> log) {}
 
-  /// Returns the objects that no backup needs. It lists data, then `running/`, then `backups/`, so
-  /// that it never takes the objects of a backup that begins or finishes meanwhile for unneeded.
+  /// Returns the objects that no backup needs. It lists data, then `running/`, then `backups/`: in
+  /// that order, the objects of a backup that begins or finishes meanwhile never look unneeded.
   private static Unneeded unneeded(Repository repository, long nowMs) throws IOException {
     Set<String> unneeded = repository.objects();
     unneeded.addAll(RestoreMarker.expiredObjects(repository));
@@ -168,7 +168,7 @@ public final class Retention {
             .toList());
   }
 
-  /// Deletes objects until `endMs`, and returns how many are left.
+  /// Deletes the named objects until the clock passes `endMs`, and returns how many are left.
   private static int deleteUntil(long endMs, Collection<String> names, Repository repository)
       throws IOException, InterruptedException {
     var left = new ConcurrentLinkedQueue<>(names);

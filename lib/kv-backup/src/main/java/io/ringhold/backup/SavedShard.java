@@ -116,7 +116,7 @@ final class SavedShard {
     changedBytes += taken.size();
   }
 
-  /// Leaves out the tables with no keys in these ranges. If there are any, no digest is verified.
+  /// Skips the tables that overlap none of the ranges. If any is skipped, no digest is verified.
   void keepOnly(List<KeyRange> ranges) throws IOException {
     Set<String> kept = new CheckpointEdits(new DiskFileSystem(), manifest).keepOnly(ranges);
     if (tables.removeIf(table -> !kept.contains(table.getName()))) {

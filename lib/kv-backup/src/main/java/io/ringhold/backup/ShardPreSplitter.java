@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 record ShardPreSplitter(AdminRpcClient nodes, Consumer<String> progress) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /// The time allowed for a split beyond the request deadline, because it waits for elections.
+  /// How long to wait for a split, in addition to the request deadline, because it needs elections.
   private static final Duration SPLIT_TIME = Duration.ofMinutes(1);
 
   void add(List<SavedShard> saved) throws IOException, InterruptedException {

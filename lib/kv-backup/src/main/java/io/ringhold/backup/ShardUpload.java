@@ -30,11 +30,11 @@ import java.util.zip.CRC32C;
 /// Sends restored SSTables to all replicas of a shard at once, while the caller builds the next. A
 /// replica that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
-  /// The size of each byte array in an upload. Larger ones would skip the node's young generation.
+  /// The size of each byte array in an upload. The node's GC would put larger ones in old space.
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /// The most bytes of a file in one upload RPC. For a just-started node, an RPC's overhead equals
-  /// a MiB of data, but the concurrent RPCs of all shards must fit a small node's request memory.
+  /// The most bytes of a file in one upload RPC. On a just-started node an RPC costs as much as a
+  /// MiB of data, but the concurrent RPCs of all shards must fit a small node's request memory.
   private static final int PIECE_BYTES = 31 / OrderedPrefetcher.SHARDS_AT_ONCE * CHUNK_BYTES;
 
   /// The files in flight at once, so that a node syncs one while the next arrives.
@@ -68,7 +68,7 @@ final class ShardUpload implements AutoCloseable {
     blank = UploadShardRequest.newBuilder().setShard(shard).setVersion(version).build();
   }
 
-  /// Begins to upload a file to all replicas, and deletes the local copy.
+  /// Waits for a free upload slot, reads and deletes the file, and starts sending it to replicas.
   void send(Path file) throws IOException {
     awaitAllBut(FILES_AT_ONCE - 1);
     byte[] content = Files.readAllBytes(file);

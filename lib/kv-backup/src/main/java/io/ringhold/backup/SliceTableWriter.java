@@ -22,8 +22,9 @@ record SliceTableWriter(Replay replay, SortedMap<Integer, Keyspace> saved, int m
     return hash.hash().asLong();
   }
 
-  /// Writes the slice and its [InstallRecord] as SSTables. `reserved` is added to each version, so
-  /// restored versions exceed all earlier ones of the target, and later ones exceed the backup's.
+  /// Writes the slice and its [InstallRecord] as SSTables. `reserved`, the version that the target
+  /// shard reserved for the restore, is added to each key's version. So restored versions exceed
+  /// all earlier ones of the target, and later writes get versions above the backup's.
   void write(ShardSlice slice, long reserved, CheckpointWriter out) throws IOException {
     long keys = 0;
     for (var keyspace : saved.headMap(markerId).entrySet()) {

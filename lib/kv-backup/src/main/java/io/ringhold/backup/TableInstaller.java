@@ -76,8 +76,8 @@ record TableInstaller(
     return installs;
   }
 
-  /// Ingests these rebuilt shards into the target cluster as SSTables. Returns the slices that were
-  /// refused or are too narrow for that, whose keys the caller has to write as a client.
+  /// Ingests these rebuilt shards into the target cluster as SSTables. Returns the slices that a
+  /// shard refused, or whose hash range is too small; the caller must write those key by key.
   List<ShardSlice> install(List<ShardSlice> wave) throws IOException, InterruptedException {
     Map<Part, Attempt> last = new HashMap<>();
     for (int round = 0; ; round++) {

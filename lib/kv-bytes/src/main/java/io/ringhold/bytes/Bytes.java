@@ -101,7 +101,7 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(bytes);
   }
 
-  /// Returns the first 64 bytes as text, with `\xNN` for a backslash and all but printable ASCII.
+  /// Returns the first 64 bytes as ASCII, escaping backslashes and unprintable bytes as `\xNN`.
   @Override
   public String toString() {
     var text = new StringBuilder();

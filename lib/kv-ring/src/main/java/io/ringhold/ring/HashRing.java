@@ -37,7 +37,7 @@ final class HashRing {
   }
 
   /// Returns all nodes in the order in which a walk up the ring from `hash` first meets them. Each
-  /// is given as its index in the order of names.
+  /// `char` is a node's index in the list of nodes sorted by name.
   char[] walk(long hash) {
     int found = Arrays.binarySearch(places, ordered(hash) & ~NODE_MASK);
     int start = found < 0 ? -found - 1 : found;

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class MovePlanner {
   private MovePlanner() {}
 
-  /// Returns the moves in the order in which they should begin. Moves of one shard follow each
-  /// other; those of different shards may run in parallel.
+  /// Returns the moves in the order in which they should begin. Moves of one shard must run one
+  /// after another; those of different shards may run in parallel.
   ///
-  /// Replicas are added first, then replaced, and removed last, so a shard never has fewer than in
-  /// the smaller of the two placements. A replica is replaced within its zone if possible, so a
-  /// zone never holds more of a shard than in either placement. Shards that lack replicas, or have
-  /// some on absent nodes, come first; then each shard's first move before any shard's second one.
+  /// A shard's replicas are added first, then replaced, and removed last, so it never has fewer
+  /// than in the smaller of the two placements. A replica is replaced within its zone if possible,
+  /// so a zone never holds more of a shard than in either placement. Shards that lack replicas, or
+  /// have some on absent nodes, come first; then each shard's first move before any second one.
   ///
   /// @param nodes the nodes that are present
   /// @throws IllegalArgumentException if the placements do not have the same shards, or the target

@@ -41,7 +41,7 @@ final class PreferredLeaders {
     }
   }
 
-  /// Returns the same replicas, with each shard's preferred leader moved to the front.
+  /// Picks evenly spread preferred leaders, and returns each shard's replicas with that one first.
   static List<List<String>> first(List<List<String>> replicas) {
     var choice = new PreferredLeaders(replicas);
     choice.even();

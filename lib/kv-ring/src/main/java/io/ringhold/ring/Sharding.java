@@ -66,7 +66,7 @@ public final class Sharding {
     return sharding;
   }
 
-  /// Whether a shard was ever split. If not, no replica has keys of another shard.
+  /// Whether any shard was ever split. If not, no replica has keys of another shard.
   public boolean wasSplit() {
     return wasSplit;
   }

@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
 /// one shard or two. That lowers the sum of the squared excesses in this measure, and adds no
 /// excess in the other one. So the steps end, and no change of the load makes bytes uneven again.
 public final class WeightPlanner {
-  /// The least excess over the mean, in bytes, that is worth moving a replica for.
+  /// A node is rebalanced by size only if it exceeds the mean by this many bytes, and by a quarter.
   private static final long BYTES_SLACK_MIN = 1L << 30;
 
   private static final long LOAD_SLACK_MIN = 1_000;
@@ -46,7 +46,7 @@ public final class WeightPlanner {
   ///
   /// @param replicas the placement that [PlacementPlanner] has made for these nodes
   /// @param weights the weight of each shard, indexed by shard number
-  /// @param room the bytes that each node can take
+  /// @param room how many more bytes each node can take, by its name
   public static List<List<String>> even(
       List<List<String>> replicas,
       List<Node> nodes,
@@ -103,8 +103,9 @@ public final class WeightPlanner {
     return step.isPresent();
   }
 
-  /// Returns the best exchange of replicas or leaderships between an overloaded node and another:
-  /// the one that copies the fewest replicas, and of those the one that evens the two nodes most.
+  /// Returns the best exchange of replicas or leaderships between `heavy` and another node: the one
+  /// that copies the fewest replicas, and of those the one that evens the two most. It must improve
+  /// the measure `uneven` (bytes or load) without unbalancing the `other`.
   private Optional<Step> best(Node heavy, Measure uneven, Measure other) {
     Comparator<Step> order =
         Comparator.comparingInt(Step::copies)

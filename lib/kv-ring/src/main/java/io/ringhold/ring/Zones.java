@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 public final class Zones {
   private Zones() {}
 
-  /// Returns the most replicas of one shard that a zone has to hold: 1 when there are enough zones.
+  /// Returns how many of a shard's replicas the fullest zone must hold: 1 with enough zones.
   ///
   /// A caller may want to refuse a change of the nodes that raises this number.
   ///

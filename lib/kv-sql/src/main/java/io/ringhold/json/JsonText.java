@@ -184,7 +184,8 @@ public final class JsonText {
     return Optional.ofNullable(found);
   }
 
-  /// Returns the members of an object by name, or the elements of an array by their index.
+  /// Returns an object's members by name, or an array's elements by index. The map is empty if the
+  /// bytes are malformed or do not begin with the token `start`.
   private static Map<String, JsonText> children(Bytes bytes, JsonToken start) {
     Map<String, JsonText> children = new LinkedHashMap<>();
     try (JsonParser parser = FACTORY.createParser(bytes.array())) {

@@ -11,7 +11,7 @@ final class CallBudget {
   static final int PAGE_ROWS = 1_000;
   static final int PAGE_BYTES = 1 << 20;
 
-  /// The most groups or sorted rows of a statement. They stay in memory until the last key is read.
+  /// The most groups or sorted rows that a statement may hold in memory. With more, it fails.
   private static final int KEPT_ROWS_MAX = 10_000;
 
   private static final int KEPT_BYTES_MAX = 2 << 20;

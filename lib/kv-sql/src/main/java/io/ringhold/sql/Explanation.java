@@ -54,8 +54,8 @@ final class Explanation {
     return bounds.toString();
   }
 
-  /// Formats a range bound as `key OP literal`, with `at` as OP. If a non-integer key ends in a
-  /// zero byte, that byte is dropped and OP is `after`, so `>= 'a\0'` reads `> 'a'`.
+  /// Formats a range bound as `key OP literal`, where OP is normally `at`. If a non-integer key
+  /// ends in a zero byte, that is dropped and OP is `after`, so `>= 'a\0'` is shown as `> 'a'`.
   private static String bound(Bytes key, String at, String after) {
     int last = key.length() - 1;
     return key.at(last) == 0 && !(Value.ofKey(key) instanceof Value.Int)

@@ -55,6 +55,7 @@ final class ExpressionTranslator {
   }
 
   /// Allows aggregates in the expressions translated next, and returns the list that collects them.
+  /// `firstIndex` is the first aggregate's position among a group's columns.
   List<Aggregate> allowAggregates(int firstIndex) {
     firstAggregate = firstIndex;
     aggregates = new ArrayList<>();
@@ -140,7 +141,6 @@ final class ExpressionTranslator {
     };
   }
 
-  /// Returns a numeric literal as a constant, without the leading zeros that JSON forbids.
   private static Expr number(String sign, Expression digits) {
     String json = sign + digits.toString().replaceFirst("^0+(?=\\d)", "");
     return new Expr.Constant(Value.ofNumber(Arithmetic.requireShort(json)));

@@ -117,7 +117,7 @@ final class Row {
     }
   }
 
-  /// Whether the raw value contains the quoted name in any case. This avoids parsing every value.
+  /// Whether the raw value has the name in double quotes, ignoring case. It saves parsing the JSON.
   private boolean containsInQuotes(String lowerCaseName) {
     byte[] value = entry().value().array();
     int length = lowerCaseName.length();
@@ -182,7 +182,7 @@ final class Row {
     };
   }
 
-  /// Evaluates AND if `deciding` is false, or else OR. An operand equal to `deciding` beats NULLs.
+  /// Evaluates OR if `deciding` is true, else AND. An operand equal to it decides, despite NULLs.
   private Value decidedBy(boolean deciding, List<Expr> operands) {
     Value result = Value.of(!deciding);
     for (Expr operand : operands) {

@@ -95,7 +95,7 @@ final class RowScanner {
     hasAdvanced = true;
   }
 
-  /// Whether the next entry is another value of the last key read, so a call must not end here.
+  /// Whether the next entry is another value of the key just read; a call must not end before it.
   boolean isWithinKey() {
     return page.peek() instanceof SqlStore.Entry next && next.key().equals(lastKey);
   }

@@ -65,7 +65,7 @@ record SelectExecutor(
     return new CallResult(select.titles(), rows, 0, null);
   }
 
-  /// Returns a result with a cursor but no rows, so that nobody takes a partial sum for the total.
+  /// Returns no rows, lest a partial sum pass for the total, and a cursor that carries `kept` on.
   private CallResult unfinished(RowScanner scanner, List<List<Value>> kept) {
     return new CallResult(select.titles(), List.of(), 0, scanner.cursor(0, kept));
   }

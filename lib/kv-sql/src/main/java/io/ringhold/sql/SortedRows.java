@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 final class SortedRows {
   private final Statement.Select select;
 
-  /// The expressions kept for each row: those of ORDER BY, and then the selected columns.
+  /// The expressions whose values each row keeps: those of ORDER BY, then the selected columns.
   private final List<Expr> columns;
 
   private final List<List<Value>> rows = new ArrayList<>();

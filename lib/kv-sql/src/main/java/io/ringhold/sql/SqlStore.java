@@ -48,7 +48,7 @@ public interface SqlStore {
   /// Returns the token of the snapshot being read, or an empty text if none has been read yet.
   String snapshot();
 
-  /// Rereads the first one or more of `keys`, in order. An absent key gives an empty element.
+  /// Rereads a non-empty prefix of `keys`, and returns one element per key read: empty if absent.
   List<Optional<Entry>> getAgain(List<Bytes> keys) throws InterruptedException;
 
   /// Whether the caller's quota lets one call reread this many rows and bytes with [#getAgain].

@@ -18,7 +18,7 @@ sealed interface Statement {
       List<Order> order,
       long limit)
       implements Statement {
-    /// Whether rows can be returned as they are scanned: no grouping, and no order or first by key.
+    /// Whether rows can be sent in scan order: no grouping, and any ORDER BY begins with the key.
     boolean streams() {
       return grouping == null && (order.isEmpty() || order.getFirst().by() == Expr.Column.KEY);
     }

@@ -80,7 +80,7 @@ final class Tokenizer {
     return tokens;
   }
 
-  /// Whether the last token is the word ESCAPE after an operand, so a keyword and no member name.
+  /// Whether the tokens end with an operand and ESCAPE, which is then a keyword and not a name.
   private static boolean endsWithEscape(List<String> tokens) {
     return tokens.size() > 1
         && tokens.getLast().equalsIgnoreCase("\"escape\"")

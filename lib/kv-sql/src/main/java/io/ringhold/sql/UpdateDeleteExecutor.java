@@ -74,7 +74,8 @@ record UpdateDeleteExecutor(
         : Optional.of(NonAtomicReason.TOO_LONG);
   }
 
-  /// Writes the changes atomically. After a conflict it rereads all rows, as any may have changed.
+  /// Writes the changes in `first` atomically. After a conflict it rereads all `keys` and retries.
+  /// If the new changes are too large for that, it returns a cursor to go on row by row.
   private CallResult atomically(List<SqlStore.Change> first, List<Bytes> keys)
       throws InterruptedException {
     List<SqlStore.Change> changes = first;

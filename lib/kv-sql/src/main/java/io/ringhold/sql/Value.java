@@ -61,7 +61,7 @@ public sealed interface Value {
     }
   }
 
-  /// Returns a key as text, or as an integer (`Keys.ofLong`) if it is eight bytes and not UTF-8.
+  /// Returns a key as an integer (`Keys.ofLong`) if it is eight bytes and not UTF-8, else as text.
   static Value ofKey(Bytes key) {
     return key.length() == Long.BYTES && key.text() == null
         ? new Int(ByteBuffer.wrap(key.array()).getLong() ^ Long.MIN_VALUE)
@@ -74,7 +74,7 @@ public sealed interface Value {
         : bytes();
   }
 
-  /// The value as text; empty for NULL.
+  /// Returns a text's raw bytes, the JSON form of any other value, or no bytes for NULL.
   default Bytes bytes() {
     return switch (this) {
       case Null _ -> Bytes.EMPTY;

@@ -11,7 +11,7 @@ interface BackgroundScheduler {
 
   void scrub(Runnable work, Duration delay);
 
-  /// Waits for a signal on `changed`. The caller must hold its lock, and recheck in a loop.
+  /// Waits for a signal on `changed`. Callers must hold that condition's lock, and call in a loop.
   void await(Condition changed);
 
   /// Discards the tasks that have not begun. None is running, because the shards are closed first.

@@ -13,8 +13,8 @@ public interface CompactionFilter {
   /// @param attachment the metadata saved with the last flush, since a crash undoes any newer state
   Predicate<Entry> of(Bytes attachment);
 
-  /// Returns the time after which expired values are still needed: compactions drop an expired
-  /// value only if it expired at or before this time. The default sets no limit.
+  /// Returns the latest expiry time that a compaction may act on: an expired value whose expiry is
+  /// after this time is still needed, and is kept. The default sets no limit.
   ///
   /// @param attachment the metadata saved with the last flush
   default long expiryHorizonMs(Bytes attachment) {
