@@ -16,7 +16,7 @@ final class ScanRouter {
 
   private final ClusterMapCache mapCache;
 
-  /// The replica selector for scans. Gets have their own, as their latencies differ from a scan's.
+  /// Picks the quickest replica for a scan. Gets use another selector, as their latencies differ.
   private final ReplicaSelector selector = new ReplicaSelector(ThreadLocalRandom::current);
 
   ScanRouter(ClusterMapCache mapCache) {

@@ -84,7 +84,8 @@ final class ShardCaller {
         connection -> retryLoop(connection, routing, false, deadline).run(method, request));
   }
 
-  /// Runs a linearizable read of one shard at a quick replica, which need not be the leader.
+  /// Runs a linearizable read at the replica that seems quickest. If a follower fails, the read
+  /// goes to the leader.
   <Q, R> R readQuickly(MethodDescriptor<Q, R> method, Routing routing, Q request) {
     return withPermit(
         () -> request,
@@ -118,8 +119,8 @@ final class ShardCaller {
 
   /// Runs a write. Every attempt has the same request id, so the shard applies it only once.
   ///
-  /// When its clock jumps ahead, a shard drops its deduplication state. If no attempt can have been
-  /// applied, the write is sent once more, under a new id dated no earlier than the shard's time.
+  /// A shard whose clock has jumped ahead refuses the id with `SESSION_EXPIRED`. If no attempt can
+  /// have been applied, the write runs once more, under a new id not dated before the shard's time.
   <Q, R> R write(
       MethodDescriptor<Q, R> method, Routing routing, Function<RequestIdentity, Q> request) {
     return withPermit(
@@ -137,7 +138,7 @@ final class ShardCaller {
         });
   }
 
-  /// Returns the shard's time from the error, or 0 if the node is older and does not report it.
+  /// Returns the shard's clock time from a `SESSION_EXPIRED` error; 0 if an older node omits it.
   private static long shardTimeMs(KvException expired) {
     return EpochInterceptor.parse(expired.metadata().getOrDefault("shard_time_ms", ""));
   }

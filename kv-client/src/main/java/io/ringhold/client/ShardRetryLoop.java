@@ -50,8 +50,8 @@ final class ShardRetryLoop {
   private boolean hasTimedOut;
   private long beganAtNanos;
 
-  /// @param routing is asked before each attempt, since the shard may have been split
-  /// @param changes whether it matters that an attempt may have been applied
+  /// @param routing picks the shard anew before each attempt, since the shard may have been split
+  /// @param changes whether the call writes, so that a lost answer can make it indeterminate
   ShardRetryLoop(
       ChannelPool channels,
       ClusterMapCache mapCache,
@@ -98,8 +98,8 @@ final class ShardRetryLoop {
     }
   }
 
-  /// Returns an attempt's timeout. It is never raised for a lease renewal, because a longer wait
-  /// for a dead node would cost the holder its lock.
+  /// Returns the next attempt's timeout, which is longer after timeouts. A lease renewal keeps the
+  /// usual one, because a longer wait for a dead node would cost the holder its lock.
   private Duration timeout(MethodDescriptor<?, ?> method) {
     return method.equals(KvGrpc.getRenewLeaseMethod())
         ? deadline.remaining(timeouts.usual())
@@ -172,9 +172,9 @@ final class ShardRetryLoop {
     } while (addsToTheLoad && !budget.take());
   }
 
-  /// Converts a refusal into the call's error. The error is indeterminate if an earlier attempt may
-  /// have been applied, unless the reason shows that the shard has checked the request id for a
-  /// duplicate, as a failed condition does.
+  /// Converts a refusal into the call's error, which is indeterminate if an earlier attempt may
+  /// have been applied. It stays a refusal for a reason, such as a failed condition, that a shard
+  /// gives only after it has found that the request id was not applied before.
   private KvException refused(AttemptFailure failure) {
     return doubt != null && !JUDGED.contains(failure.reason())
         ? indeterminate(failure)

@@ -29,7 +29,8 @@ final class SharedClientState implements AutoCloseable {
     return hasChangedCluster;
   }
 
-  /// Returns the connection to the new cluster at the endpoints. Only the first caller opens it.
+  /// Returns the connection that succeeds `replaced`, whose endpoints now lead to another cluster.
+  /// The first caller opens it, and later callers get the same one.
   synchronized ClusterConnection successorOf(ClusterConnection replaced) {
     if (!closed && connection.equals(replaced)) {
       hasChangedCluster = true;

@@ -27,7 +27,7 @@ final class SnapshotPager implements Function<ScanRange, Listing.Step> {
     ABANDONED.register(this, closing(unfinished, snapshot));
   }
 
-  /// Returns the cleanup that ends the scan and the snapshot of a loop that has stopped early.
+  /// Returns a task that ends the open scan and the snapshot if the iteration was abandoned.
   private static Runnable closing(
       AtomicReference<@Nullable Scan> unfinished, HeldSnapshot snapshot) {
     return () -> {

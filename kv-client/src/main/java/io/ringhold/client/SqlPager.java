@@ -53,7 +53,7 @@ record SqlPager(Function<SqlRequest, SqlResponse> node) {
     return page;
   }
 
-  /// Turns a failure into `PARTIALLY_APPLIED`, since earlier pages have changed `before` rows.
+  /// Wraps a page's failure in `PARTIALLY_APPLIED`, as the earlier pages changed `before` rows.
   private static KvException halfway(long before, KvException why) {
     long changed = before + Long.parseLong(why.metadata().getOrDefault("changed", "0"));
     return KvException.of(

@@ -46,7 +46,7 @@ public final class Store<V> {
         verb, kv -> kv.get(keyspace, encoding.key(key), level).entry().map(encoding::stored));
   }
 
-  /// Writes a value, and returns its version. Without an option it never expires.
+  /// Writes a value, and returns its version. Without `ttl` or `keepTtl` the key never expires.
   public long put(String key, V value, WriteOption... options) {
     var all = WriteOption.all(options);
     byte[] bytes = encoding.encode(key, value);
@@ -82,9 +82,9 @@ public final class Store<V> {
         "update", kv -> new CompareAndSetLoop<>(kv, keyspace, encoding, key).run(bytes, change));
   }
 
-  /// Adds to a number in decimal text, and returns the sum. A missing key counts as 0.
+  /// Adds to a value that is a decimal integer, and returns the sum. A missing key counts as 0.
   ///
-  /// @param options a time to live counts only if this creates the key
+  /// @param options a condition, and a time to live that applies only if this creates the key
   public long increment(String key, long by, WriteOption... options) {
     var all = WriteOption.all(options);
     return call(
@@ -130,7 +130,7 @@ public final class Store<V> {
     return Collections.frequency(call("deleteMany", kv -> kv.deleteMany(keyspace, distinct)), true);
   }
 
-  /// Applies several writes atomically, and returns their versions.
+  /// Applies several writes atomically, and returns one version for each, in their order.
   ///
   /// ```java
   /// sessions.batch(writes -> writes.put("order", "3").delete("cart"));
@@ -155,9 +155,9 @@ public final class Store<V> {
         encoding::stored);
   }
 
-  /// Like [#scan(String)], but each loop sees one state that the whole cluster had. It fails like
-  /// [KvClient#scanSnapshot]. If the loop stops early, the snapshot ends when its iterator is
-  /// garbage collected or the connection is closed, and after 5 minutes at the latest.
+  /// Like [#scan(String)], but each pass over the listing reads its own snapshot of the cluster. It
+  /// fails like [KvClient#scanSnapshot]. If a pass stops early, its snapshot ends when the iterator
+  /// is garbage collected or the connection is closed, and after 5 minutes at the latest.
   public Listing<Stored<V>> snapshot(String prefix) {
     return new Listing<>(
         encoding,
@@ -192,7 +192,7 @@ public final class Store<V> {
 
   /// Deletes the keys that begin with `prefix`, and tells how many. It is not atomic.
   ///
-  /// @throws RefusedException with the reason `INVALID_RANGE` if that would be the whole keyspace
+  /// @throws RefusedException `INVALID_RANGE` if both `prefix` and the store's prefix are empty
   public long deletePrefix(String prefix) {
     if (encoding.fullKey(prefix).isEmpty()) {
       throw new RefusedException(
@@ -253,8 +253,8 @@ public final class Store<V> {
     return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, encoding, level);
   }
 
-  /// Returns a store like [#fenced] whose puts are also deleted when the lock ends. Their keys need
-  /// the lock's hash tag (`{jobs}/1` for the lock `jobs`), and a [Transaction] cannot write them.
+  /// Like [#fenced], but the keys that the view puts are deleted when the lock ends. They need the
+  /// lock's hash tag (`{jobs}/1` for the lock `jobs`). A [Transaction] cannot write to this view.
   public Store<V> attached(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, true)), keyspace, encoding, level);
   }
@@ -277,7 +277,7 @@ public final class Store<V> {
     return async(AsyncStore.THREADS);
   }
 
-  /// Returns an asynchronous view. Each call blocks an executor thread, so prefer virtual ones.
+  /// Returns an asynchronous view. Each call blocks a thread of `executor`, so use virtual threads.
   public AsyncStore<V> async(Executor executor) {
     return new AsyncStore<>(
         this, calls.client().options().deadline(), executor, calls.client().calls().traces());

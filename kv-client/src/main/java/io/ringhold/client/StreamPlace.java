@@ -20,7 +20,7 @@ final class StreamPlace extends ClientStreamTracer.Factory {
     this.openStreams = openStreams;
   }
 
-  /// Counts one more stream on a connection, or returns null if the connection is full.
+  /// Increments `openStreams` and returns the handle that undoes it, or null if it is at the limit.
   static @Nullable StreamPlace take(AtomicInteger openStreams) {
     int before = openStreams.getAndUpdate(open -> Math.min(open + 1, STREAMS_PER_CONNECTION));
     return before < STREAMS_PER_CONNECTION ? new StreamPlace(openStreams) : null;

@@ -27,7 +27,7 @@ final class TracePropagator {
     this.application = application;
   }
 
-  /// The caller's `traceparent`. It is empty unless that is well-formed and sampled.
+  /// Returns the application's current `traceparent`, or "" unless it is well-formed and sampled.
   String sampled() {
     if (application == null) {
       return "";

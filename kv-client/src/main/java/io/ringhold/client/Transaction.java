@@ -85,9 +85,9 @@ public final class Transaction {
         .map(value -> store.encoding().decode(key, value.toByteArray()));
   }
 
-  /// The first entries whose keys begin with `prefix`, after the writes of this transaction so far.
-  /// The function runs again if a key comes, goes or changes among them. All ranges that a
-  /// transaction scans must lie within the same `{tag}`.
+  /// Returns the first `limit` entries whose keys begin with `prefix`, with this transaction's
+  /// writes so far applied. The transaction is retried if others add, delete or change a key in the
+  /// part that was read. All ranges that it scans must lie within the same hash tag (`{tag}`).
   ///
   /// @param limit from 1 to 999
   public <V> Map<String, V> scan(Store<V> store, String prefix, int limit) {
@@ -128,10 +128,10 @@ public final class Transaction {
         .distinct();
   }
 
-  /// Writes a value when the transaction commits. Without an option it never expires.
+  /// Writes a value when the transaction commits. Without the option `ttl` it never expires.
   ///
-  /// @param options any but [WriteOption#keepTtl]. A condition reads the key, and throws here.
-  ///   `ifVersion` means the version from before this transaction
+  /// @param options any but [WriteOption#keepTtl]. This call checks a condition by reading the key,
+  ///   and throws if it fails. `ifVersion` means the version from before this transaction
   public <V> void put(Store<V> store, String key, V value, WriteOption... options) {
     var all = WriteOption.all(options);
     if (all.keepsTtl) {
@@ -153,10 +153,10 @@ public final class Transaction {
     write(store, key, WriteOption.onlyCondition(condition), Write.newBuilder().setDelete(true));
   }
 
-  /// Adds to a number in decimal text when the transaction commits. It does not read the key, so
-  /// other increments are no conflict, and the function cannot read the key afterwards.
+  /// Adds `by` to a decimal integer at the commit, without reading it, so concurrent increments do
+  /// not conflict. This transaction cannot read the key afterwards, or have put or deleted it.
   ///
-  /// @param options as for [#put]. A time to live counts only if this creates the key
+  /// @param options as for [#put]. A time to live applies only if this creates the key
   public void increment(Store<?> store, String key, long by, WriteOption... options) {
     var all = WriteOption.all(options);
     var first = Write.newBuilder().setIncrement(0).setTtlMs(ProtoMapper.ttlMs(all.ttl));
@@ -224,7 +224,7 @@ public final class Transaction {
     writes.put(qualified, write.setKeyspace(qualified.keyspace()).setKey(qualified.key()));
   }
 
-  /// Evaluates a condition in the client, so that each failed check of a commit means a conflict.
+  /// Evaluates a condition in the client, so that a commit's checks can fail only by a conflict.
   private boolean holds(Condition condition, QualifiedKey qualified) {
     if (condition instanceof Condition.IfVersion is) {
       return reads.get(qualified).filter(entry -> entry.version() == is.version()).isPresent();
@@ -256,8 +256,8 @@ public final class Transaction {
     return own.hasPut() ? Optional.of(own.getPut()) : Optional.empty();
   }
 
-  /// Drops the writes after the function threw, and returns whether its reads are still current. If
-  /// they are not, inconsistent reads may have caused the exception, and the function runs again.
+  /// Drops the writes after the transaction's function threw, and returns whether its reads are
+  /// still current. If not, inconsistent reads may have caused the exception, so it is retried.
   private boolean readsHoldAfter(Throwable thrown) {
     writes.clear();
     leases.clear();

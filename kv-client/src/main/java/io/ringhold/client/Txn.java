@@ -31,7 +31,7 @@ public final class Txn {
     return this;
   }
 
-  /// Checks that the key is a lease with this [token][Fence#token].
+  /// Checks that the key is a lease that is still held under this [fencing token][Fence#token].
   public Txn ifHeld(String keyspace, byte[] key, long token) {
     request.addChecks(check(keyspace, key).setIfHeld(token));
     return this;
@@ -66,7 +66,7 @@ public final class Txn {
     return add(write(keyspace, key).setDelete(true));
   }
 
-  /// Adds to a number in decimal text. A missing key counts as 0.
+  /// Adds `by` to a value that is a decimal integer. A missing key counts as 0.
   ///
   /// @param ttlIfNew the time to live if this creates the key; zero = no expiry
   public Txn increment(String keyspace, byte[] key, long by, Duration ttlIfNew) {

@@ -26,7 +26,7 @@ record TxnCall(ShardCaller calls, ProtoMapper.Guard guard) {
         answer.getReceiptsList().stream().map(ProtoMapper::receipt).toList());
   }
 
-  /// Adds the client's fence as the last check, so that the caller's checks keep their positions.
+  /// Adds a check that the fence's lease is held, last, so the caller's checks keep their indexes.
   private TxnRequest fenced(TxnRequest asked) {
     var fence = guard.inTransaction();
     List<String> keyspaces =

@@ -18,7 +18,8 @@ import java.util.function.LongSupplier;
 final class TxnPacer<R extends TxnPacer.Request> {
   static final Duration DELAY_MAX = Duration.ofMillis(100);
 
-  /// Once a batch is answered, the next waits for more requests until none has come for this long.
+  /// Once a batch is answered, the next waits for as many new requests as that one had, but stops
+  /// waiting when none has come for this long.
   static final Duration QUIET = Duration.ofMillis(2);
 
   /// The most batches of reads that are sent in a row while commits wait, so commits do not starve.
@@ -26,7 +27,7 @@ final class TxnPacer<R extends TxnPacer.Request> {
 
   private static final Duration BUSY_FOR = Duration.ofSeconds(1);
 
-  /// The threads that start RPCs, which may read a token file and so block a timer or event loop.
+  /// Threads that start the RPCs. That may read a token file, so no timer or event loop may do it.
   private static final Executor SENDERS =
       Executors.newCachedThreadPool(DaemonThreads.named("ringhold-transactions"));
 
@@ -57,7 +58,7 @@ final class TxnPacer<R extends TxnPacer.Request> {
   private int expectedCallers;
   private int readRounds;
 
-  /// @param sender must not block, and must see to it that each request is answered
+  /// @param sender sends a batch without blocking, and must later complete each request's `answer`
   TxnPacer(LongSupplier nanos, Timer timer, Consumer<List<R>> sender) {
     this.nanos = nanos;
     this.timer = timer;
@@ -79,7 +80,8 @@ final class TxnPacer<R extends TxnPacer.Request> {
     busyUntilNanos = nanos.getAsLong() + BUSY_FOR.toNanos();
   }
 
-  /// Whether to batch a request through [#submit]: a node is busy, and the timeout allows a delay.
+  /// Whether to batch a request through [#submit]: a node has reported being busy within the last
+  /// second, and the request's `timeout` is at least 800 ms, so it can afford a delay.
   boolean paces(Duration timeout) {
     return busyUntilNanos - nanos.getAsLong() > 0 && timeout.toNanos() >= 8 * DELAY_MAX.toNanos();
   }

@@ -18,8 +18,8 @@ final class TxnQueueClient {
   /// The timeout for leaving a key's wait queue. After a failure, the entry there just expires.
   private static final Duration LEAVE_WITHIN = Duration.ofMillis(500);
 
-  /// The timeout of one poll of a contended key's wait queue. A node responds within 500 ms, so
-  /// longer retries would only use up the deadline.
+  /// The longest time for one poll of a key's wait queue, retries included. A node responds within
+  /// 500 ms, so retrying for longer would only use up the transaction's deadline.
   private static final Duration ASK_WITHIN = Duration.ofSeconds(3);
 
   private final KvClient client;
@@ -49,8 +49,9 @@ final class TxnQueueClient {
         + "the function is slow";
   }
 
-  /// Reads a key, after waiting in its queue, if it has one, until no older transaction is ahead or
-  /// time runs short. The leader does not confirm its term, so the commit must check the result.
+  /// Reads a key at its leader. If the key has a wait queue, it waits there until no older
+  /// transaction is ahead or time runs short. The leader does not confirm that it still leads, so
+  /// the result may be stale and the commit must check it.
   GetResponse read(QualifiedKey key) {
     TurnRequest.Step step = joined.get(key);
     while (step != null && !hasFailed && timer.hasTime() && isWaiting(key, step)) {

@@ -35,7 +35,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   private final WatchRequest.Builder request;
   private final WatchOutageTracker outage;
 
-  /// The id of the transaction that made each change. The public [Change] cannot get a new field.
+  /// Maps each change to its transaction's id, since the public [Change] cannot get a new field.
   private final Map<Change, String> transactions = Collections.synchronizedMap(new WeakHashMap<>());
 
   private Iterator<Change> changes = Collections.emptyIterator();
@@ -54,8 +54,8 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     }
   }
 
-  /// Returns the position from which a new watch can resume. After [#nextPage] it is exact. After
-  /// [#next] the new watch can repeat changes of the current page.
+  /// Returns the position from which a new watch can resume. After [#nextPage] that watch repeats
+  /// nothing. After [#next] it can repeat changes that came in the same page as the last one.
   public String position() {
     return changes.hasNext() ? beforeChanges : request.getPosition();
   }
@@ -121,8 +121,8 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     }
   }
 
-  /// The [id][TxnResult#transaction] of the transaction that made a change of this watch; empty if
-  /// none did. Any thread may ask.
+  /// Returns the [id][TxnResult#transaction] of the transaction that made this change, or "" if it
+  /// was not made by a transaction. Any thread may call it.
   public String transactionOf(Change change) {
     return transactions.getOrDefault(change, "");
   }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// Tracks how long the streams of a watch have kept failing. Changes between the failures prove
 /// nothing: a node sends those of healthy shards before it reports one that it cannot read.
 final class WatchOutageTracker {
-  /// A page with changes ends an outage only this long after the last failure. An empty page ends
-  /// it at once, but a busy watch gets none.
+  /// A page with changes ends an outage only if it arrives at least this long after the last
+  /// failure. An empty page ends it at once, but a busy watch gets none.
   private static final Duration CALM = Duration.ofSeconds(10);
 
   private final LongSupplier nanos;
@@ -34,7 +34,7 @@ final class WatchOutageTracker {
     }
   }
 
-  /// Returns the failure if the streams have kept failing for longer than `tolerated`, or null.
+  /// Returns the last failure if it came at least `tolerated` after the outage's first, or null.
   @Nullable KvException lasting(Duration tolerated) {
     return last == null || lastAtNanos - firstAtNanos < tolerated.toNanos()
         ? null

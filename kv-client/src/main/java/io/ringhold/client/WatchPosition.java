@@ -18,7 +18,7 @@ record WatchPosition(NavigableMap<Long, Long> versions) {
     return new WatchPosition(versions);
   }
 
-  /// Whether every hash range has at least its version in `other`, even if shards have split since.
+  /// Whether this position is at or past `other` for every hash, even if their shards differ.
   boolean hasReached(WatchPosition other) {
     return Stream.concat(versions.keySet().stream(), other.versions.keySet().stream())
         .allMatch(hash -> versionAt(hash) >= other.versionAt(hash));

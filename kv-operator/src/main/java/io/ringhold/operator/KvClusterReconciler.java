@@ -66,8 +66,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   /// minute, and a kubelet renews files within 90 s by default. The rest is a margin.
   private static final Duration TLS_SPREAD_MIN = Duration.ofMinutes(3);
 
-  /// How long an operation may wait on cached objects before the API server is read again, so that
-  /// a stalled watch does not hold up a repair.
+  /// While an operation runs, the caches are bypassed at least this often, so that a stalled watch
+  /// of the API server does not hold up a repair.
   private static final Duration WAITS_ON_CACHES = Duration.ofMinutes(1);
 
   private static final Set<Operation.Type> IDLE =
@@ -136,9 +136,9 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
         && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null);
   }
 
-  /// Reconciles from cached objects. Returns empty, to ask for uncached reads, if an operation has
-  /// had none for a minute, or if anything must be written. That includes the status, because later
-  /// steps rely on its contents, such as its timestamps.
+  /// Reconciles from cached objects. Returns empty, so that the caller uses uncached reads, if an
+  /// operation runs and the last such reads are over a minute old, or if anything must be written.
+  /// That includes the status, because later steps rely on its contents, such as its timestamps.
   private Optional<UpdateControl<KvCluster>> cachedRound(ResourceID id, KvCluster resource) {
     ObservedState cached = observer.fromCaches(resource);
     Plan next = Planner.next(cached);

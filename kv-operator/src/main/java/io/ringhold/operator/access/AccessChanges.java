@@ -73,8 +73,8 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
     return update.rescheduleAfter(problem == null ? CaBundleCopy.PERIOD : AFTER_FAILURE);
   }
 
-  /// Runs `change` to clean up after a deleted resource. The finalizer is kept, and the change
-  /// retried, until it succeeds or the KvCluster is deleted.
+  /// Runs `change` once to clean up after a deleted resource. If it fails, the result keeps the
+  /// finalizer and schedules a retry. If the KvCluster is gone or being deleted, it is skipped.
   DeleteControl delete(HasMetadata resource, String clusterName, Change change) {
     KvCluster cluster = cluster(resource, clusterName);
     String problem = cluster == null ? null : problem(cluster, change);

@@ -127,7 +127,8 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
         .build();
   }
 
-  /// Returns the live object or null. Throws if it is not ours, or its namespace has not opted in.
+  /// Returns the live object with the name of `wanted`, or null. Throws if its owner annotation
+  /// differs, or if it is in another namespace that does not accept this cluster's objects.
   private <T extends HasMetadata> @Nullable T existing(KvCluster cluster, T wanted)
       throws NotAppliedException {
     if (!isBesideCluster() && !agrees(cluster)) {

@@ -141,8 +141,8 @@ public final class Actuator {
   }
 
   /// Applies an object only if its uid and resource version are still those observed. So of two
-  /// operators with conflicting writes one fails, and a recreated object is not changed. If no
-  /// object was observed, the apply is not forced, in case somebody has created one since.
+  /// operators with conflicting writes one fails, and a recreated object is not changed. If none
+  /// was observed, field conflicts are not overridden, in case somebody has created one since.
   private void apply(ObservedState seen, HasMetadata wanted) {
     HasMetadata there = seen.kube().object(wanted).orElse(null);
     if (there == null) {

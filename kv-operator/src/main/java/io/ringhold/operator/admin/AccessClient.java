@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// Sets the users and roles of one cluster. Each method can be repeated: the cluster changes only
 /// what differs.
 public record AccessClient(AdminClient admin) {
-  /// Sets a role's grants. It leaves out those that the cluster would refuse, so that they do not
-  /// keep the old grants in force, and returns a message for each that it left out.
+  /// Sets a role's grants. It skips those with an unknown keyspace or an empty range, and returns a
+  /// message for each. Otherwise the cluster would refuse the whole change and keep the old grants.
   public List<String> setRole(String name, List<KvRoleSpec.Grant> grants)
       throws AdminCallException {
     ClusterResponse now = admin.call(stub -> stub.cluster(ClusterRequest.getDefaultInstance()));
@@ -85,8 +85,8 @@ public record AccessClient(AdminClient admin) {
     }
   }
 
-  /// Sets a user's roles and rate limits. It leaves out and returns the roles that do not exist, so
-  /// that a typing error does not keep the old roles in force.
+  /// Sets a user's roles and rate limits. It skips and returns the roles that do not exist, because
+  /// the cluster would otherwise refuse the change, and a typo would keep the old roles in force.
   public List<String> setUser(String name, KvUserSpec user) throws AdminCallException {
     return admin.call(stub -> {
       AccessResponse now = list(stub);

@@ -48,7 +48,7 @@ public final class AdminCallException extends Exception {
     return reason;
   }
 
-  /// Returns the message of the root cause, without the address and the names of functions.
+  /// Returns the root cause's message after its last ": ", which omits addresses and call names.
   private static String root(StatusRuntimeException e) {
     return String.valueOf(Throwables.getRootCause(e).getMessage()).replaceFirst("^.*: ", "");
   }

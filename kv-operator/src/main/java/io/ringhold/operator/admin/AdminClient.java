@@ -31,8 +31,8 @@ public final class AdminClient {
     this.endpoints = List.copyOf(endpoints);
   }
 
-  /// Tries an RPC on each member until it succeeds. Throws at once if the cluster refuses it, the
-  /// first error if all members fail, and [CancellationException] if the operator is stopping.
+  /// Tries an RPC on one member after another, and returns the first response. It throws a refusal
+  /// at once, the first error if all fail, and [CancellationException] if the operator is stopping.
   public <T> T call(Function<AdminBlockingStub, T> rpc) throws AdminCallException {
     AdminCallException first = null;
     for (Endpoint endpoint : endpoints) {

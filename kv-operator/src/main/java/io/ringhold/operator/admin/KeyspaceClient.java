@@ -29,8 +29,8 @@ public record KeyspaceClient(AdminClient admin, String name) {
     record OtherMode(String mode) implements Result {}
   }
 
-  /// Creates the keyspace if it is missing, and sets its quota or quorums as in the spec. `created`
-  /// gets the id of a new keyspace at once, because setting its quota can still fail.
+  /// Creates the keyspace if it is missing, and sets its quota or quorums as in the spec, unless it
+  /// has another mode or policy. `created` gets a new keyspace's id first, as the rest can fail.
   public Result apply(KvKeyspaceSpec spec, Consumer<String> created) throws AdminCallException {
     ClusterResponse cluster = cluster();
     Keyspace wanted = wire(spec);
@@ -66,7 +66,7 @@ public record KeyspaceClient(AdminClient admin, String name) {
     }
   }
 
-  /// Drops the keyspace, unless it is gone or has another id.
+  /// Drops the keyspace if it exists and has this `id`, the one that [#apply] has reported.
   public void drop(String id) throws AdminCallException {
     ClusterResponse cluster = cluster();
     if (find(cluster).filter(there -> id(cluster, there).equals(id)).isPresent()) {

@@ -27,8 +27,8 @@ public final class BackupRepository {
   @Size(max = 253)
   public @Nullable String serviceAccountName;
 
-  /// A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that
-  /// authority is a private one.
+  /// A ConfigMap whose ca.crt has the CA that signed the S3 server's certificate, as PEM. Set it if
+  /// that CA is a private one.
   @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 253)
   public @Nullable String caConfigMapName;

@@ -16,8 +16,8 @@ public final class BackupStatus {
   /// KvBackupSchedule has it.
   public @Nullable String restorableFrom;
 
-  /// The moment of the last scheduled backup. With the log you can also restore the moments between
-  /// the backups, and later ones.
+  /// The moment whose data the last scheduled backup holds. If the log of changes is uploaded, you
+  /// can also restore the moments between the backups, and later ones.
   public @Nullable String restorableUntil;
 
   /// The only condition is Ready. If it is false, its message says why.

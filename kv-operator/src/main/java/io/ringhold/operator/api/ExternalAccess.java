@@ -20,7 +20,7 @@ public final class ExternalAccess {
   /// Type of the Service.
   @Required public ServiceType type = ServiceType.LoadBalancer;
 
-  /// Port on the machines. If not set, Kubernetes chooses one.
+  /// Port that the Service opens on every Kubernetes node. If not set, Kubernetes chooses one.
   @Min(1)
   @Max(65535)
   public @Nullable Integer nodePort;
@@ -45,7 +45,7 @@ public final class ExternalAccess {
 
   /// The types of Service that can be reached from outside.
   public enum ServiceType {
-    /// Port 7400 of a load balancer.
+    /// Clients connect to port 7400 of a load balancer.
     LoadBalancer,
     /// A port of the machines.
     NodePort
@@ -53,9 +53,9 @@ public final class ExternalAccess {
 
   /// The values of a Service's externalTrafficPolicy.
   public enum TrafficPolicy {
-    /// All. Members and network policies see the address of a machine, not that of the client.
+    /// Every machine takes connections. Members and network policies see its address as the source.
     Cluster,
-    /// Those with a ready member. The address of the client is kept.
+    /// Only machines with a ready member take connections. The client's address stays the source.
     Local
   }
 }

@@ -27,7 +27,7 @@ public final class KvBackupScheduleSpec {
   @Default("0 2 * * *")
   public String schedule = "0 2 * * *";
 
-  /// When to restore into a scratch directory and compare digests.
+  /// When to test a backup by restoring it to scratch space and comparing digests, as cron in UTC.
   @Default("0 5 * * *")
   public String verifySchedule = "0 5 * * *";
 
@@ -39,14 +39,14 @@ public final class KvBackupScheduleSpec {
   public int keep = 7;
 
   /// The repository also keeps the backups and the log that a restore to any moment of this many
-  /// past days needs. Upgrade the cluster first: the jobs run its image, and fail if its kv does
-  /// not know --keep-for.
+  /// past days needs. Upgrade an old cluster before you set it: the jobs run the kv command of the
+  /// cluster's image, and fail if that lacks the option --keep-for.
   @Min(1)
   @Max(36500)
   public @Nullable Integer keepDays;
 
-  /// If true, no backup and no test restore starts, and nothing is deleted. The log is still
-  /// uploaded, unless continuous is false.
+  /// If true, no backup and no test restore starts, and no old backup is deleted. The log of
+  /// changes is still uploaded, unless continuous is false.
   @Default("false")
   public boolean suspend;
 

@@ -56,8 +56,8 @@ public final class KvClusterSpec {
   // everywhere but where `@Nullable` says otherwise.
 
   /// Tag of the server's image, for example 0.2.0. If you change it, the members are restarted one
-  /// by one. Members that are not ready go first. A ready member is restarted only while every
-  /// shard has all its replicas. A version that is too old for the data does not start.
+  /// by one. Members that are not ready go first. A ready member is restarted only while all
+  /// replicas are running and up to date. A version that is too old for the data does not start.
   @Required
   @Pattern("^[A-Za-z0-9_][-._A-Za-z0-9]{0,127}$")
   @Size(max = 128)
@@ -133,8 +133,8 @@ public final class KvClusterSpec {
   @Size(max = 64)
   public List<@Size(max = 64) String> replaceDisks = List.of();
 
-  /// Deprecated: use replaceDisks. The operator replaces no disk for this list of members. The
-  /// condition ReplaceIgnored gives the value of replaceDisks that does.
+  /// Deprecated and ignored: use replaceDisks. The condition ReplaceIgnored gives the value of
+  /// replaceDisks that replaces the disks of the members named here.
   @Default("[]")
   @Size(max = 8)
   public List<@Size(max = 64) String> replace = List.of();
@@ -147,7 +147,7 @@ public final class KvClusterSpec {
   public List<@Size(max = 64) String> maintenance = List.of();
 
   /// Set it to the current time to restart all members one by one. Every change of this field
-  /// restarts them at once, even if you set a time in the future.
+  /// begins that restart immediately, even if you set a time in the future.
   @Size(max = 64)
   public @Nullable String restartTime;
 
@@ -155,13 +155,14 @@ public final class KvClusterSpec {
   @Size(max = 64)
   public @Nullable String restartAt;
 
-  /// If true, the operator only reports, and passes on new keys of service account tokens. The
-  /// cluster keeps working, but its certificates are not renewed: they end after 30 to 90 days.
+  /// If true, the operator only reports status, renews the keys that verify service account tokens,
+  /// and allows evictions that it had blocked. The cluster keeps working, but its certificates are
+  /// not renewed: they expire after 30 to 90 days.
   @Default("false")
   public boolean paused;
 
-  /// If true, the operator stops all pods as soon as every shard has all its replicas. The volumes
-  /// stay. Set it to false to start the pods again.
+  /// If true, the operator stops all pods as soon as all replicas are running and up to date and no
+  /// shard moves. The volumes stay. Set it to false to start the pods again.
   @Default("false")
   public boolean hibernated;
 
@@ -189,9 +190,9 @@ public final class KvClusterSpec {
 
   /// As Kubernetes spells them.
   public enum PullPolicy {
-    /// At each start of a pod.
+    /// Kubernetes pulls the image at each start of a pod.
     Always,
-    /// If the machine does not have it.
+    /// Kubernetes pulls the image only if the machine does not have it.
     IfNotPresent,
     /// The image must be on the machine already.
     Never
@@ -276,9 +277,9 @@ public final class KvClusterSpec {
 
   /// Whether a spread is a must.
   public enum Spread {
-    /// Always. A pod waits until there is a suitable machine.
+    /// The pods must be spread. A pod waits until there is a suitable machine.
     Required,
-    /// If possible.
+    /// The pods are spread if possible, and are scheduled anyway if not.
     Preferred,
     /// No. Pods can run anywhere.
     Ignored
@@ -288,13 +289,13 @@ public final class KvClusterSpec {
   /// shard has all its replicas.
   public static final class Rollout {
     /// Seconds after which a restart counts as stuck: the condition Progressing then has the reason
-    /// RolloutStuck. The next member is restarted only when every shard has all its replicas again.
+    /// RolloutStuck. The rollout still waits until all replicas are running and up to date.
     @Default("600")
     @Min(1)
     public int readyTimeoutSeconds = DeprecatedFields.DEFAULT_SECONDS;
 
-    /// Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It counts while
-    /// readyTimeoutSeconds has its default.
+    /// Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It is used instead of
+    /// readyTimeoutSeconds while that has its default value.
     @Pattern(DeprecatedFields.DURATION)
     @Size(max = 16)
     public @Nullable String readyTimeout;
@@ -316,7 +317,7 @@ public final class KvClusterSpec {
   /// What happens when the disk of a member is lost: the member gets a new disk and copies its data
   /// from the other members.
   public static final class Failover {
-    /// Who decides to replace a lost disk. You do it with replaceDisks.
+    /// Auto: the operator replaces a lost disk. Manual: only when you name it in replaceDisks.
     @Default("Auto")
     public Mode mode = Mode.Auto;
 
@@ -328,8 +329,8 @@ public final class KvClusterSpec {
     @Min(1)
     public int afterSeconds = DeprecatedFields.DEFAULT_SECONDS;
 
-    /// Deprecated: use afterSeconds. A duration such as 1h30m. It counts while afterSeconds has its
-    /// default.
+    /// Deprecated: use afterSeconds. A duration such as 1h30m. It is used instead of afterSeconds
+    /// while that has its default value.
     @Pattern(DeprecatedFields.DURATION)
     @Size(max = 16)
     public @Nullable String after;
@@ -337,7 +338,7 @@ public final class KvClusterSpec {
 
   /// Who decides.
   public enum Mode {
-    /// The operator.
+    /// The operator replaces lost disks or rebalances shards by itself.
     Auto,
     /// You.
     Manual
@@ -345,8 +346,8 @@ public final class KvClusterSpec {
 
   /// How shards move from member to member.
   public static final class Rebalance {
-    /// Who decides to move shards so that all members have equal load, for example after new
-    /// members have joined. You do it with `kv rebalance`.
+    /// Auto: the operator moves shards so that all members have equal load, for example after new
+    /// members have joined. Manual: you do it with `kv rebalance`.
     @Default("Auto")
     public Mode mode = Mode.Auto;
 

@@ -64,11 +64,11 @@ public final class KvClusterStatus {
   public List<Member> members = List.of();
 
   /// Members whose volume is on a machine that is gone. They get new disks after
-  /// `spec.failover.afterSeconds`.
+  /// `spec.failover.afterSeconds`, unless `spec.failover.mode` is Manual.
   public List<LostMember> lostMembers = List.of();
 
-  /// Number of members that created the cluster. New disks join through them, so the number rises
-  /// if all their disks are lost.
+  /// Number of members, counted from the first, that a new disk contacts to join. At first these
+  /// created the cluster. If all their disks are lost, it rises to the number of pods.
   public @Nullable Integer founders;
 
   /// Number of replicas that is set in the cluster. Every shard has that many once Ready is true.
@@ -77,8 +77,8 @@ public final class KvClusterStatus {
   /// The first `spec.replicationFactor`. It stays in the settings of the pods.
   public @Nullable Integer initialReplicationFactor;
 
-  /// The highest `spec.replicationFactor` so far. If the cluster has more replicas than this, the
-  /// operator does not lower their number.
+  /// The highest `spec.replicationFactor` so far. If the cluster's own replication factor is higher
+  /// than this, the operator does not lower it.
   public @Nullable Integer highestReplicationFactor;
 
   /// Ids of the disks that the operator drains. Disks that a person drains are not listed, and the
@@ -87,7 +87,7 @@ public final class KvClusterStatus {
 
   public @Nullable Operation operation;
 
-  /// Deprecated, like `spec.replace`: the disk that each of its members had when it was named.
+  /// Deprecated: for each member in `spec.replace`, the disk that it had when it was put there.
   public List<Replacing> replacing = List.of();
 
   /// Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is
@@ -103,20 +103,20 @@ public final class KvClusterStatus {
   /// How many shards have all their replicas. The meta group, which stores the configuration of the
   /// cluster, counts as one shard.
   public static final class Shards {
-    /// Number of all shards.
+    /// Number of Raft shards, including the meta group. Available keyspaces do not count.
     public int total;
 
-    /// Shards that have all their replicas.
+    /// Number of shards that have as many replicas as they should, all running and up to date.
     public int whole;
 
-    /// Shards that work, but have too few replicas. One more failure can stop them.
+    /// Number of shards that work, but with too few running, up-to-date replicas.
     public int atRisk;
 
-    /// Shards without a majority of their replicas. Their keys cannot be read or written until
-    /// members come back.
+    /// Number of shards without a leader or a working majority of their replicas. Their keys cannot
+    /// be read or written until members come back.
     public int unavailable;
 
-    /// Shards with all replicas / all shards, for example 4/4. The meta group counts as one.
+    /// The fields whole and total as WHOLE/TOTAL, for example 4/4. The meta group counts as one.
     public String summary = "";
   }
 

@@ -58,9 +58,9 @@ public final class KvKeyspaceSpec {
 
   /// How concurrent writes are merged.
   public enum Policy {
-    /// A read returns all of them.
+    /// A key keeps the values of all concurrent writes, and a read returns them all.
     Siblings,
-    /// The latest one stays, and the others are lost.
+    /// Of concurrent writes to a key, the latest one stays, and the others are lost.
     LastWriteWinsMayLoseData,
     /// Each value is a counter.
     Counter,
@@ -109,10 +109,11 @@ public final class KvKeyspaceSpec {
           "!has(self.bytes) || string(self.bytes).matches('^[0-9]{1,15}$|^[0-9]{1,6}([.][0-9]{1,3})?([kMGT]|[KMGT]i)$')",
       message = "quota.bytes is an amount of bytes, for example 10Gi")
   public static final class Quota {
-    /// Size of all keys and values, for example 10Gi: one copy, not compressed. 0 means no limit.
+    /// Limit on the size of all keys and values, for example 10Gi. It counts one copy, not
+    /// compressed. 0 means no limit.
     public @Nullable Quantity bytes;
 
-    /// Number of keys. 0 means no limit.
+    /// Limit on the number of keys. 0 means no limit.
     @Default("0")
     @Min(0)
     public long keys;

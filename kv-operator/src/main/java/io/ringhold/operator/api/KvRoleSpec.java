@@ -54,13 +54,13 @@ public final class KvRoleSpec {
   public enum Permission {
     /// Get and scan keys.
     Read,
-    /// Put keys. Deletes and conditions also need Read.
+    /// Put and delete keys. Deletes and conditional writes also need Read.
     Write,
     /// Allows nothing, but logs each read and write of the keys.
     Audit,
     /// See nodes, shards, keyspaces and their health.
     Observe,
-    /// Everything.
+    /// Do everything: read and write all keys, and change the cluster, its users and its roles.
     Admin
   }
 }
