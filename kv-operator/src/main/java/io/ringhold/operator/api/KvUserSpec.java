@@ -27,8 +27,8 @@ public final class KvUserSpec {
   @Size(max = 64)
   public List<String> roles = List.of();
 
-  /// Name of a service account in the application's namespace. If not set, the operator makes a
-  /// password, and writes it to the Secret CLUSTER-user-NAME in that namespace.
+  /// Name of the service account in the application's namespace whose tokens log in as this user.
+  /// If not set, the operator writes a new password to the Secret CLUSTER-user-NAME there.
   @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 160)
   public @Nullable String serviceAccount;
@@ -40,12 +40,12 @@ public final class KvUserSpec {
   @Size(max = 63)
   public @Nullable String applicationNamespace;
 
-  /// Gets, puts, deletes and scan pages per second on each member. 0 means no limit.
+  /// Limit on the user's gets, puts, deletes and scan pages per second and member. 0: no limit.
   @Default("0")
   @Min(0)
   public long operationsPerSecond;
 
-  /// Bytes of keys and values per second on each member. 0 means no limit.
+  /// Limit on the user's bytes of keys and values per second on each member. 0 means no limit.
   @Default("0")
   @Min(0)
   public long bytesPerSecond;

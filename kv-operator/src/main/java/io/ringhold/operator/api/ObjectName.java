@@ -8,7 +8,7 @@ final class ObjectName {
 
   static final String PATTERN = "^" + NAME + "$";
 
-  /// The pattern for a name that may also be empty, where Kubernetes gives that a meaning.
+  /// The pattern for an object's name or "", for fields in which Kubernetes gives "" a meaning.
   static final String OR_EMPTY = "^(" + NAME + ")?$";
 
   private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";

@@ -99,7 +99,7 @@ public final class PodSettings {
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public List<Volume> volumes = List.of();
 
-  /// Where the server sees these volumes, as in `kubectl explain pod.spec.containers.volumeMounts`.
+  /// The server's mounts of pod.volumes, as in `kubectl explain pod.spec.containers.volumeMounts`.
   @Size(max = 16)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public List<VolumeMount> volumeMounts = List.of();

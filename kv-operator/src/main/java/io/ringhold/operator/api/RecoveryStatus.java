@@ -13,13 +13,13 @@ public final class RecoveryStatus {
 
   /// The steps of a recovery.
   public enum RecoveryState {
-    /// No surviving member has answered yet.
+    /// The operator asks the surviving members, and none has accepted the plan yet.
     Requested,
     /// The surviving members carry out the plan.
     Confirmed,
-    /// The operator does not try this plan again.
+    /// The plan was refused, was cancelled or has expired. The operator no longer sends it.
     Refused,
-    /// The cluster has its new id.
+    /// The recovery is complete, and the cluster runs under a new cluster id.
     Recovered
   }
 }

@@ -13,14 +13,14 @@ public final class RestoreFrom {
   @Size(max = 64)
   public @Nullable String time;
 
-  /// The id of a backup, from `kv backup list`.
+  /// The id of the backup to restore, from `kv backup list`.
   @Size(max = 64)
   public @Nullable String backup;
 
   public @Nullable ScratchVolume scratch;
 
-  /// The last segment of the log to restore; time is then ignored. You need it only after a clock
-  /// error; the log of the job then names it.
+  /// The last segment of the uploaded change log to restore; time is then ignored. You need it only
+  /// after a clock error, and the output of the restore job then names it.
   @Pattern("^log/[-0-9a-z]+$")
   @Size(max = 100)
   public @Nullable String segment;

@@ -15,12 +15,12 @@ public final class ServerSettings {
   @Max(1_000_000)
   public @Nullable Integer historyMinutes;
 
-  /// MiB of these changes that each shard keeps.
+  /// The most MiB of its past changes that each shard keeps for watchers and backups.
   @Min(1)
   @Max(1_000_000)
   public @Nullable Integer historyMib;
 
-  /// A member takes no writes when fewer MiB of its volume are free.
+  /// A member takes no new data when less than this many MiB of its volume are free.
   @Min(0)
   @Max(1_000_000)
   public @Nullable Integer diskFreeMibMin;
@@ -44,7 +44,7 @@ public final class ServerSettings {
   @Size(max = 270)
   public @Nullable String tracingEndpoint;
 
-  /// Share of the calls without a trace of their own that begin one, for example 0.01.
+  /// Fraction of the calls that arrive without a trace context that are traced, for example 0.01.
   @Min(0)
   @Max(1)
   public @Nullable Double tracingSampleRatio;

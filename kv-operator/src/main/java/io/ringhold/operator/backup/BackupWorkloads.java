@@ -138,8 +138,8 @@ record BackupWorkloads(KubernetesClient client) {
         .orElse("");
   }
 
-  /// Applies an object if its desired or its live state has changed since the last write. Comparing
-  /// the two would miss a field that is no longer wanted.
+  /// Applies an object and returns the live one. It skips the write if `unchanged` shows that
+  /// neither has changed since the last write. A diff would miss a field that is no longer wanted.
   <T extends HasMetadata> T apply(T wanted, NoOpApplyCache unchanged) throws Unfinished {
     T found = existing(wanted);
     if (found != null && unchanged.of(List.of(found)).contains(wanted)) {

@@ -181,8 +181,9 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     }
   }
 
-  /// Registers a gauge for a schedule's last success, in epoch seconds. Until the first success it
-  /// is the creation time, so alerts cover a schedule that never worked. After deletion it is NaN.
+  /// Registers a gauge of the timestamp that `time` reads from the status, in epoch seconds. Until
+  /// there is one it shows the schedule's creation time, so alerts cover a schedule that never
+  /// worked. After the schedule's deletion it is NaN.
   private void publish(
       String name,
       KvBackupSchedule schedule,

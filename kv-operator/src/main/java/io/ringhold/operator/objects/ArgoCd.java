@@ -16,7 +16,7 @@ public final class ArgoCd {
 
   public static final List<String> FOR_CLAIMS = List.of("Prune=false", "Delete=false");
 
-  /// The sync options of pods. Unlike claims, pods may be deleted together with the Application.
+  /// The sync options that keep Argo CD from pruning a pod. It may still go with its Application.
   public static final List<String> FOR_PODS = List.of("Prune=false");
 
   private ArgoCd() {}
@@ -28,7 +28,7 @@ public final class ArgoCd {
         && !missing(claim, FOR_CLAIMS).isEmpty();
   }
 
-  /// Returns the object's sync-options annotation plus those of `wanted` that it does not set yet.
+  /// Returns the object's sync options, comma-separated, plus those of `wanted` that it lacks.
   public static String syncOptions(HasMetadata object, List<String> wanted) {
     List<String> all = new ArrayList<>(options(object));
     all.addAll(missing(object, wanted));

@@ -32,7 +32,8 @@ public record CaBundleCopy(String namespace, List<X509Certificate> authorities, 
     }
   }
 
-  /// Whether the copy has this CA, and has been unchanged long enough to have reached all pods.
+  /// Whether the copy has this CA, and has been unchanged for `spread` minus one [#PERIOD], which
+  /// is long enough for it to have reached all pods.
   boolean hasSpread(X509Certificate authority, Duration spread, Instant now) {
     return authorities.contains(authority) && !changedAt.isAfter(now.minus(spread).plus(PERIOD));
   }

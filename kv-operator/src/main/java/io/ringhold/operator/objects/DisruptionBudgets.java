@@ -34,10 +34,10 @@ public final class DisruptionBudgets {
         .build();
   }
 
-  /// Builds the budget that allows no eviction, except of the pod `exempt`. The policy
-  /// `AlwaysAllow` would not do: a broken member can be ready, and an unready one can be needed.
+  /// Builds the budget that allows no eviction, except of the pod `exempt`. Allowing the eviction
+  /// of all unready pods would not do: a broken member can be ready, and an unready one needed.
   ///
-  /// @param needed the members that shards cannot do without, named in an annotation
+  /// @param needed the members that shards cannot do without; only for the text of an annotation
   public static PodDisruptionBudget closed(
       KvCluster cluster, List<String> needed, Optional<String> exempt) {
     PodDisruptionBudget budget = open(cluster);

@@ -82,7 +82,7 @@ public record KubeView(
     return volumes.stream().filter(volume -> volume.ordinal() == ordinal).findFirst();
   }
 
-  /// Whether a member's volume claim was deleted. Its data then lasts only as long as its pod.
+  /// Whether a member's volume claim is terminating. Its data then lasts only as long as its pod.
   public boolean isDeleted(int ordinal) {
     return volume(ordinal).filter(Volume::terminating).isPresent();
   }

@@ -33,7 +33,8 @@ public final class ObjectDiff {
     }
   }
 
-  /// Whether every non-empty field of `wanted` has the same value in the live JSON `actual`.
+  /// Whether every non-empty field of `wanted` has the same value in the live JSON `actual`. If
+  /// `quantity` is true, the values are resource quantities, and are compared as numbers.
   private static boolean holds(JsonNode actual, JsonNode wanted, boolean quantity) {
     if (wanted.isObject()) {
       return wanted.properties().stream()
@@ -59,8 +60,8 @@ public final class ObjectDiff {
         || (quantity && sameQuantity(wanted.asText(), actual.asText()));
   }
 
-  /// Whether a desired value is empty, and so is not compared: Kubernetes omits or defaults it. The
-  /// revision of the pod template shows when a user has emptied a field.
+  /// Whether a desired value is empty, and so is not compared: Kubernetes omits or defaults it. A
+  /// field that a user has emptied is noticed anyway, as it changes the template's hash annotation.
   private static boolean isEmpty(JsonNode wanted) {
     return wanted.isNull()
         || (wanted.isContainerNode() ? wanted.isEmpty() : wanted.asText().isEmpty());

@@ -37,7 +37,7 @@ final class PodPlacement {
         .build();
   }
 
-  /// The rules of `pod.affinity`, and that of `topology.hosts`.
+  /// Returns `spec.pod.affinity` plus the anti-affinity that `spec.topology.hosts` asks for.
   static @Nullable Affinity affinity(KvCluster cluster) {
     Affinity own = cluster.getSpec().pod.affinity;
     var term =

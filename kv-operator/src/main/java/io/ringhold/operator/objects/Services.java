@@ -16,8 +16,8 @@ import java.util.Map;
 public final class Services {
   private static final String NAME = "app.kubernetes.io/name";
 
-  /// The selector value that cuts a client Service off from all pods during a restore. It replaces
-  /// a value, as [ObjectDiff] would not notice an extra label that has to go.
+  /// The selector value that matches no pod, and so cuts a client Service off during a restore. It
+  /// replaces a label's value, as [ObjectDiff] would not notice that an added label has to go.
   private static final String CLOSED = "ringhold-restoring";
 
   /// The `appProtocol` that makes a service mesh forward plain TCP. Otherwise the mesh infers HTTP
@@ -74,8 +74,8 @@ public final class Services {
         .build();
   }
 
-  /// Whether the object is the Service that the operator made for `spec.external`. A person may
-  /// have copied another Service of the cluster to that name, with its labels and its owner.
+  /// Whether the object is the Service that the operator made for `spec.external`. It checks the
+  /// revision annotation, as a person's copy of another Service may have the same name and owner.
   public static boolean isExternal(KvCluster cluster, HasMetadata object) {
     return object instanceof Service
         && object.getMetadata().getName().equals(ResourceNames.external(cluster))
@@ -83,12 +83,12 @@ public final class Services {
         && ObjectOwner.of(cluster, object) == ObjectOwner.CLUSTER;
   }
 
-  /// Whether a Service for clients still leads to no pod, as during a restore.
+  /// Whether any client Service still has the selector that matches no pod, set during a restore.
   public static boolean areClosed(KubeView kube) {
     return kube.objects().stream().anyMatch(Services::isClosed);
   }
 
-  /// Whether applying `wanted` would make a live Service that selects pods select none.
+  /// Whether `wanted` has the restore selector, which matches no pod, and the live `there` has not.
   public static boolean wouldClose(HasMetadata wanted, HasMetadata there) {
     return isClosed(wanted) && !isClosed(there);
   }

@@ -58,7 +58,7 @@ public final class StatefulSets {
         cluster, replicas, founders, cluster.getSpec().replicationFactor, TlsStage.goal(cluster));
   }
 
-  /// Builds the stateful set of a cluster at one stage of its migration to TLS.
+  /// Like the other overload, with the pods' initial `replication` factor and TLS stage given.
   public static StatefulSet of(
       KvCluster cluster, int replicas, int founders, int replication, TlsStage tls) {
     PodTemplateSpec template = template(cluster, founders, replication, tls);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class SupportObjects {
   private SupportObjects() {}
 
-  /// Returns the objects in the order in which they are created.
+  /// Returns the ServiceAccount, ConfigMap, Services and any disruption budget, in creation order.
   ///
   /// @param clusterId null until the cluster's id is known
   public static List<HasMetadata> around(
@@ -37,7 +37,7 @@ public final class SupportObjects {
     return List.copyOf(objects);
   }
 
-  /// Whether the cluster needs a disruption budget. One that ever had several replicas keeps it.
+  /// Whether the cluster needs a disruption budget: its replication factor is or ever was above 1.
   private static boolean needsBudget(KvCluster cluster) {
     var status = cluster.getStatus();
     return cluster.getSpec().replicationFactor > 1
@@ -54,7 +54,7 @@ public final class SupportObjects {
         .build();
   }
 
-  /// Builds the ConfigMap with the zones and the cluster id, which pods cannot find out themselves.
+  /// Builds the ConfigMap with each machine's zone and the cluster id, which pods cannot look up.
   private static ConfigMap clusterInfo(
       KvCluster cluster, List<KubeView.Machine> machines, @Nullable String clusterId) {
     Map<String, String> data = new LinkedHashMap<>();

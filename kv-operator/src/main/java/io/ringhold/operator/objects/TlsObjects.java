@@ -80,15 +80,15 @@ public final class TlsObjects {
         trust(cluster, trusted(nodes, kube)));
   }
 
-  /// Whether the nodes still have a certificate of an earlier authority of the operator.
+  /// Whether the certificate in the nodes' Secret was not issued by the operator's current CA.
   public static boolean isChangingAuthority(KvCluster cluster, List<HasMetadata> objects) {
     return keyPair(objects, ResourceNames.trust(cluster)) instanceof TlsKeyPair authority
         && keyPair(objects, ResourceNames.certificate(cluster)) instanceof TlsKeyPair nodes
         && !nodes.isFrom(authority.certificate());
   }
 
-  /// Returns the application namespaces whose copy of a new CA is overdue: missing, or written too
-  /// recently to have reached the pods. A minute's grace keeps short delays from being reported.
+  /// Returns the application namespaces whose CA bundle lacks the new CA, or got it too recently to
+  /// have reached the pods. It is empty until a minute after the CA should have reached them all.
   public static List<String> lateCopies(KvCluster cluster, KubeView kube, Instant now) {
     Duration spread = kube.tls().spread();
     if (kube.tls().copies().isEmpty()
@@ -112,9 +112,9 @@ public final class TlsObjects {
         .orElse(Instant.MIN);
   }
 
-  /// Returns the CAs to trust: the current one, then earlier ones until they expire or a rotation
-  /// is complete. The overlap lets everybody learn a new CA, even one that replaces a lost CA,
-  /// before any certificate from it is used.
+  /// Returns the CAs to trust: `present`, then earlier ones until they expire or, after a requested
+  /// rotation, until all nodes use a certificate from `present`. The overlap lets everybody learn a
+  /// new CA, even one that replaces a lost CA, before any certificate from it is used.
   private static List<X509Certificate> authorities(
       KvCluster cluster, KubeView kube, ClusterCa present, Instant now) {
     TlsKeyPair inUse = keyPair(kube.objects(), ResourceNames.certificate(cluster));
@@ -152,7 +152,7 @@ public final class TlsObjects {
               || (isCopied() && ClusterCa.hasSpread(authority.own(), kube.tls().spread(), now)));
     }
 
-    /// Builds the Secret for `role`, `node` or `admin`. A certificate that is still good is kept.
+    /// Builds the certificate Secret for a `role` ("node" or "admin"), reissuing it only if needed.
     Secret secret(String name, String role, List<String> hosts) {
       TlsKeyPair issued = keyPair(kube.objects(), name);
       if (issued == null
@@ -173,7 +173,7 @@ public final class TlsObjects {
     }
   }
 
-  /// All names under which clients reach a node, and loopback for port-forwards.
+  /// Returns the host names for the nodes' certificate, including loopback for port-forwards.
   private static List<String> hosts(KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     String name = cluster.getMetadata().getName();
@@ -217,7 +217,7 @@ public final class TlsObjects {
         });
   }
 
-  /// Returns the token issuers that the nodes were last given, for when the keys cannot be read.
+  /// Returns the live `issuers.json`, or null. It is the fallback if the token keys cannot be read.
   public static @Nullable String issuers(List<HasMetadata> objects) {
     return objects.stream()
         .filter(ConfigMap.class::isInstance)

@@ -25,7 +25,8 @@ public enum TlsStage {
     return tls.allowPlaintext ? ACCEPT : REFUSE;
   }
 
-  /// Returns the stage for new pods: the spec's, but at most one step after the `lowest` in use.
+  /// Returns the stage for new pods: the spec's, but at most one after `lowest`, the earliest stage
+  /// that a pod is still in.
   public static TlsStage next(KvCluster cluster, TlsStage lowest) {
     TlsStage allowed =
         switch (lowest) {

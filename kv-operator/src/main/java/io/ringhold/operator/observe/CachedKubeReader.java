@@ -133,7 +133,8 @@ final class CachedKubeReader implements KubeReader {
     return document;
   }
 
-  /// Returns no CA copies. They can only delay a write, and writes are planned on uncached reads.
+  /// Always returns an empty list. The applications' copies of the CA can only delay a write, and
+  /// every write is planned again on uncached reads.
   @Override
   public List<CaBundleCopy> authorityCopies(KvCluster cluster) {
     return List.of();

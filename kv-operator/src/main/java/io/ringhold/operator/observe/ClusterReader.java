@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// Builds a [KvView] from the responses of a cluster's admin service.
 final class ClusterReader {
-  /// The feature level from which all releases move N = 1 shards off a member in maintenance.
+  /// From this feature level on, servers move a shard's only replica off a member in maintenance.
   private static final int LEAVES_MAINTENANCE_LEVEL = 8;
 
   private static final int AUTOMATIC_MOVES_LEVEL = 12;

@@ -74,8 +74,8 @@ public sealed interface KvView {
       return advice.isEmpty() ? otherwise : advice.getFirst();
     }
 
-    /// Whether this member answers, and a degraded shard would lose its majority or its last
-    /// up-to-date replicas without it.
+    /// Whether this member answers and a shard depends on it: a degraded Raft shard for its
+    /// majority of up-to-date voters, or an AVAILABLE shard as in [AvailableShard#needs].
     public boolean needs(String name) {
       return member(name).filter(Member::answers).isPresent()
           && (health.stream().anyMatch(shard -> shard.needs(name))
@@ -177,7 +177,7 @@ public sealed interface KvView {
     }
 
     /// Whether the member has a complete replica, and fewer than a majority would be up to date
-    /// without it. With N = 2 one other replica is enough, and with N = 1 it is always false.
+    /// without it. Of two replicas the other is enough; with one replica it is always false.
     boolean needs(String name) {
       int replicas = Math.min(n, nodes.size());
       long left = current.stream().filter(other -> !other.equals(name)).count();

@@ -149,7 +149,7 @@ public final class Observer {
         .toList();
   }
 
-  /// Returns the external Service. Without `spec.external`, only one that the operator made counts.
+  /// Returns the Service `NAME-external`; without `spec.external`, only if the operator made it.
   private static Optional<Service> external(KubeReader reader, KvCluster cluster) {
     String namespace = cluster.getMetadata().getNamespace();
     String name = ResourceNames.external(cluster);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reduces a Kubernetes Pod to the fields that the planner needs.
 final class PodReader {
-  /// The waiting reasons of a container that end only when somebody changes something.
+  /// The reasons for a waiting server container that count as stuck, rather than as starting.
   private static final List<String> STUCK =
       List.of(
           "CrashLoopBackOff",
@@ -54,7 +54,6 @@ final class PodReader {
         .findFirst();
   }
 
-  /// Returns the exit code of the pod's last server process, or 0 if none has exited yet.
   private static int lastExitCode(Pod pod) {
     return pod.getStatus().getContainerStatuses().stream()
         .filter(container -> container.getName().equals(ResourceNames.CONTAINER))

@@ -15,7 +15,7 @@ final class TokenKeysReader {
 
   private TokenKeysReader() {}
 
-  /// Returns the contents of the nodes' issuers file.
+  /// Returns the nodes' `issuers.json`: the Kubernetes token issuer, the audience and the keys.
   ///
   /// @throws IOException if the API server does not provide the keys
   static String read(KubeReader reader, KvCluster cluster) throws IOException {
@@ -29,7 +29,6 @@ final class TokenKeysReader {
     return JSON.writeValueAsString(all);
   }
 
-  /// Fetches JSON from a path of the API server. Throws if that fails, or if it lacks `field`.
   private static JsonNode document(KubeReader reader, String path, String field)
       throws IOException {
     try {

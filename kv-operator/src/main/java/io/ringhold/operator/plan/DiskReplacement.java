@@ -79,8 +79,8 @@ final class DiskReplacement {
             .formatted(old.storeId(), old.name()));
   }
 
-  /// Evicts the pod of a member whose claim was deleted, by anybody. Volume and data stay while a
-  /// pod uses them, so the pod goes only when the other members can do without it.
+  /// Plans to evict the pod of a member whose claim was deleted, by anybody, which destroys its
+  /// data. It is empty while the others need the member. Sole AVAILABLE replicas move off first.
   private static Optional<Plan> freeVolume(ObservedState seen, int ordinal, String name) {
     Optional<KubeView.Pod> pod = seen.kube().pod(ordinal).filter(p -> !p.terminating());
     if (pod.isEmpty()) {
@@ -110,7 +110,7 @@ final class DiskReplacement {
     return MemberLoss.danger(seen, pod.name()).or(() -> unready(seen, pod));
   }
 
-  /// Names another member that is not ready, for which the disruption budget would refuse eviction.
+  /// Returns "NAME is not ready" for another unready pod, as the budget then refuses the eviction.
   private static Optional<String> unready(ObservedState seen, KubeView.Pod pod) {
     return seen.kube().pods().stream()
         .filter(_ -> pod.machine() != null)
@@ -164,8 +164,8 @@ final class DiskReplacement {
         .anyMatch(member -> !MemberLoss.waitedForUntil(seen, member).isAfter(seen.now()));
   }
 
-  /// Whether `spec.replaceDisks` names this member's disk and the replacement may begin: not in
-  /// `spec.maintenance`, nor while the member answers and the replication factor is to rise from 1.
+  /// Whether `spec.replaceDisks` names this member's disk. It is false while the member is in
+  /// `spec.maintenance`, or answers and the replication factor has yet to rise from 1.
   private static boolean isAskedFor(ObservedState seen, KvView.Member member) {
     boolean awaitsReplicas =
         member.answers()
@@ -196,7 +196,8 @@ final class DiskReplacement {
                 "deletes the volume of %s: %s".formatted(name, why)));
   }
 
-  /// Returns why a live member must keep its disk: another pod is unready or its claim is deleted.
+  /// Returns why a member that answers must keep its disk for now: another member's claim is being
+  /// deleted, or another member's pod is not ready.
   private static Optional<String> whyNotNow(
       ObservedState seen, String name, KubeView.Volume volume) {
     if (Planner.known(seen).member(name).filter(KvView.Member::answers).isEmpty()) {

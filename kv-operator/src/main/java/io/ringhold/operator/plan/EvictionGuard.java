@@ -48,8 +48,8 @@ final class EvictionGuard {
   }
 
   /// Whether the open budget, which allows one unavailable pod, could let a `needed` pod be
-  /// evicted, now or soon. That is so when all other pods are ready, and also while a member lacks
-  /// data that its readiness does not wait for, such as an AVAILABLE replica.
+  /// evicted, now or soon: all other pods are ready, or a ready member has an outdated replica, or
+  /// an unready one has an outdated AVAILABLE replica, which readiness does not wait for.
   private static boolean couldBeEvicted(ObservedState seen, KvView.Known kv, List<String> needed) {
     List<String> unready = unready(seen);
     return unready.isEmpty()
@@ -59,14 +59,15 @@ final class EvictionGuard {
                 unready.contains(name) ? lagsInAvailable(kv, name) : lacksReplica(kv, name));
   }
 
-  /// Whether the member answers and has an AVAILABLE replica that is not current. Its new disk
-  /// counts even if it is not admitted yet.
+  /// Whether a node of this name answers, even a new disk that is not admitted yet, and its replica
+  /// of some AVAILABLE shard is incomplete or still catching up.
   private static boolean lagsInAvailable(KvView.Known kv, String name) {
     return kv.members().stream().anyMatch(member -> member.name().equals(name) && member.answers())
         && LastReplicaGuard.shardsOn(kv, name).anyMatch(shard -> !shard.current().contains(name));
   }
 
-  /// Chooses a broken member that no shard needs. It stays evictable, as a restart may repair it.
+  /// Chooses a broken member that no shard needs and that may still be evicted, as a restart may
+  /// repair it. It is empty if several pods are unready.
   private static Optional<String> exempt(ObservedState seen, KvView.Known kv) {
     List<String> unready = unready(seen);
     if (unready.size() > 1) {

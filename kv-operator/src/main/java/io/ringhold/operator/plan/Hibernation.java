@@ -45,7 +45,6 @@ final class Hibernation {
         : Optional.empty();
   }
 
-  /// Whether all pods can stop: the cluster is fully healthy, no shard moves, no claim is deleted.
   private static boolean isCalm(ObservedState seen) {
     return seen.kv() instanceof KvView.Known known
         && known.level() == Level.WHOLE

@@ -36,7 +36,7 @@ final class LastReplicaGuard {
         : Optional.of("%s is not known to have another complete replica".formatted(shard.label()));
   }
 
-  /// Returns why an unreachable member's disk must stay, if the shard has no other complete copy.
+  /// Returns why an unreachable member's disk must stay; empty if another replica is complete.
   private static Optional<String> ofSilentDisk(AvailableShard shard, String name) {
     return hasAnother(shard, name)
         ? Optional.empty()
@@ -49,8 +49,8 @@ final class LastReplicaGuard {
     return shard.complete().stream().anyMatch(other -> !other.equals(name));
   }
 
-  /// Plans to move AVAILABLE shards with one replica off a live member by putting it into
-  /// maintenance, as a drain would need a spare member. If the disk stays, [Maintenance] undoes it.
+  /// Plans a maintenance of a live member, which moves its AVAILABLE shards with N = 1 elsewhere; a
+  /// drain would need a spare member. [Maintenance] ends it if the disk is not replaced after all.
   static Optional<Plan> empty(KvView.Known kv, String name) {
     KvView.Member member = kv.member(name).filter(KvView.Member::answers).orElse(null);
     if (member == null
@@ -73,8 +73,8 @@ final class LastReplicaGuard {
             : Plan.await(Operation.Type.Replace, name, "EmptyDisk", message));
   }
 
-  /// Plans to end a maintenance that the spec does not ask for, while `danger` delays replacing the
-  /// member's disk. The maintenance would block the repair of other members.
+  /// Plans to end a member's maintenance that the spec does not ask for, as it would block other
+  /// repairs while the disk's replacement is delayed. `danger` is the reason, for the message.
   static Optional<Plan> giveWay(ObservedState seen, String name, String danger) {
     KvView.Known kv = Planner.known(seen);
     return kv.member(name)

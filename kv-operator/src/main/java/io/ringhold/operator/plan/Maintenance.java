@@ -59,8 +59,8 @@ final class Maintenance {
                     .formatted(String.join(", ", worked))));
   }
 
-  /// Whether a member's disk is lost and an AVAILABLE shard has only one replica. The member then
-  /// stays in maintenance, so that no such shard moves back to it.
+  /// Whether a member's disk is lost, and any AVAILABLE keyspace of the cluster has N = 1. The
+  /// member then stays in maintenance, so that no shard of such a keyspace moves back to it.
   private static boolean awaitsItsDisk(ObservedState seen, KvView.Member member) {
     int ordinal = ResourceNames.ordinal(member.name());
     return Planner.known(seen).available().stream().anyMatch(shard -> shard.n() == 1)

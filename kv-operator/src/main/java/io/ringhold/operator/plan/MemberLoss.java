@@ -24,7 +24,7 @@ public final class MemberLoss {
                 .allMatch(KubeView.Machine::outOfService));
   }
 
-  /// Returns the time at which the operator stops waiting for a lost member, and replaces its disk.
+  /// Returns when the failover delay for a lost member ends, so that its disk may be replaced.
   public static Instant waitedForUntil(ObservedState seen, KvClusterStatus.LostMember member) {
     return Instant.parse(member.lostTime).plus(DeprecatedFields.failoverAfter(seen.spec()));
   }
@@ -68,7 +68,7 @@ public final class MemberLoss {
     return member.storeId().equals(volume.storeId());
   }
 
-  /// Returns why stopping this member now could cost a shard its majority; empty if it is safe.
+  /// Returns why stopping this member now could endanger a Raft shard; empty if it is safe.
   static Optional<String> danger(ObservedState seen, String name) {
     KvView.Known kv = Planner.known(seen);
     Optional<KvView.Member> member = kv.member(name);

@@ -33,8 +33,8 @@ public final class ObjectSync {
     return takenNames(seen).or(() -> around(seen)).or(() -> set(seen));
   }
 
-  /// Protects volume claims from Argo CD. A set's volume template cannot be changed, so a set from
-  /// an earlier operator goes on making claims without the annotation.
+  /// Plans to annotate one volume claim so that Argo CD does not delete it. A stateful set from an
+  /// earlier operator makes claims without the annotation, and its template cannot be changed.
   static Optional<Plan> protectVolumes(ObservedState seen) {
     return seen.kube().volumes().stream()
         .filter(volume -> volume.unprotected() && !volume.terminating())
@@ -48,7 +48,6 @@ public final class ObjectSync {
                 "annotates %s so that Argo CD does not delete it".formatted(volume.name())));
   }
 
-  /// Returns a plan that waits if objects of other owners have names that the cluster needs.
   private static Optional<Plan> takenNames(ObservedState seen) {
     String foreign =
         seen.kube().others().stream()
@@ -138,7 +137,8 @@ public final class ObjectSync {
     return object.getKind() + " " + object.getMetadata().getName();
   }
 
-  /// Whether a rollout is deferred, as the spec asks, since only an operator upgrade calls for it.
+  /// Whether the stateful set keeps its old pod template, because only an operator upgrade has
+  /// changed the desired one and `rollout.onOperatorUpgrade` is Defer.
   public static boolean isDeferred(ObservedState seen) {
     return isDeferred(seen, () -> wanted(seen, 0));
   }
@@ -167,8 +167,8 @@ public final class ObjectSync {
     return sized;
   }
 
-  /// Returns the first number of pods: those in the spec, and one for each volume that an earlier
-  /// cluster of this name has left, because it may hold the last copy of some data.
+  /// Returns the number of pods to start with: `spec.replicas`, or more if an existing volume has a
+  /// higher ordinal, because that volume may hold the last copy of some data.
   static int firstSize(ObservedState seen) {
     return Math.max(
         seen.spec().replicas,
@@ -187,7 +187,6 @@ public final class ObjectSync {
     return areLost ? Math.max(founders, seen.kube().size()) : founders;
   }
 
-  /// Returns the number of founding members on the stateful set, else in the status, else the spec.
   private static int writtenFounders(ObservedState seen) {
     return seen.kube()
         .set()
@@ -197,8 +196,8 @@ public final class ObjectSync {
         .orElse(seen.spec().replicas);
   }
 
-  /// Returns the replication factor that the pods were first configured with. That setting never
-  /// changes, because it would restart them, and older servers would refuse to start.
+  /// Returns the replication factor that the pods were first configured with. That setting is never
+  /// changed, because a change would restart the pods, and older servers would refuse to start.
   public static int initialReplication(ObservedState seen) {
     return seen.kube()
         .set()
@@ -207,8 +206,8 @@ public final class ObjectSync {
         .orElse(seen.spec().replicationFactor);
   }
 
-  /// Deletes an outdated pod that cannot run, without waiting: it serves nobody, and the newest
-  /// template may fix it.
+  /// Plans to delete a pod that has an outdated template and cannot run. It does not wait for
+  /// healthy shards, because the pod serves nobody and the newest template may fix it.
   static Optional<Plan> stuckPods(ObservedState seen) {
     return seen.kube().pods().stream()
         .filter(pod -> !pod.terminating() && isOld(seen, pod))
@@ -231,8 +230,8 @@ public final class ObjectSync {
         "%s cannot run (%s) and its template is old: it is made anew".formatted(pod.name(), why));
   }
 
-  /// Gives members that have volumes their pods back, after somebody has scaled the stateful set
-  /// down by hand so far that the cluster does not answer.
+  /// Plans to scale the stateful set up again if volumes of members within `spec.replicas` lie
+  /// beyond its size. Callers use it if the cluster may be down, as after a manual scale-down.
   static Optional<Plan> restore(ObservedState seen) {
     int size = seen.kube().size();
     return seen.kube().volumes().stream()

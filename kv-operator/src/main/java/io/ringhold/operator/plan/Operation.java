@@ -21,7 +21,7 @@ public record Operation(Type type, String target, String step, String message) {
     Rebalance,
     /// The cluster's state is unknown, so the operator changes nothing.
     Unknown,
-    /// The operator cannot continue until a person acts.
+    /// The operator refuses to continue. The message says why, and usually a person has to act.
     Blocked
   }
 

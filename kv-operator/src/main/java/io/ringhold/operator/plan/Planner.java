@@ -55,8 +55,8 @@ public final class Planner {
     return first(STEPS.values().stream(), seen);
   }
 
-  /// Returns the plan of the later steps if the failed action was a write of the disruption budget,
-  /// or else empty. An admission policy may refuse that write for ever, and no step depends on it.
+  /// Plans without the first step, if that step wants to write the disruption budget; else empty.
+  /// It is for a failed write: a policy may refuse it for ever, and no later step depends on it.
   public static Optional<Plan> afterFailure(ObservedState seen) {
     return EvictionGuard.next(seen).map(_ -> first(STEPS.values().stream().skip(1), seen));
   }

@@ -73,7 +73,7 @@ public final class Recovery {
     };
   }
 
-  /// Plans to cancel an unfinished recovery, even in state Requested, where it may have begun.
+  /// Plans to cancel an unfinished recovery, even one that is only Requested, as it may have begun.
   private static Optional<Plan> cancel(ObservedState seen, RecoveryStatus now) {
     Plan cancel =
         Plan.act(
@@ -95,8 +95,8 @@ public final class Recovery {
         : "";
   }
 
-  /// Whether this reconciliation is the first to see the cluster that a recovery has created. A new
-  /// KvCluster may not know the plan, but only a recovery gives a cluster a version 3 UUID.
+  /// Whether this reconciliation is the first to see the cluster that a recovery has created. If
+  /// the status has no cluster id, it relies on the id: only a recovery makes a version 3 UUID.
   static boolean isFirstSeen(ObservedState seen) {
     return adopts(seen)
         || (seen.status().clusterId == null
@@ -104,7 +104,7 @@ public final class Recovery {
             && kv.clusterId().matches(".{8}-.{4}-3.*"));
   }
 
-  /// Whether the pods report the new cluster id from the recovery plan, and the status lacks it.
+  /// Whether the nodes report the id of the recovered cluster, and the status does not have it yet.
   public static boolean adopts(ObservedState seen) {
     return seen.kv() instanceof KvView.Known kv
         && !kv.clusterId().equals(seen.status().clusterId)
@@ -160,7 +160,6 @@ public final class Recovery {
         && seen.status().conditions.stream().noneMatch(one -> one.getType().equals(CONDITION));
   }
 
-  /// Whether the Recovered condition last changed over 15 minutes ago, so the request has expired.
   private static boolean isExpired(ObservedState seen) {
     return seen.status().conditions.stream()
         .filter(condition -> condition.getType().equals(CONDITION))

@@ -12,13 +12,13 @@ import java.util.stream.IntStream;
 /// Plans a change of `replicationFactor`. It acts only after a dry run was accepted, so a refusal
 /// holds up no other step. The servers plan and carry out the moves.
 public final class Replication {
-  /// The meta group should have at least this many voters, or the replication factor if lower.
+  /// The meta group should have at least min(this number, replication factor) voters.
   private static final int META_VOTERS = 3;
 
   private Replication() {}
 
-  /// Plans to set the replication factor ahead of other steps, if a change is half done, or if it
-  /// is to be lowered while a member is lost. Those steps would wait for healthy shards for ever.
+  /// Plans to set the replication factor if a change is half done, or if it is to be lowered while
+  /// a member is lost. It comes before the steps that would wait for healthy shards for ever.
   static Optional<Plan> repair(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     boolean halfDone =
@@ -61,7 +61,8 @@ public final class Replication {
                 : Optional.empty());
   }
 
-  /// Whether the cluster's replication factor, or a moving shard's voter count, exceeds the spec's.
+  /// Whether the cluster's replication factor exceeds the spec's, or moves are open and some shard
+  /// has more voters than the spec's factor.
   static boolean isLowering(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     int wanted = seen.spec().replicationFactor;
@@ -108,8 +109,8 @@ public final class Replication {
     };
   }
 
-  /// Returns the highest factor that this KvCluster has asked for. Only those replicas may be given
-  /// up, because a KvCluster that is recreated over old volumes may have a lower number by mistake.
+  /// Returns the highest replication factor that this KvCluster has asked for. A higher one is
+  /// never lowered, as a KvCluster recreated over old volumes may ask for too few by mistake.
   public static int highestAsked(ObservedState seen) {
     return Math.max(
         seen.spec().replicationFactor,

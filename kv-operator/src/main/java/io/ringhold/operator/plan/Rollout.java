@@ -70,7 +70,7 @@ final class Rollout {
         "%s; restarts %s".formatted(progress, pod.name()));
   }
 
-  /// Whether the pod copies shards. It is unready but not broken, and a restart would delay it.
+  /// Whether the pod's member is copying shards, so being unready is no reason to restart it early.
   private static boolean copies(KvView.Known kv, KubeView.Pod pod) {
     return kv.copies(pod.name());
   }
@@ -100,8 +100,8 @@ final class Rollout {
                 "%s; restarts %s, which is not ready".formatted(progress, pod.name())));
   }
 
-  /// Whether the replication factor is 1 and all is healthy, so no better moment for a restart will
-  /// come. Waiting would keep a pod with a broken sidecar from ever getting the corrected one.
+  /// Whether the replication factor is 1, all shards are healthy, none moves and no pod is ending.
+  /// An unready pod then restarts, as no safer moment will come and its sidecar may need the fix.
   private static boolean isWholeWithOneReplica(ObservedState seen) {
     KvView.Known kv = Planner.known(seen);
     return kv.replication() == 1

@@ -29,14 +29,14 @@ final class ScaleIn {
         .map(ordinal -> take(seen, ordinal));
   }
 
-  /// Whether the drain waits for a lower replication factor, to avoid copying surplus replicas.
+  /// Whether this member's drain must wait until the replication factor has been lowered, so that
+  /// it does not copy surplus replicas. A lost member does not wait.
   private static boolean awaitsFewerReplicas(ObservedState seen, int ordinal) {
     return Replication.isLowering(seen)
         && Planner.known(seen).member(seen.member(ordinal)).isPresent()
         && !MemberLoss.isLost(seen, ordinal);
   }
 
-  /// Returns the ordinal of the member to remove next, or empty if there are not too many.
   private static Optional<Integer> next(ObservedState seen) {
     int size = seen.kube().size();
     return size <= seen.spec().replicas
@@ -48,8 +48,8 @@ final class ScaleIn {
             .or(() -> Optional.of(size - 1));
   }
 
-  /// Gives a pod to a member that has none, so that it can be drained. That happens if the resource
-  /// was recreated with fewer replicas, or somebody has scaled the set by hand.
+  /// Plans to grow the stateful set to include a silent member beyond its size, so that it can be
+  /// drained. This follows a manual scale-down, or recreating the resource with fewer replicas.
   private static Optional<Plan> strayMember(ObservedState seen) {
     int highest =
         Planner.known(seen).belonging().stream()
@@ -201,7 +201,7 @@ final class ScaleIn {
     return Plan.await(Operation.Type.ScaleIn, name, step, message);
   }
 
-  /// Whether the pod is missing or unready, which for a non-member means that it never joined.
+  /// Whether the pod is missing or unready. The caller takes that for a pod that never joined.
   private static boolean neverJoined(ObservedState seen, int ordinal) {
     return seen.kube().pod(ordinal).filter(KubeView.Pod::ready).isEmpty();
   }

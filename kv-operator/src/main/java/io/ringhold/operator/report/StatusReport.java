@@ -95,7 +95,7 @@ public final class StatusReport {
         .orElse(null);
   }
 
-  /// Formats a size as Kubernetes does, in the largest unit that leaves a whole number.
+  /// Formats a size as Kubernetes does, in the largest binary unit that leaves a whole number.
   private static Quantity quantity(long bytes) {
     int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, UNITS.size() - 1);
     return new Quantity(Long.toString(bytes >> (10 * unit)), UNITS.get(unit));
@@ -251,7 +251,7 @@ public final class StatusReport {
     return "%d members, all shards whole".formatted(status.replicas);
   }
 
-  /// Whether the current operation is less important to report than a lost member.
+  /// Whether `status.message` should report a lost member instead of the current operation.
   private boolean isQuiet() {
     return switch (operation.type()) {
       case None, Repair, ScaleIn, ScaleOut, Rollout, GrowStorage, Rebalance, Maintenance -> true;

@@ -108,11 +108,12 @@ public record ClusterCa(TlsKeyPair own) {
         && own.isValidFor(AUTHORITY_RENEWED_BEFORE, now);
   }
 
-  /// Whether a certificate needs no renewal yet. Until everybody trusts this CA, a certificate from
-  /// a trusted CA is kept unless it expires within `spread`.
+  /// Whether the certificate `issued` can stay. Until `isCopied` is true and this CA is `spread`
+  /// old, it must be valid for `spread` longer. After that it must be valid for 30 more days, and
+  /// its CA must not predate `rotated`, the last rotation that the user asked for.
   ///
   /// @param authorities the trusted CAs; a certificate that none of them has issued is not good
-  /// @param isCopied whether the applications in other namespaces trust this authority
+  /// @param isCopied whether the applications in other namespaces trust this CA
   /// @param spread how long a new certificate needs to reach all pods
   public boolean isGood(
       TlsKeyPair issued,

@@ -41,7 +41,7 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
     return known != null && known.passwords().contains(hash(password));
   }
 
-  /// Whether a caller may do something that concerns the cluster as a whole.
+  /// Whether the caller has a permission that is not tied to keys, such as OBSERVE. ADMIN has all.
   public boolean permits(Identity caller, Permission wanted) {
     return anyOf(caller, grant -> grant.permission() == wanted);
   }
@@ -50,7 +50,7 @@ public record AccessPolicy(Map<String, List<Grant>> roles, Map<String, User> use
     return anyOf(caller, grant -> grant.covers(wanted, keyspace, key));
   }
 
-  /// Whether a single grant of the caller gives the permission for the whole key range.
+  /// Whether the caller is trusted, has ADMIN, or has one grant of `wanted` for the whole range.
   public boolean permits(Identity caller, Permission wanted, String keyspace, KeyRange keys) {
     return anyOf(caller, grant -> grant.covers(wanted, keyspace, keys));
   }

@@ -47,7 +47,7 @@ public final class UserRateLimiter {
     }
   }
 
-  /// Charges a request to the caller's quota. Usage under a different, earlier quota is forgotten.
+  /// Charges a request to the caller's quota. If the quota has changed, earlier usage is forgotten.
   public void charge(Identity caller, int operations, LongSupplier bytes) {
     Quota quota = quotaOf(caller);
     if (quota.equals(Quota.NONE)) {

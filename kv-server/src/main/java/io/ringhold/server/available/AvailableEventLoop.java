@@ -135,7 +135,8 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /// Queues a task once the caller's batch of requests ends, so that they share syncs and RPCs.
+  /// Queues a task when the caller's [BatchingScope] ends, or at once outside of one, so that the
+  /// requests of one batch share disk syncs and RPCs.
   void submit(Runnable task) {
     submitted.add(task);
     BatchingScope.atEndOrNow(this::beginSubmitted);
@@ -274,8 +275,9 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return coordinators.of(id, available);
   }
 
-  /// Answers another node's requests in order, and stops when the replies reach 2 MiB or when
-  /// [#COLD_REQUESTS_MAX] of them have needed the disk. The other node sends the rest again.
+  /// Hands `messages` to the gossip, runs another node's requests in order, and completes `answer`
+  /// with their replies after the disk sync. It stops when the replies reach 2 MiB or
+  /// [#COLD_REQUESTS_MAX] requests have needed the disk. The other node sends the rest again.
   void serve(
       List<AvailableShardRequest> requests,
       List<Gossip.Message> messages,
@@ -309,7 +311,8 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return replicas.prefetch(call.shard(), rows -> rows.prefetchOf(call.request()), then);
   }
 
-  /// @param refused the requests that are not carried out, because the disk is too busy
+  /// Does [#serve]'s work once the rows are cached. Requests in `refused`, for which the disk was
+  /// too busy, are not run and get `Unknown`.
   private void serveNow(
       List<AvailableShardRequest> requests,
       Set<AvailableShardRequest> refused,
@@ -340,7 +343,8 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
     return peerRequests.computeIfAbsent(storeId, _ -> new PeerRequests(storeId, transport, this));
   }
 
-  /// Asks a peer for a page of anti-entropy, delayed to keep to the bandwidth limit of shard moves.
+  /// Asks a peer for an anti-entropy page, after a delay that keeps to the bandwidth limit of shard
+  /// moves. `then` gets the reply, once the local rows of its keys have been prefetched.
   private void askForPage(PeerRequests peer, AvailableShardRequest call, Consumer<Reply> then) {
     Consumer<Reply> counted =
         reply -> {
@@ -358,7 +362,7 @@ final class AvailableEventLoop implements Executor, AutoCloseable {
         .execute(() -> peer.ask(call, 0, counted));
   }
 
-  /// Counts bytes against the bandwidth limit. Returns the nanoseconds to wait for earlier bytes.
+  /// Books bytes against the bandwidth limit; returns the nanoseconds until earlier bytes are paid.
   private long charge(long bytes) {
     long bytesPerSecond = view.state().moves().bytesPerSecond();
     long now = System.nanoTime();
