@@ -15,7 +15,8 @@ final class TrailingReplicas {
   /// because a replica is closed while it installs a copy, and the node must stay unready then.
   private final Set<Integer> trailing = new HashSet<>();
 
-  /// Returns the shards in which this node lags, given the reports of its open replicas.
+  /// Returns the shards placed on this disk, except quarantined ones, whose replica has trailed its
+  /// leader and has not been current since. `open` has the reports of the open replicas.
   synchronized Set<Integer> update(
       ClusterState state, String storeId, List<ReplicaReport> open, Set<Integer> quarantined) {
     for (ReplicaReport replica : open) {

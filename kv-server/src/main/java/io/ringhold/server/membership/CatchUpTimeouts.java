@@ -19,7 +19,7 @@ final class CatchUpTimeouts {
     this.timeout = timeout;
   }
 
-  /// Returns the state of a move's new replica: failed once it has lagged for too long, else open.
+  /// Returns `Failed` once a move's new voter has lagged for the whole timeout, and else `Open`.
   Replica judge(Move move, Group group, long nowNanos) {
     if (!(group instanceof Group.Led led && led.lags(move.to()))) {
       byShard.remove(move.shard());

@@ -175,7 +175,7 @@ public record ClusterBootstrap(
     }
   }
 
-  /// Refuses to found a cluster that existed before: an empty one would hide the loss of all disks.
+  /// Refuses if `cluster-id` shows an earlier founding: a new cluster would hide the loss of data.
   private void requireNotFoundedBefore() throws IOException, StartRefused {
     Optional<String> clusterId = clusterInfo.clusterId();
     if (clusterId.isPresent()) {

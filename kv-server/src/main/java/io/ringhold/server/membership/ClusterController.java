@@ -98,7 +98,7 @@ public final class ClusterController implements AutoCloseable {
     return Thread.ofVirtual().name(name).unstarted(() -> run(round, period, due));
   }
 
-  /// @param due whether the local document needs a round, so that an idle cluster makes no RPCs
+  /// @param due whether to run a round for the local document; an idle cluster thus makes no RPCs
   private void run(Round round, Duration period, Predicate<ClusterState> due) {
     try {
       while (!closed) {
@@ -191,7 +191,7 @@ public final class ClusterController implements AutoCloseable {
     return quotas;
   }
 
-  /// Returns what an open move waits for. Only the leader of the meta group knows it.
+  /// Returns why an unfinished move last had to wait, or "" if unknown. Only the meta leader knows.
   public String note(Move move) {
     return waits.reason(MoveExecutor.nameOf(move));
   }

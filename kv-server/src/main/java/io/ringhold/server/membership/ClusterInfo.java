@@ -38,8 +38,8 @@ public record ClusterInfo(@Nullable Path directory) {
     return read("cluster-id").map(String::strip).filter(id -> !id.isEmpty());
   }
 
-  /// Returns a machine's zone, or "" if it is in none, as all machines are if the file is blank.
-  /// Returns nothing if the file is missing, or lists only other machines.
+  /// Returns a machine's zone from the file `zones`, or "" if the file is blank or gives it no
+  /// zone. The result is absent if the file is missing, or lists only other machines.
   Optional<String> zoneOf(String machine) throws IOException {
     Optional<String> zones = read("zones");
     if (zones.filter(String::isBlank).isPresent()) {

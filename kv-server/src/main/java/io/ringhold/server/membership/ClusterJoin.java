@@ -27,7 +27,7 @@ public record ClusterJoin(Member self, List<String> seeds, ControlPlaneClient pe
     return awaitUnless("", () -> false).orElseThrow();
   }
 
-  /// Like [#await], but returns nothing once `cancelled` is true.
+  /// Registers until admitted, and returns the cluster document; empty once `cancelled` is true.
   ///
   /// @param clusterId the only cluster that may admit the disk; empty for any
   public Optional<ClusterState> awaitUnless(String clusterId, BooleanSupplier cancelled)

@@ -44,7 +44,8 @@ public final class ClusterStateDiscovery {
     }
   }
 
-  /// Asks the next seed for a newer cluster document, even a known node, as its disk may be new.
+  /// Asks the next seed for a newer cluster document, even if its address belongs to a known node,
+  /// because that node may have a new disk by now.
   public void askNextSeed() {
     if (!seeds.isEmpty()) {
       take(() -> calls.fromSeed(seeds.get(nextSeed), view.state()));

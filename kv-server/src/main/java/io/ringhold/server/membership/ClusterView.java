@@ -74,7 +74,6 @@ public final class ClusterView {
     }
   }
 
-  /// Writes the known document to the disk, unless it is stored already.
   public synchronized void keep() throws IOException {
     ClusterState known = state;
     if (known != null && known.epoch() > keptEpoch()) {
@@ -83,7 +82,6 @@ public final class ClusterView {
     }
   }
 
-  /// Returns the epoch of the document on the disk, which survives a restart, or 0 without one.
   long keptEpoch() {
     return kept instanceof ClusterState known ? known.epoch() : 0;
   }

@@ -64,12 +64,13 @@ public interface ControlPlaneClient {
   /// Returns the size of a node's disk, or 0 if the node does not answer or is too old to say.
   long totalBytes(Member at);
 
-  /// Returns the size of a keyspace in one shard, or empty if the node cannot count it.
+  /// Returns a keyspace's size in a shard that must own the hash range `arc`, or empty on failure.
   Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId);
 
-  /// Asks the leader of a shard to change the voters.
+  /// Asks a shard's leader to change the voters to `after`, provided that they are `beforePeerIds`.
   ///
-  /// @return why the change was not made; null if it was made
+  /// @param fence the epoch of the decision; a shard that has seen a newer one refuses
+  /// @return null if the change was made; else why it was refused, or why its outcome is unknown
   @Nullable String changeVoters(
       Member leader,
       int shard,
@@ -77,14 +78,13 @@ public interface ControlPlaneClient {
       List<String> beforePeerIds,
       List<ShardGroup.Member> after);
 
-  /// Asks the leader of a shard to split it.
-  ///
-  /// @return why the shard was not split; null if it was split, by this call or an earlier one
+  /// Asks a shard's leader to split it. Returns null if it is split, by this call or an earlier
+  /// one, and otherwise why the split was refused or not confirmed.
   @Nullable String split(Member leader, int shard, Command.Split order);
 
-  /// Asks the leader of a shard to transfer its leadership.
+  /// Asks a shard's leader to transfer its leadership. Returns null on success, or else the reason.
   ///
-  /// @param toFit if true, the target must be able to serve at once, and may differ from `toPeerId`
-  /// @return why the leadership was not transferred; null if it was
+  /// @param toFit if true, only a follower that can serve clients at once is chosen: `toPeerId` if
+  ///   it can, and otherwise another one
   @Nullable String passLeadership(Member leader, int shard, String toPeerId, boolean toFit);
 }

@@ -77,8 +77,8 @@ public final class DiskMarkExchange implements AutoCloseable {
     var _ = exchangeWith(peer -> shards.stream().anyMatch(shard -> state.isPlaced(shard, peer)));
   }
 
-  /// Writes a new progress mark, unless this disk was rolled back. Otherwise the original disk
-  /// would lack that mark, and seem rolled back too.
+  /// Writes a new progress mark, unless this disk is known to be an old copy of the node's disk.
+  /// The original would lack that mark, and would seem rolled back too if it were attached again.
   private synchronized void advance() {
     if (isClosed || detector.finding().isDone() || !cluster.get().allows(Feature.DISK_MARKS)) {
       return;
@@ -111,7 +111,7 @@ public final class DiskMarkExchange implements AutoCloseable {
             .toArray(CompletableFuture[]::new));
   }
 
-  /// Writes the peers' latest progress marks to disk, and stops. Nothing is written afterwards.
+  /// Tries to write a last progress mark, with those heard from peers. Nothing is written later.
   @Override
   public synchronized void close() {
     advance();

@@ -36,7 +36,8 @@ public final class DiskRollbackDetector {
     return new Report(storeId, peerStoreId, marks.history(), marks.lastOf(peerStoreId));
   }
 
-  /// @param sender the name of the node that sent the report
+  /// Records a rollback of this disk if the peer, whose node name is `sender`, remembers a progress
+  /// mark that this disk lacks. Also remembers the peer's marks. Ignores reports for other disks.
   public void compare(String sender, Report report) {
     if (!report.to().equals(storeId)) {
       return;

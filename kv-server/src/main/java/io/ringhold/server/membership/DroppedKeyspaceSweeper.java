@@ -26,7 +26,8 @@ record DroppedKeyspaceSweeper(RaftNode raft) {
   private static final int BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// After this long a sweep deletes one page per range and shard, as its thread also ends leases.
+  /// Once a sweep has run this long, it deletes only one page of each remaining range in each
+  /// shard, because its thread must also expire leases.
   private static final Duration SWEEP_MAX = Duration.ofMillis(100);
 
   /// Deletes at least one page of each range of dropped keys in each shard that is led here.

@@ -37,7 +37,7 @@ public final class KeyspaceQuotas {
   /// If a keyspace was not measured for this long, the shards' earlier counts of it are ignored.
   private static final Duration GAP_MAX = Duration.ofMinutes(1);
 
-  /// Older builds scan all keys to count them. The pause after that is this many times as long.
+  /// Older builds count by a full scan, so the next count waits this multiple of the scan's time.
   private static final int PAUSE_FACTOR = 20;
 
   private final MetaGroup meta;
@@ -180,9 +180,8 @@ public final class KeyspaceQuotas {
     }
   }
 
-  /// Counts the keys that a keyspace has in one shard, for a node that asks shard by shard.
-  ///
-  /// @return empty when the replica cannot answer, or no longer holds the whole arc
+  /// Counts a keyspace's keys and bytes in the hash range `arc`, for a node that asks shard by
+  /// shard. Returns empty if the replica cannot answer in time, or no longer owns all of `arc`.
   public static Optional<KeyspaceSize> count(
       Replica replica, Arc arc, int keyspaceId, LongSupplier nowMs, Deadline deadline)
       throws InterruptedException {

@@ -163,7 +163,7 @@ public final class MetaGroup {
     return new Result.Unknown("others change the cluster all the time; try again");
   }
 
-  /// Writes `next` if the stored document still has this version. Returns null if it has not.
+  /// Writes `next` by compare-and-set on `version`. Returns null if the stored version differs.
   private @Nullable Result swapped(
       Replica replica, long version, ClusterState next, Deadline deadline)
       throws InterruptedException {

@@ -60,8 +60,8 @@ record MoveExecutor(
     }
   }
 
-  /// Returns the disks that do not answer, among the targets of running moves and the disks whose
-  /// damaged replica is being rebuilt on another disk.
+  /// Probes the targets of running moves, and the disks whose damaged replica is rebuilt elsewhere.
+  /// Returns those that do not answer; a rebuild's target only once it has been silent for long.
   private Set<String> silentTargets(ClusterState state) {
     Set<String> targets = new HashSet<>();
     for (Move move : state.moves().open()) {

@@ -153,7 +153,8 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   /// Registers the node again if the document lists another build or zone for it, as the previous
-  /// process's registration may have arrived late, or lists a waiting disk at its address.
+  /// process's registration may have arrived late. It also does so if the document lists another
+  /// disk that awaits admission at this node's address.
   private void introduce(ClusterState state) {
     boolean isCurrent = state.store(self.storeId()).filter(me -> me.runsLike(self)).isPresent();
     if (isRefused || (isCurrent && NodeRegistration.displacedBy(state, self).isEmpty())) {
@@ -196,7 +197,6 @@ public final class NodeReconciler implements AutoCloseable {
                 || !(raft.state(shard) instanceof ReplicaState.Absent));
   }
 
-  /// Returns the shards that open moves take to this disk, whether they have begun or not.
   private Set<Integer> plannedHere(ClusterState state) {
     return state.moves().open().stream()
         .filter(move -> self.storeId().equals(move.to()))
@@ -230,8 +230,9 @@ public final class NodeReconciler implements AutoCloseable {
         && (now - since > raft.timing().missingShard().toNanos() || !mayBeSplitOff(state, shard));
   }
 
-  /// Whether a split on this node may create, or has created, this shard. A new shard has a higher
-  /// number than its parent and exists before the parent gives up the keys, so no split is missed.
+  /// Whether this shard is on the disk, or a local replica may still create it by a split. Shards
+  /// are checked in rising order, so a concurrent split is not missed: a new shard has a higher
+  /// number than its parent, and exists before the parent gives up the keys.
   private boolean mayBeSplitOff(ClusterState state, int shard) {
     long hash = state.sharding().arcOf(shard).start();
     for (int older = 0; older <= shard; older++) {
@@ -363,8 +364,8 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// Marks a replica for deletion and returns true, unless a move has since sent the shard back
-  /// here. A marked replica is never reported as open, so it cannot regain its vote.
+  /// Marks a replica for deletion and returns true, unless the newest document needs it here again.
+  /// A marked replica is never reported as open, so it cannot regain its vote.
   private synchronized boolean isGivenUp(ShardGroup group) {
     if (!isToGo(view.state(), group.shard())) {
       return false;

@@ -18,7 +18,7 @@ public final class RaftIds {
     return UUID.nameUUIDFromBytes((clusterId + name).getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Returns a log line that calls the meta group by its name instead of its number.
+  /// Returns the log line with `shard=-1`, the meta group's number, replaced by `shard=meta`.
   public static String namingMeta(String line) {
     return line.replace("shard=" + ShardGroup.META + " ", "shard=meta ");
   }

@@ -66,7 +66,7 @@ final class ReplicaStatusProber {
     return answer;
   }
 
-  /// Returns how much of a shard the disk had copied at its last report, or 0 without a report.
+  /// Returns how many bytes of a shard the disk had copied at its last report, or 0 without one.
   long bytesCopied(String store, int shard) {
     return bytesCopied.getOrDefault(new Copy(store, shard), 0L);
   }

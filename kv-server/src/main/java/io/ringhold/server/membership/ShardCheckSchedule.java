@@ -18,8 +18,8 @@ final class ShardCheckSchedule {
   private int firstUnchecked = ClusterState.META;
   private long turn;
 
-  /// Returns the shards to check for stray or missing files: new shards, those that this node holds
-  /// or is to get, those for which that was true in the last round, and a few others in rotation.
+  /// Returns which of the first `shards` shards to check for stray or missing files: new ones,
+  /// those held or expected here (`isInvolved`) now or at the last call, and a few in rotation.
   Set<Integer> next(int shards, IntPredicate isInvolved) {
     Set<Integer> involved =
         IntStream.range(ClusterState.META, shards)

@@ -19,8 +19,8 @@ public final class ShardLeaderLookup {
     return among(state.storesOf(shard), state, shard, peerCalls);
   }
 
-  /// Asks the disks that may lead a shard, until one of them proves that it does. It asks them in
-  /// parallel, because otherwise each silent node would cost a whole timeout.
+  /// Asks these disks in parallel, as each silent one would otherwise cost a whole timeout. Returns
+  /// the first report of a leader that a majority confirms, or `Unknown` if there is none.
   static Group among(
       List<String> stores, ClusterState state, int shard, ControlPlaneClient peerCalls) {
     var answers = new ExecutorCompletionService<Group>(Thread::startVirtualThread);

@@ -58,8 +58,8 @@ record ShardSplitter(
         : sizes;
   }
 
-  /// Asks the shard's leader to carry out the open split, if any, and records it in the document.
-  /// It is safe to repeat at any point, because a shard that is split already reports success.
+  /// Asks the shard's leader to carry out the document's pending split, if any, and then records it
+  /// as done. It is safe to repeat, because a shard that is split already reports success.
   void split(ClusterState state) throws InterruptedException {
     Split split = state.split();
     if (split == null) {

@@ -31,7 +31,8 @@ final class VoterReconciler {
     this.prober = prober;
   }
 
-  /// Corrects the voters that differ from the placement. Returns each group's state, meta first.
+  /// Starts to correct each group whose Raft voters differ from the cluster document. Returns the
+  /// state of each group before that correction, the meta group first.
   List<Group> repair(ClusterState state, GroupSurvey survey) {
     List<Group> groups = new ArrayList<>();
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {

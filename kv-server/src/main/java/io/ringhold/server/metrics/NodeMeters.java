@@ -47,7 +47,7 @@ public final class NodeMeters implements AutoCloseable {
     disk(disk);
   }
 
-  /// Adds the gauges of new replicas and removes those of old ones, by reading the replica count.
+  /// Reads the replica count gauge for its side effect, which adds and removes per-replica gauges.
   public static void followReplicas(MeterRegistry registry) {
     registry.find(REPLICAS).gauges().forEach(Gauge::value);
   }

@@ -373,7 +373,7 @@ public final class RaftNode implements AutoCloseable {
     return peerDisks;
   }
 
-  /// Returns this node's clock minus the median of its own and its peers', or zero if at most 5 s.
+  /// Returns this node's clock minus the median of all clocks it polls, or zero if within ±5 s.
   public Duration clockAhead() {
     return clocks.ahead();
   }

@@ -67,10 +67,10 @@ public final class ShardAdmin {
   }
 
   /// Adds or removes one voter of a shard that this node leads, and blocks until a new voter has
-  /// caught up. The voters stay as they are if the shard has seen a request with a newer epoch.
+  /// caught up. Nothing changes if the shard has seen a newer cluster document epoch than `epoch`.
   ///
   /// @param before the peer ids that the current voters must have, or nothing changes
-  /// @return null if the voters are now those in `after`, or else why they are not
+  /// @return null if the voters are now those in `after`; else why not, or why that is unknown
   public @Nullable String changeVoters(
       int shard, long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
       throws InterruptedException {
@@ -107,8 +107,8 @@ public final class ShardAdmin {
     }
   }
 
-  /// Transfers a shard's leadership to a peer. With `toFit`, only a follower that can serve clients
-  /// at once gets it: that peer if possible, and otherwise another one.
+  /// Transfers a shard's leadership to a peer, if the shard is open here. With `toFit`, only a
+  /// follower that can serve clients at once gets it: that peer if possible, and else another one.
   public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
     Replica replica = raft.replica(shard);
     if (replica != null && toFit) {

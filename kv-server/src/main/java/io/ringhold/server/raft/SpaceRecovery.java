@@ -72,8 +72,8 @@ public final class SpaceRecovery {
     }
   }
 
-  /// On a data shard's leader, lets values expire, and cuts the change history if the number of
-  /// consecutive checks without disk space, `rounds`, exceeds [#ROUNDS_BEFORE_HISTORY].
+  /// On a data shard's leader, writes empty entries so that values expire. It also cuts the change
+  /// history if `rounds`, the checks in a row without disk space, exceeds [#ROUNDS_BEFORE_HISTORY].
   private void expire(Replica replica, long rounds) throws InterruptedException {
     if (replica.shard() != ShardGroup.META && replica.leads()) {
       advance(replica);

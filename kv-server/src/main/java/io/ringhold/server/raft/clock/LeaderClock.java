@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /// and it never runs backwards. So it must not depend on one clock: the voters' clocks are asked
 /// when a leadership begins, and again when this node's own clock has jumped.
 public final class LeaderClock {
-  /// If the wall clock shifts by more against the monotonic clock, the voters are asked again.
+  /// If this node's wall clock jumps by more than this, the voters' clocks are read again.
   private static final long JUMP_MS = 1_000;
 
   /// How long to wait for the clocks of all voters before a majority is enough. More clocks are
@@ -60,7 +60,8 @@ public final class LeaderClock {
     this.clocks = clocks;
   }
 
-  /// Waits for a majority's clocks, unless this leader has them already. Returns false on failure.
+  /// Reads the clocks of a majority of the voters, and returns false if that fails. It returns at
+  /// once if that was done for this term and these voters, and the own clock has not jumped since.
   public boolean await(LeadershipStatus.Claim claim, Deadline deadline)
       throws InterruptedException {
     if (isKnown(claim)) {
@@ -127,7 +128,7 @@ public final class LeaderClock {
         >= Math.min(UNWRITTEN_MS_MAX, leaseEndMs - loggedMs.getAsLong());
   }
 
-  /// Builds the next log entry from these commands, stamped with the median time.
+  /// Builds the next log entry from these commands, stamped with the median of the nodes' clocks.
   public LogEntry stamp(List<Command> commands) {
     MedianTime now = now();
     long term = asked.term();

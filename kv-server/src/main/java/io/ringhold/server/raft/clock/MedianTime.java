@@ -12,14 +12,14 @@ public record MedianTime(long earliestMs, long latestMs) {
   /// milliseconds, but a reading taken over the network can be off by half of this tolerance.
   public static final long TOLERANCE_MS = 1_000;
 
-  /// A clock that is more than this behind a shard's last log timestamp is taken to be wrong. The
-  /// margin is needed because released builds may stamp entries up to 5 s ahead.
+  /// The lower of the two middle clocks is ignored if it is more than this behind the shard's last
+  /// log timestamp. The margin is needed because released builds may stamp entries up to 5 s ahead.
   private static final long LOG_AHEAD_MS_MAX = 10_000;
 
-  /// Returns the range between the two middle clocks if they disagree by over a second. Otherwise
-  /// returns `ownMs` if that is within a second of the median, and else the median.
+  /// Returns the median of this node's and the other clocks, or `ownMs` if that is within a second
+  /// of it. If two middle clocks differ by over a second, it returns the range between them.
   ///
-  /// @param loggedMs a time that has certainly passed, so a clock that is far behind it is wrong
+  /// @param loggedMs a past time; the lower middle clock is ignored if it is over 10 s before it
   static MedianTime of(long loggedMs, long ownMs, long... othersMs) {
     long[] all = Arrays.copyOf(othersMs, othersMs.length + 1);
     all[othersMs.length] = ownMs;

@@ -43,7 +43,6 @@ public final class PeerClocks implements AutoCloseable {
   /// How far each peer's clock is ahead of this process' monotonic clock, by peer id.
   private final Map<String, Long> aheadOfSteadyMs = new ConcurrentHashMap<>();
 
-  /// The peer ids of the nodes that shared a shard with this one at the last poll.
   private volatile Set<String> near = Set.of();
 
   private volatile long aheadMs;

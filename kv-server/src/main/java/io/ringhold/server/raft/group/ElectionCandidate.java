@@ -17,7 +17,8 @@ public record ElectionCandidate(
       Comparator.comparingLong(ElectionCandidate::lastTerm)
           .thenComparingLong(ElectionCandidate::lastIndex);
 
-  /// Chooses among the candidates that a majority would vote for, and prefers a fit one. All nodes
+  /// Chooses who stands for election, among the candidates whose log would win a majority's votes:
+  /// one that can serve clients at once, then the newest log. Empty if none would win. All nodes
   /// that compare the same candidates choose the same one, so that the votes are not split.
   ///
   /// @param voters the number of the shard's voters, including those that have not answered
@@ -25,7 +26,7 @@ public record ElectionCandidate(
     return best(candidates, voters, List.of());
   }
 
-  /// @param preferred the peers that win a tie, in this order
+  /// Like [#best(List, int)], but among equally fit candidates with equal logs `preferred` decides.
   public static Optional<ElectionCandidate> best(
       List<ElectionCandidate> candidates, int voters, List<String> preferred) {
     return candidates.stream()

@@ -25,9 +25,7 @@ public final class PeerDisks {
     this.known = new VoterDisks(self, Map.of(), Map.of(), Set.of());
   }
 
-  /// Forgets the nodes that share no shard with this one any more.
-  ///
-  /// @param votersByShard peer ids, for each shard that this node holds
+  /// Stores the voters' peer ids of each shard held here, and forgets all nodes except `peers`.
   void keepOnly(Set<String> peers, Map<Integer, List<String>> votersByShard) {
     voters = votersByShard;
     full.keySet().retainAll(peers);
@@ -56,12 +54,13 @@ public final class PeerDisks {
     known = new VoterDisks(self, voters, Map.copyOf(full), silent);
   }
 
-  /// Returns the refusal for a write that the other voters have no room for, or null. Never blocks.
+  /// Returns a refusal if a voter that a majority depends on lacks disk space for this kind of
+  /// write, and otherwise null; see [VoterDisks]. Never blocks.
   public @Nullable Refusal refusal(int shard, DiskUse use) {
     return known.refusal(shard, use);
   }
 
-  /// Whether some shard needs this node for a majority of voters that have room on their disks.
+  /// Whether some shard would lack a majority of live voters with disk space without this node.
   public boolean needsThisNode() {
     return known.needsSelf();
   }

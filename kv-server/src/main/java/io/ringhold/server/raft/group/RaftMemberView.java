@@ -61,7 +61,7 @@ public final class RaftMemberView implements LeadershipView {
     return division;
   }
 
-  /// Returns why this opening of the replica has ended, or null while it serves or is being opened.
+  /// Returns why the replica was closed or has failed, or null while it serves or is being opened.
   public @Nullable String problem() {
     return problem.get();
   }
@@ -173,7 +173,8 @@ public final class RaftMemberView implements LeadershipView {
     return logged == null ? division.getStateMachine().getLastAppliedTermIndex() : logged;
   }
 
-  /// Reports the group's voters. Call it only when a majority has just confirmed this leader.
+  /// Reports the group's voters, its caught-up followers and the shard's size, `bytes`. Call it
+  /// only when a majority has just confirmed this leader.
   public GroupReport report(OptionalLong bytes) {
     try {
       RaftServer.Division division = division();

@@ -31,7 +31,7 @@ public interface RaftPeerClient {
   }
 
   /// Asks a peer for its log position and its fitness to lead. Fails if it has not opened the
-  /// shard. The default gives the answer that is assumed for a node of an older build.
+  /// shard. The default reports a fit peer with an empty log, as is assumed for an older build.
   default CompletableFuture<ElectionCandidate> candidate(String peerId, int shard) {
     return terms(peerId, new int[] {shard})
         .thenCompose(terms ->
@@ -61,6 +61,6 @@ public interface RaftPeerClient {
     return CompletableFuture.completedFuture(PeerStatus.NOTHING);
   }
 
-  /// Asks `leaderId` for a read index of a shard, which it confirms after this call began.
+  /// Asks a shard's leader for a read index. It confirms its leadership after this call began.
   CompletableFuture<Long> readIndex(String leaderId, int shard);
 }

@@ -24,7 +24,8 @@ record VoterDisks(
     Map<Integer, List<String>> voters,
     Map<String, DiskRoom> full,
     Set<String> silent) {
-  /// Returns the refusal for a write that the other voters have no room for, or else null.
+  /// Returns a refusal, or else null, if another voter lacks disk space for this kind of write and
+  /// a majority needs it: this shard's majority or, for a write that adds data, any shard's.
   @Nullable Refusal refusal(int shard, DiskUse use) {
     if (full.isEmpty()) {
       return null;
@@ -52,7 +53,7 @@ record VoterDisks(
                     use == DiskUse.FREES ? "Drop a keyspace" : "Delete keys"));
   }
 
-  /// Whether some shard needs this node for a majority of voters that have room on their disks.
+  /// Whether some shard would lack a majority of live voters with disk space without this node.
   boolean needsSelf() {
     return voters.values().stream()
         .filter(all -> all.contains(self))

@@ -8,7 +8,7 @@ import java.util.Deque;
 /// a few large entries take a new process seconds. Lag counts from the check that first sees an
 /// entry, so a process that was frozen between two writes does not lag.
 final class ApplyLagTracker {
-  /// The most polls whose target index is kept until applied. A replica that lags longer is unfit.
+  /// The most polled indexes remembered until they are applied. A replica that far behind is unfit.
   private static final int GOALS_MAX = 16;
 
   private record Goal(long index, long sinceNanos) {}
@@ -16,7 +16,8 @@ final class ApplyLagTracker {
   private final Deque<Goal> goals = new ArrayDeque<>();
   private volatile Duration lasts = Duration.ZERO;
 
-  /// Updates the lag, given the index that should be applied. Only one thread may call this.
+  /// Records that the replica should have applied `dueIndex` by now, and sets the lag to the age of
+  /// the oldest such index that is still unapplied. Only one thread may call this.
   void poll(long appliedIndex, long dueIndex, long nowNanos) {
     if (goals.size() < GOALS_MAX) {
       goals.add(new Goal(dueIndex, nowNanos));

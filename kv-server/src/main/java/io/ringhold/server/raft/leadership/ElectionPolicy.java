@@ -116,8 +116,8 @@ public final class ElectionPolicy {
             .orElse(true);
   }
 
-  /// Checks for an early election in each shard whose leader is unheard or unknown. Ratis checks
-  /// only once per election timeout, so it may need two timeouts to notice a lost leader.
+  /// Starts a background check for an early election in each shard whose leader is silent or
+  /// unknown. Ratis checks once per election timeout, so it may need two to notice a lost leader.
   void poll(Iterable<Replica> replicas) {
     for (Replica replica : replicas) {
       if (replica.view().leaderId() instanceof String leader) {
@@ -200,7 +200,8 @@ public final class ElectionPolicy {
     }
   }
 
-  /// Starts an election, unless another term has begun or another leader is known by now.
+  /// Makes a follower stand for election, unless `term` has ended or a leader other than the lost
+  /// `leader` is known by now. If its log has no entry of `term`, it begins with a pre-vote.
   private static void stand(Replica replica, @Nullable String leader, long term)
       throws IOException {
     RaftServer.Division division = replica.view().division();

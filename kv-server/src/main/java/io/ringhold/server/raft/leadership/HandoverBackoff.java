@@ -20,7 +20,7 @@ final class HandoverBackoff {
     this.timing = timing;
   }
 
-  /// Records the leader's progress. It is not thread-safe.
+  /// Records the leader's term and applied index, and when each last changed. Not thread-safe.
   void poll(long currentTerm, long currentIndex, long nowNanos) {
     if (currentTerm != term || currentIndex != appliedIndex) {
       appliedIndex = currentIndex;

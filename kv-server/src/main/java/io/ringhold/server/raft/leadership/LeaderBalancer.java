@@ -103,8 +103,8 @@ public final class LeaderBalancer {
   }
 
   /// Returns in how many checks in a row a shard's preferred leader must be ready before it takes
-  /// over. The number is staggered among the shards that `wishes` assigns to one node. A new
-  /// process leads slowly at first, so the shards would otherwise stall together, and for longer.
+  /// over. `wishes` has each shard's preferred leaders. Shards with the same first choice get
+  /// staggered numbers, as a new process leads slowly and they would stall together, and longer.
   static int checksBefore(int shard, Map<Integer, List<String>> wishes) {
     Optional<String> to = wishes.getOrDefault(shard, List.of()).stream().findFirst();
     long earlier =

@@ -18,7 +18,7 @@ import org.apache.ratis.server.RaftServer;
 /// Checks whether this node's replicas could serve clients as leaders. Raft cannot tell: its
 /// heartbeats continue while a node starts, and while its event loop, disk or state machine hangs.
 public final class LeaderFitness {
-  /// A leader hands over at this apply lag. It is not in [Timing], as tests have no quicker disks.
+  /// A leader hands over at this apply lag. [Timing] does not scale it: test disks are no quicker.
   private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
   /// The node counts as hung if this many polls in a row find it unresponsive. One may be a pause.

@@ -84,7 +84,8 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .map(ElectionCandidate::peerId);
   }
 
-  /// Returns the voting followers that answer promptly and are not too far behind, the best first.
+  /// Returns the voting followers that answer promptly and lack at most this many committed
+  /// entries, the most up to date first.
   private List<String> alive(Replica replica, long entriesBehindMax) {
     try {
       List<String> voters = replica.view().voters();
@@ -110,8 +111,11 @@ public record LeadershipTransfer(RaftServer server, RaftPeerClient peers, Timing
         .map(PeerProgress::peerId);
   }
 
-  /// Transfers the leadership to a peer, and returns whether that worked. Ratis refuses while the
-  /// leader is not ready or is adding a replica, so the peer is then told to start an election.
+  /// Hands the leadership to a peer. Ratis refuses a transfer while the leader is not ready or is
+  /// adding a replica, so this checks first. In those cases it orders the peer to start an election
+  /// instead, and steps down beforehand if it is adding a replica.
+  ///
+  /// @return whether the transfer has succeeded, or the ordered election has begun
   private boolean give(Replica replica, String peerId) {
     try {
       RaftServer.Division division = replica.view().division();

@@ -35,7 +35,7 @@ public final class LeadershipWatchdog {
   private final ElectionPolicy elections;
   private final ShardTaskRunner handovers = new ShardTaskRunner("hand-over-");
 
-  /// @param forcesDown false only in tests that show what happens without it
+  /// @param forcesDown whether this makes leaders step down or hand over; false only in tests
   public LeadershipWatchdog(
       Supplier<List<Replica>> replicas,
       LeadershipTransfer leaderTransfer,

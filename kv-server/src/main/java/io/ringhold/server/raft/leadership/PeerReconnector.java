@@ -40,8 +40,8 @@ public final class PeerReconnector {
     this.startedAtNanos = nanos.getAsLong();
   }
 
-  /// Notes that a follower answered a Raft RPC `agoMs` ago. After an outage the reconnect still
-  /// happens: heartbeats have their own connection, and the one for entries may still be stuck.
+  /// Notes that a follower answered a Raft RPC `agoMs` ago, unless that ends an outage. [#heard]
+  /// must then still reconnect, as heartbeats and entries use separate connections.
   void followed(String peerId, long agoMs) {
     long answered = nanos.getAsLong() - Duration.ofMillis(agoMs).toNanos();
     heardAtNanos.computeIfPresent(
@@ -54,7 +54,7 @@ public final class PeerReconnector {
     return last == null || nanos.getAsLong() - last > silenceNanosMax;
   }
 
-  /// Notes that a peer has answered an RPC, and replaces its connection if that ends an outage.
+  /// Notes that a peer has answered a clock RPC. After a long silence, renews the Raft connection.
   public void heard(String peerId) {
     long now = nanos.getAsLong();
     Long last = heardAtNanos.put(peerId, now);

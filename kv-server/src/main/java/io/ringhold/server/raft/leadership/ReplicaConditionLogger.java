@@ -30,7 +30,7 @@ public final class ReplicaConditionLogger {
   private static final Duration PERIOD = Duration.ofMillis(100);
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 
-  /// A queueing time from this on counts as `OVERLOADED`, and a write latency as `QUEUEING`.
+  /// At this delay, request queueing on the node means `OVERLOADED`, and write latency `QUEUEING`.
   private static final Duration SLOW = Duration.ofMillis(250);
 
   private record Sample(

@@ -16,7 +16,7 @@ import java.util.Set;
 /// shards keep their turns. The first shard is always accepted, because only leading gets that code
 /// compiled. A shard that is idle, stuck or without a leader is never declined.
 public final class WarmUpPacer {
-  /// The node counts as slow if clients wait longer than this. Tests do not scale it by [Timing].
+  /// A node that leads a shard is slow if clients wait longer than this. Not scaled by [Timing].
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofMillis(50);
 
   /// A shard counts as busy if it applies at least this many log entries between two polls.
@@ -58,7 +58,8 @@ public final class WarmUpPacer {
     declined = pollsToDecline > 0 ? busy : Set.of();
   }
 
-  /// Returns the replica's election report, marked unfit if this new node declines to lead it yet.
+  /// Returns the replica's report `own`, marked unfit to lead if this newly started node declines
+  /// the shard for now. A replica that has lost its leader is never marked.
   public ElectionCandidate paced(int shard, ElectionCandidate own) {
     return declined.contains(shard) && !own.hasLostLeader()
         ? new ElectionCandidate(own.peerId(), own.lastTerm(), own.lastIndex(), false, false)

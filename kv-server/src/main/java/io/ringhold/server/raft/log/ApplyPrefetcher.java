@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// It changes no outcome, so it ignores errors: applying the entry meets them again. Only the
 /// applying thread may call it.
 final class ApplyPrefetcher {
-  /// The most cache misses prefetched for later entries. More could be evicted before their use.
+  /// Read-ahead in the log stops at this many cache misses, as more could be evicted before use.
   private static final int MISSES_AHEAD_MAX = 256;
 
   private static final int ENTRIES_AHEAD_MAX = 128;

@@ -9,8 +9,8 @@ import java.util.Deque;
 public final class ApplyRateTracker {
   public static final long NO_LIMIT = 0;
 
-  /// A follower that would need a lower rate than this counts as failed, and does not slow the
-  /// writers. Its shard goes on without it, as it does when a node is down.
+  /// A lagging follower that would need writes slower than this asks for no limit at all. Its shard
+  /// goes on without it, as it does when a node is down.
   static final long BYTES_PER_SECOND_MIN = 1 << 20;
 
   /// A lagging follower limits the shard's writes to this share of its apply rate, to catch up.
@@ -47,13 +47,12 @@ public final class ApplyRateTracker {
   }
 
   /// Returns the write rate, in bytes a second or [#NO_LIMIT], that a follower asks for while it
-  /// keeps up. It falls gradually as the store's pressure rises, as a little lag is harmless.
+  /// keeps up. It falls gradually as level 0's `pressure` (0 to 1) rises: a little lag is harmless.
   public long whileCurrent(double pressure) {
     double rate = WriteBackpressure.followerBytesPerSecond(pressure);
     return Double.isInfinite(rate) ? NO_LIMIT : Math.max(Math.round(rate), writersShare());
   }
 
-  /// Returns 60 % of the follower's measured apply rate in bytes a second, or 0 if it is unknown.
   private long writersShare() {
     long nanos = samples.isEmpty() ? 0 : samples.getLast().atNanos() - samples.getFirst().atNanos();
     if (nanos < MEASURED_MIN.toNanos()) {

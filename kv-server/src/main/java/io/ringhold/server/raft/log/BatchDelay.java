@@ -15,7 +15,7 @@ final class BatchDelay {
   private static final long TOTAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(3);
   private static final long TOTAL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// The least time without a new command after which a batch is proposed although it is not full.
+  /// A batch that is not full is proposed when no command has come for a gap of at least this long.
   private static final long GAP_NANOS_MIN = TimeUnit.MICROSECONDS.toNanos(600);
 
   /// The newest sample has a weight of 1/SMOOTHING in the moving averages.
@@ -29,7 +29,7 @@ final class BatchDelay {
   private double meanExpected;
   private double meanStepShare;
 
-  /// @param expected the commands of the entry, plus those that came while it was in flight
+  /// @param expected the number of commands in the entry just applied, plus those waiting now
   /// @param stepShare the fraction of its commands that belong to transactions across shards
   void applied(int expected, double stepShare, long proposedAtNanos, long nowNanos) {
     meanExpected += (expected - meanExpected) / SMOOTHING;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Tells replicas that are catching up from those that are away or current: their commit index was
 /// far behind, and has risen lately. Only one thread at a time may use it.
 public final class CatchUpTracker {
-  /// A replica whose commit index has not risen for this long is away. A restart can take a while.
+  /// A replica whose commit index stalls this long is not catching up. This allows for a restart.
   static final Duration AWAY_AFTER = Duration.ofMinutes(1);
 
   /// @param caughtUpAtNanos when the index last rose from far behind, or null
@@ -17,9 +17,8 @@ public final class CatchUpTracker {
 
   private Map<String, Progress> progressByPeer = Map.of();
 
-  /// Returns the commit indexes of the replicas that are catching up.
-  ///
-  /// @param behindBelow a replica whose commit index is lower counts as far behind
+  /// Returns the commit indexes of the replicas that are catching up: their index is below
+  /// `behindBelow`, and has risen within [#AWAY_AFTER]. `commitIndexes` is by peer id.
   public List<Long> catchingUp(Map<String, Long> commitIndexes, long behindBelow, long nowNanos) {
     var current = new HashMap<String, Progress>();
     commitIndexes.forEach((peer, index) -> {

@@ -11,7 +11,7 @@ public final class FollowerLogHold {
   /// The time within which the other voters hear of a new checkpoint.
   static final Duration REPORT_DELAY = Duration.ofSeconds(3);
 
-  /// The most log that is kept for a checkpoint that may not even exist.
+  /// The most log that a follower keeps in case its leader has made a checkpoint not yet reported.
   static final long BYTES_MAX = 32L << 20;
 
   private record Flushed(long index, long atNanos) {}
@@ -19,7 +19,8 @@ public final class FollowerLogHold {
   private final Deque<Flushed> recentlyFlushed = new ArrayDeque<>();
   private boolean wasLongAtOpening;
 
-  /// Returns the index from which a follower keeps its log, in case the leader has a checkpoint.
+  /// Returns the index from which a follower keeps its log, in case a replica copies a checkpoint
+  /// of the leader: its `durableIndex` of [#REPORT_DELAY] ago, but at most [#BYTES_MAX] back.
   public long index(LogSizes sizes, long firstIndex, long durableIndex, long nowNanos) {
     if (recentlyFlushed.isEmpty()) {
       wasLongAtOpening = sizes.bytes() > LogLimits.BYTES_MIN;
